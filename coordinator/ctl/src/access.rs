@@ -1,4 +1,5 @@
-//! The commands for who may do what: `login`, `account`, `token`, `approval` and `audit`, and the steps that every approval shares.
+//! The access-control commands `login`, `account`, `token`, `approval` and `audit`, and the steps that all approvals
+//! share.
 
 pub(crate) mod accounts;
 pub(crate) mod approvals;

@@ -424,7 +424,8 @@ pub(super) enum ReceiptCommand {
     },
 }
 
-/// Where to find the number, for somebody who gave a name in its place.
+/// If `error` means that a name was given instead of a sitting's or a candidate's number, returns advice on finding the
+/// number.
 pub(super) fn advice_on(error: &clap::Error) -> Option<&'static str> {
     error.source()?.downcast_ref::<ParseIntError>()?;
     let argument = error.get(ContextKind::InvalidArg)?.to_string();

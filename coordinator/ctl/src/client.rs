@@ -1,5 +1,5 @@
-//! HTTPS to the ops API: the cluster's CA is the only one trusted, and the next URL is tried when one is down. A change
-//! is sent to another coordinator only when the first never got it.
+//! The HTTPS client for the ops API. It trusts only the cluster's CA, and fails over to the next URL when a coordinator
+//! is down. A write is sent to another coordinator only if the first cannot have carried it out.
 
 pub(crate) mod context;
 pub(crate) mod discovery;
@@ -25,29 +25,32 @@ use super::{
     failure::Failure,
 };
 
-/// How every version begins its 404 for a path that it lacks. The problem's type is the same as for a missing thing.
+/// The start of the message with which every version answers an unknown path. The problem's type is the same as for a
+/// missing resource, so only this text tells them apart.
 const UNKNOWN_PATH: &str = "there is nothing here";
 
 /// How long a coordinator may take to accept the connection. The TLS handshake alone takes 2 s at 16 kbit/s.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long a request may move no byte either way: scoring 40,000 attempts is the longest. TCP's keep-alive finds a dead line sooner.
+/// The idle timeout of a request, in either direction. It allows for the slowest operation, scoring 40,000 attempts.
+/// TCP's keep-alive detects a dead line sooner.
 const SILENCE_MAX: Duration = Duration::from_mins(10);
-/// An idle connection is not used again after so long. The centre closes it after a minute, and a change that meets that has no outcome.
+/// A pooled connection is dropped after being idle this long. The centre closes idle connections after a minute, and a
+/// write that races with that close has an unknown outcome.
 const IDLE_MAX: Duration = Duration::from_secs(5);
-/// The longest JSON answer that is read.
+/// The maximum size of a JSON response.
 const ANSWER_BYTES_MAX: usize = 256 * 1024 * 1024;
 
-/// The API of one cluster.
+/// A client for one cluster's ops API.
 #[derive(Clone)]
 pub(super) struct Client {
     http: reqwest::Client,
     urls: Vec<Url>,
     token: String,
-    /// A session or a named token, which is sent instead.
+    /// A session or a named token, which is sent instead of the context's `token`.
     own_token: Option<String>,
     officer: Option<String>,
     discovery: Arc<Mutex<Discovery>>,
-    /// Where the addresses were read.
+    /// The context file that `urls` came from, for error messages.
     file: std::path::PathBuf,
 }
 
@@ -76,7 +79,7 @@ impl Client {
         })
     }
 
-    /// What was learnt of the coordinators.
+    /// Returns what the calls so far have revealed about the coordinators.
     pub(super) fn discovery(&self) -> Discovery {
         self.lock().clone()
     }
@@ -94,7 +97,8 @@ impl Client {
         }
     }
 
-    /// The same with an officer's token beside the operators' own. A session would approve in another name, so it is dropped.
+    /// Makes the client send an officer's token in addition to the operators' token. Any session or named token is
+    /// dropped, because it would approve in another name.
     pub(super) fn with_officer(self, token: &str) -> Self {
         Self {
             own_token: None,
@@ -103,7 +107,7 @@ impl Client {
         }
     }
 
-    /// Whether it calls with a session or a named token.
+    /// Returns whether the client uses a session or a named token.
     pub(super) fn is_signed_in(&self) -> bool {
         self.own_token.is_some()
     }
@@ -121,12 +125,12 @@ impl Client {
         self.send_to(request, None).await
     }
 
-    /// Has the centre check one of [`dry_run::OPERATIONS`] without carrying it out.
+    /// Asks the centre to check one of [`dry_run::OPERATIONS`] without carrying it out.
     pub(super) async fn dry_run(&self, request: impl Operation) -> Result<Forecast, Failure> {
         decode(self.send_to(request, Some(dry_run::SEGMENT)).await?).await
     }
 
-    /// `suffix` is a further segment after the operation's path.
+    /// Encodes and sends `request`. `suffix` is an extra segment appended to the operation's path.
     async fn send_to<O: Operation>(&self, request: O, suffix: Option<&str>) -> Result<Response, Failure> {
         let (parameters, body) = request
             .encode()
@@ -134,12 +138,13 @@ impl Client {
         self.send(O::SPEC, suffix, &parameters, body).await
     }
 
-    /// The same for a file that is needed whole.
+    /// Calls an operation whose result is a file, and reads all of it into memory, up to `bytes_max`.
     pub(super) async fn fetch<O: Operation>(&self, request: O, bytes_max: usize) -> Result<Vec<u8>, Failure> {
         bounded(self.download(request).await?, bytes_max).await
     }
 
-    /// Tries the URLs in order. A read goes on after any failure to talk; a change only if it cannot have arrived.
+    /// Tries the URLs in order. A GET fails over after any network failure. A write fails over only if it cannot have
+    /// been carried out.
     async fn send(
         &self,
         spec: Spec,
@@ -164,7 +169,7 @@ impl Client {
                             "{base} does not know this request; if it runs an older version than this parikshactl, upgrade it"
                         );
                     }
-                    // It did nothing, and never will.
+                    // A removed coordinator has done nothing with the request and never will, so failing over is safe.
                     let is_gone = problem.kind.rsplit(':').next() == Some(REMOVED);
                     let failure = Failure::from_problem(problem);
                     if is_gone {
@@ -235,7 +240,7 @@ impl<O: Operation<Output: DeserializeOwned>> Call<O, Failure> for Client {
     }
 }
 
-/// The operation's path below `base`, with its parameters filled in and percent-encoded.
+/// Builds the operation's URL below `base`, with its parameters filled in and percent-encoded.
 fn address(base: &Url, spec: Spec, suffix: Option<&str>, Parameters(parameters): &Parameters) -> Url {
     let (in_path, in_query): (Vec<_>, Vec<_>) = parameters
         .iter()
@@ -274,7 +279,7 @@ async fn refused(response: Response) -> ProblemBody {
 
 async fn decode<T: DeserializeOwned>(response: Response) -> Result<T, Failure> {
     let bytes = bounded(response, ANSWER_BYTES_MAX).await?;
-    // An empty answer stands for nothing.
+    // Treat an empty body as JSON `null`.
     let text: &[u8] = if bytes.is_empty() { b"null" } else { &bytes };
     serde_json::from_slice(text).map_err(|error| {
         Failure::Other(format!(
@@ -294,7 +299,7 @@ async fn bounded(mut response: Response, bytes_max: usize) -> Result<Vec<u8>, Fa
     Ok(bytes)
 }
 
-/// The next piece of a long answer.
+/// Returns the next chunk of a response's body, or `None` at its end.
 pub(super) async fn piece(response: &mut Response) -> Result<Option<Bytes>, Failure> {
     let piece = tokio::time::timeout(SILENCE_MAX, response.chunk()).await;
     piece
@@ -311,7 +316,7 @@ fn silence() -> String {
     format!("nothing was sent or received for {} s", SILENCE_MAX.as_secs())
 }
 
-/// An error with its causes, which say more than its first line.
+/// Formats an error with all its causes, which are more informative than its own message.
 fn sentence(error: &reqwest::Error) -> String {
     let mut text = error.to_string();
     let mut cause = std::error::Error::source(error);

@@ -1,4 +1,4 @@
-//! The commands that close an exam and check what it holds: `exam close` with its relatives, and `receipt`.
+//! The commands that close an exam and check its answers: `exam close`, its related subcommands, and `receipt`.
 
 pub(crate) mod closings;
 pub(crate) mod receipts;

@@ -7,7 +7,8 @@ use ops_api::{
 
 use crate::{client::Client, failure::Failure, output::Output};
 
-/// Asks the centre what the request would do, and prints that. `consequence` is a sentence on what could not be undone.
+/// Asks the centre what the request would do, and prints that. `consequence` is a sentence that describes the
+/// irreversible effect.
 pub(crate) async fn show(
     request: impl Operation,
     consequence: &str,

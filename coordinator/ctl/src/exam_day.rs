@@ -1,4 +1,4 @@
-//! The commands while candidates sit: `readiness`, `status`, `hall`, `attempt`, `case`, `incident` and `sitting write-off`.
+//! The commands for exam day: `readiness`, `status`, `hall`, `attempt`, `case`, `incident` and `sitting write-off`.
 
 pub(crate) mod attempts;
 pub(crate) mod cases;

@@ -1,9 +1,9 @@
-//! How `parikshactl` fails: each kind has its exit code, which scripts build on.
+//! The errors of `parikshactl`. Each kind has an exit code, which scripts rely on.
 
 use import::ImportErrors;
 use ops_api::{InputError, ProblemBody, input_errors};
 
-/// The command line was wrong.
+/// The exit code for a wrong command line.
 pub(super) const USAGE: u8 = 2;
 
 /// Shown at the end of `--help`.
@@ -23,56 +23,57 @@ pub(super) const EXIT_CODES: &str = "Exit codes:
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Failure {
-    /// Anything without a code of its own.
+    /// Any failure that has no exit code of its own.
     #[error("{0}")]
     Other(String),
     /// The command line asks for something impossible.
     #[error("{0}")]
     Usage(String),
-    /// No coordinator answered.
+    /// No coordinator could be reached, or the centre is unavailable.
     #[error("{0}")]
     Unreachable(String),
-    /// The centre said no.
+    /// The centre refused the request.
     #[error("{}: {}", .0.title, .0.detail)]
     Refused(Box<ProblemBody>),
     /// The input has errors.
     #[error("{message}")]
     Input {
-        /// What was not done.
+        /// A sentence that says what was not done.
         message: String,
-        /// Line by line.
+        /// The errors in the input's lines.
         errors: Vec<InputError>,
     },
     /// The lines are well-formed, but the centre would refuse them.
     #[error("{message}")]
     LinesRefused {
-        /// What was not done.
+        /// A sentence that says what was not done.
         message: String,
         /// The centre's reason for each line.
         errors: Vec<InputError>,
     },
-    /// The sitting does not balance; the report was printed.
+    /// A sitting's reconciliation has this many differences. The report has been printed.
     #[error("the reconciliation does not balance: see the differences in the report ({0})")]
     Unbalanced(usize),
-    /// So many venues lack something; the report was printed.
+    /// This many venues are not ready. The report has been printed.
     #[error("exam centres that are not ready: {0}. With --district, the report lists each")]
     NotReady(u64),
-    /// Files that were checked have errors; the report was printed.
+    /// This many checked files have errors. The report has been printed.
     #[error("{0} of the checked files have errors; the report lists them")]
     Check(usize),
-    /// Cases of conformance came out otherwise; the report was printed, and its last line counts them.
+    /// This many conformance cases gave an unexpected result. The report has been printed, and its last line counts
+    /// them.
     #[error("{0} cases came out otherwise than expected")]
     Differs(usize),
-    /// A receipt or an exported file is not what it should be.
+    /// A receipt, a signed file or an export failed verification.
     #[error("{0}")]
     NotProved(String),
-    /// A publication has so many faults; the report was printed.
+    /// A publication has this many faults. The report has been printed.
     #[error("the publication does not hold; faults: {0}. Keep these files, and tell the board's auditor")]
     Faults(u64),
-    /// The portals are not as they should be; their status was printed.
+    /// The portals have a problem. Their status has been printed.
     #[error("{0}")]
     Portals(&'static str),
-    /// So many candidates' objections on a stick were not taken; the report was printed.
+    /// The objections of this many candidates on a USB drive could not be imported. The report has been printed.
     #[error(
         "the objections of {0} candidates are damaged or for another installation, and the others were taken. Export them again, to another USB drive"
     )]
@@ -80,7 +81,6 @@ pub(super) enum Failure {
 }
 
 impl Failure {
-    /// What the process returns.
     pub(super) fn exit_code(&self) -> u8 {
         match self {
             Self::Other(_) | Self::Portals(_) => 1,
@@ -94,7 +94,7 @@ impl Failure {
         }
     }
 
-    /// The failure that an HTTP answer means.
+    /// Converts the API's error response into a failure, according to its HTTP status.
     pub(super) fn from_problem(problem: ProblemBody) -> Self {
         match problem.status {
             422 if !problem.errors.is_empty() => Self::Input {
@@ -107,7 +107,7 @@ impl Failure {
         }
     }
 
-    /// A refusal that the centre gave inside an answer, such as a preview.
+    /// Creates a refusal from a reason that the centre gave inside a successful response, such as a preview.
     pub(super) fn conflict(detail: String) -> Self {
         Self::Refused(Box::new(ProblemBody {
             kind: "urn:pariksha:problem:conflict".into(),
@@ -121,13 +121,13 @@ impl Failure {
         }))
     }
 
-    /// An input that the importer refused; the message says what was not done.
+    /// Creates the failure for an input that the importer refused. `message` says what was not done.
     pub(super) fn input(message: &str, errors: ImportErrors) -> Self {
         let (message, errors) = (message.to_owned(), input_errors(errors));
         Self::Input { message, errors }
     }
 
-    /// A local file that could not be read or written.
+    /// Creates the failure for a local file that could not be read or written.
     pub(super) fn file(path: &std::path::Path, error: &std::io::Error) -> Self {
         let path = path.display();
         Self::Other(match error.kind() {

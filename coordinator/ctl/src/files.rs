@@ -15,7 +15,8 @@ use ops_api::UPLOAD_BYTES_MAX;
 
 use super::failure::Failure;
 
-/// Reads an input file that the API would take. Read through a bound, because devices and pipes have no length.
+/// Reads an input file, failing if it exceeds the API's upload limit. The read itself is limited too, because devices
+/// and pipes report no length.
 pub(super) fn read_input(path: &Path) -> Result<Vec<u8>, Failure> {
     let too_large = |size: String| {
         Failure::Usage(format!(
@@ -38,8 +39,8 @@ pub(super) fn read_input(path: &Path) -> Result<Vec<u8>, Failure> {
     Ok(bytes)
 }
 
-/// The marks of a marker's file by script, as `marks export` wrote it or somebody saved it anew: with other separators, in
-/// UTF-16, without its first line. None in any other file.
+/// Returns the marks in a marker's file, by script. The file may be as `marks export` wrote it, or resaved with other
+/// separators, in UTF-16, or without its header. The map is empty for any other file.
 fn marks_in(path: &Path) -> BTreeMap<String, String> {
     let text = text_of(&read_input(path).unwrap_or_default());
     let read = |separator| {
@@ -50,7 +51,7 @@ fn marks_in(path: &Path) -> BTreeMap<String, String> {
             .trim(csv::Trim::All)
             .from_reader(text.as_bytes());
         let mut records = csv.records().filter_map(Result::ok).peekable();
-        // Excel's own first line, which names the separator.
+        // Skip the `sep=` line with which Excel declares the separator.
         records.next_if(|record| record.get(0).is_some_and(|cell| cell.starts_with("sep=")));
         let Some(first) = records.peek() else {
             return BTreeMap::new();
@@ -76,11 +77,11 @@ fn marks_in(path: &Path) -> BTreeMap<String, String> {
     found.max_by_key(BTreeMap::len).unwrap_or_default()
 }
 
-/// Where `marks export` writes them.
+/// The indices of the script and marks columns in a file from `marks export`.
 const SCRIPT_COLUMN: usize = 3;
 const MARKS_COLUMN: usize = 4;
 
-/// A file's text, in UTF-8 or in the UTF-16 that spreadsheets call Unicode text.
+/// Decodes a file as UTF-8 or, if it has that byte order mark, as the UTF-16 that spreadsheets call "Unicode text".
 pub(super) fn text_of(bytes: &[u8]) -> String {
     let units = |read: fn([u8; 2]) -> u16| -> Vec<u16> {
         bytes[2..]
@@ -95,21 +96,23 @@ pub(super) fn text_of(bytes: &[u8]) -> String {
     }
 }
 
-/// How a workbook begins.
+/// The first bytes of a workbook, which is a ZIP file.
 const WORKBOOK: &[u8] = b"PK\x03\x04";
 
-/// A file that is filled while data comes and appears under its name only when it is whole. What it holds is about
-/// candidates, so only its owner may read it.
+/// An output file that is written under a temporary name, and renamed only when it is complete. Only its owner may read
+/// it, because it contains candidates' data.
 pub(super) struct NewFile<'a> {
     path: &'a Path,
     beside: std::path::PathBuf,
     file: File,
 }
 
-/// Endings of workbooks that are not written. Where one that ends in `.xlsx` can be, the caller does so.
+/// The extensions of workbook formats that cannot be written. `.xlsx` is not listed, because callers write that format
+/// where it is supported.
 const NO_WORKBOOKS: [&str; 4] = ["xls", "ods", "xlsm", "xlsb"];
 
-/// Refuses the names of workbooks that are not written: no program would open what lies there.
+/// Refuses a path with the extension of an unsupported workbook format, because no program could open the resulting
+/// file.
 pub(super) fn check_name(path: &Path) -> Result<(), Failure> {
     let ending = path
         .extension()
@@ -123,7 +126,7 @@ pub(super) fn check_name(path: &Path) -> Result<(), Failure> {
     }
 }
 
-/// Writes a file that is not there yet. `why_not` follows "PATH exists" if it is.
+/// Writes a file that must not exist yet. If it does, the error is "PATH exists" followed by `why_not`.
 pub(super) fn create_new(path: &Path, bytes: &[u8], why_not: &str) -> Result<(), Failure> {
     store::whole_file::create(path, bytes).map_err(|error| match error.kind() {
         std::io::ErrorKind::AlreadyExists => Failure::Usage(format!("{} exists{why_not}", path.display())),
@@ -132,7 +135,7 @@ pub(super) fn create_new(path: &Path, bytes: &[u8], why_not: &str) -> Result<(),
 }
 
 impl<'a> NewFile<'a> {
-    /// Refuses the place of a workbook: somebody made it, and this writes none.
+    /// Starts a new file at `path`. It refuses to overwrite an existing workbook, which may contain somebody's work.
     pub(super) fn create(path: &'a Path) -> Result<Self, Failure> {
         check_name(path)?;
         if path.is_dir() {
@@ -161,7 +164,8 @@ impl<'a> NewFile<'a> {
         Ok(Self { path, beside, file })
     }
 
-    /// The same for files that begin so: only one of that kind is written over, never what a person made.
+    /// Like [`Self::create`], but overwrites an existing file only if it is empty or starts with `beginning`. That
+    /// protects files that a person made.
     pub(super) fn replacing(path: &'a Path, beginning: &str) -> Result<Self, Failure> {
         let is_other =
             |existing: Vec<u8>| !existing.is_empty() && !existing.starts_with(beginning.as_bytes());
@@ -180,18 +184,19 @@ impl<'a> NewFile<'a> {
             .map_err(|error| Failure::file(&self.beside, &error))
     }
 
-    /// Writes all of it, and gives it its name.
+    /// Writes `bytes` and finishes the file.
     pub(super) fn save(mut self, bytes: &[u8]) -> Result<(), Failure> {
         self.write(bytes)?;
         self.finish()
     }
 
-    /// Where it lies until it gets its name.
+    /// Returns the file's temporary path.
     pub(super) fn unfinished(&self) -> &Path {
         &self.beside
     }
 
-    /// Gives the file its name. Where marks that a person filled in would be gone, it does not: they may stand nowhere else.
+    /// Syncs the file and renames it to its final path. It refuses if that would overwrite marks that a person filled
+    /// in, because they may exist nowhere else.
     pub(super) fn finish(self) -> Result<(), Failure> {
         let filled = marks_in(self.path);
         if !filled.is_empty() {
@@ -214,7 +219,7 @@ impl<'a> NewFile<'a> {
     }
 }
 
-/// For writers that know only `std::io`.
+/// For writers that need `std::io::Write`.
 impl Write for NewFile<'_> {
     fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
         self.file.write(bytes)
@@ -248,7 +253,7 @@ mod tests {
         for (existing, is_protected) in [
             (format!("{head}1,2,5,00ab,,text\n"), false),
             (format!("{head}1,2,5,00ab,3,text\n"), true),
-            // The centre has it already, and it stands in the new file as well.
+            // The centre already has this mark, so it is in the new file too.
             (format!("{head}1,2,5,00ac,0,x\n"), false),
             (
                 "\u{feff}sitting;item;max;script;marks;response\n1;2;5;00ab;3,5;text\n".to_owned(),

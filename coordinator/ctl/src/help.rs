@@ -1,4 +1,5 @@
-//! What `--help` shows beside each command's own text: the groups on the first screen, the examples, and which commands are older ways.
+//! What `--help` shows in addition to each command's own text: the groups on the first screen, the examples, and the
+//! notes on superseded commands.
 
 #[cfg(test)]
 mod tests;
@@ -11,7 +12,7 @@ use crate::arguments::Arguments;
 
 const EXAMPLES: &str = include_str!("help/examples.txt");
 
-/// The first screen. Each row has related commands, and what they are for.
+/// The groups on the first screen of `--help`. Each row has the names of related commands, and their purpose.
 #[rustfmt::skip]
 const GROUPS: [(&str, &[(&str, &str)]); 6] = [
     ("For the board, from plan to result", &[
@@ -58,7 +59,7 @@ const FOOTER: &str = "\
 `parikshactl COMMAND --help` has the flags and examples.
 For scripts: --json, --version, and `parikshactl help exit-codes`.";
 
-/// The commands that no list shows, each with the command to use instead. They work as they always did.
+/// The superseded commands, each with its replacement. They are hidden from the help's lists, but still work.
 const OLDER_WAYS: [(&str, &str); 25] = [
     ("roster", "candidate"),
     ("roster import", "candidate import"),
@@ -87,7 +88,7 @@ const OLDER_WAYS: [(&str, &str); 25] = [
     ("exam adopt", "sitting create --exam"),
 ];
 
-/// The command line with all of its help.
+/// Builds the clap command with all of its help.
 pub(crate) fn program() -> Command {
     let program = mark_older_ways(Arguments::command(), "");
     let mut screen = program.get_about().map(ToString::to_string).unwrap_or_default();
@@ -101,7 +102,8 @@ pub(crate) fn program() -> Command {
     upkeep::examples::attach(program, EXAMPLES).override_help(format!("{screen}\n{FOOTER}"))
 }
 
-/// A hidden command still lists its own subcommands.
+/// Hides the commands in [`OLDER_WAYS`], and adds a pointer to their replacements. The subcommands of a hidden command
+/// stay listed under it.
 fn mark_older_ways(parent: Command, prefix: &str) -> Command {
     let is_listed = !parent.is_hide_set();
     parent.mut_subcommands(|mut command| {
@@ -115,7 +117,7 @@ fn mark_older_ways(parent: Command, prefix: &str) -> Command {
     })
 }
 
-/// Prints a completion script. The generator would offer hidden commands too, so it gets a program without them.
+/// Prints a completion script. Hidden top-level commands are removed first, because the generator would offer them too.
 pub(crate) fn print_completion(shell: clap_complete::Shell) {
     let whole = program();
     let mut listed = Command::new("parikshactl")

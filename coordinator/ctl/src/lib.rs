@@ -1,10 +1,12 @@
-//! `parikshactl`: the ops API from a terminal or a script. Data goes to stdout, everything else to stderr; `--json`
-//! gives the API's own shapes; the exit code says what kind of failure it was ([`failure::Failure`]).
+//! `parikshactl`, the client of the ops API for a terminal or a script. Data goes to stdout, and everything else to
+//! stderr. `--json` prints the API's own JSON. The exit code identifies the kind of failure ([`failure::Failure`]).
 //!
-//! It speaks to the API only and never reads a coordinator's files, except for the context file that names the cluster.
+//! It uses only the API, and never reads a coordinator's files, except for the context file that identifies the
+//! cluster.
 //!
-//! The commands are grouped as in the service: `prepare`, `exam_day`, `close`, `mark`, `publish`, `access` and `machines`. The other
-//! modules are what all commands use, such as `client` for the API and `output` for the terminal.
+//! The commands are grouped as in the service: `prepare`, `exam_day`, `close`, `mark`, `publish`, `access` and
+//! `machines`. The other modules are shared by all commands, such as `client` for the API and `output` for the
+//! terminal.
 
 mod access;
 mod arguments;
@@ -35,12 +37,12 @@ use machines::web_certificates::WebCommand;
 use output::Output;
 use prepare::{papers::PaperCommand, release::OfficerCommand};
 
-/// Runs the program with these arguments (the first is its name) and says how it ended.
+/// Runs the program with `arguments`, of which the first is the program's name, and returns its exit code.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> ExitCode {
     ExitCode::from(exit_code_with(arguments, page, || {}))
 }
 
-/// The same for tests: with the code as a number, and without the exam page.
+/// Like [`main_from`], for tests: it returns the exit code as a number, and has no exam page.
 pub fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
     exit_code_with(arguments, |_| None, || {})
 }
@@ -58,7 +60,7 @@ pub fn exit_code_with(
             if let Some(advice) = arguments::advice_on(&error) {
                 eprintln!("{advice}");
             }
-            // Help and version come this way too and are no failure.
+            // clap also returns `--help` and `--version` as errors, but they are not failures.
             return if error.use_stderr() { failure::USAGE } else { 0 };
         }
     };
@@ -77,7 +79,7 @@ pub fn exit_code_with(
     }
 }
 
-/// Runs a command that asks no centre; `None` for the others.
+/// Runs a command that needs no centre. Returns `None` for any other command.
 fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Result<(), Failure>> {
     Some(match command {
         Command::Completion { shell } => {
@@ -136,7 +138,8 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
         Command::Login { .. } | Command::Account(AccountCommand::Activate { .. })
     );
     let client = Client::new(&context, if signs_in { None } else { session.read()? })?;
-    // Connections have a thread of their own: the centre may close one while this thread reads a large file or waits for a person.
+    // Give connections their own worker thread, so that they notice a close by the centre while this thread reads a
+    // large file or waits for a person.
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(1)
         .enable_all()
@@ -201,7 +204,7 @@ async fn dispatch(
             close::receipts::check(&file, client, output).await
         }
         Command::Attempt(command) => exam_day::attempts::run(command, client, output).await,
-        // Answered before a client is made.
+        // These are handled by `run_offline`.
         Command::Completion { .. }
         | Command::ExitCodes
         | Command::Manual { .. }

@@ -1,4 +1,4 @@
-//! `parikshactl`: what central ops type. Everything is in the library.
+//! `parikshactl`, the operators' command line. Everything is in the library.
 
 fn main() -> std::process::ExitCode {
     ctl::main_from(std::env::args_os(), page::plain)

@@ -1,4 +1,5 @@
-//! The commands from answers to marks: `marks`, `paper key`, the exports and analyses of `sitting`, and the older `result`.
+//! The commands for marking and scoring: `marks`, `paper key`, the exports and analyses of `sitting`, and the older
+//! `result`.
 
 pub(crate) mod keys;
 pub(crate) mod marks;

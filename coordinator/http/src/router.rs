@@ -24,7 +24,7 @@ use service::{Caller, Credentials, Handler, Service, ServiceError};
 
 use crate::{advice, body, problem::Problem};
 
-/// An operation without its types, so that one function serves them all.
+/// A type-erased operation, so that one function can serve all operations.
 #[derive(Clone, Copy)]
 struct Route {
     spec: Spec,
@@ -36,7 +36,7 @@ type PendingReply = BoxFuture<'static, Result<Reply, ServiceError>>;
 
 struct Routes(Vec<Route>);
 
-/// The whole API. `read_timeout` is how long a request's body may pause.
+/// Builds the router for the whole API. `read_timeout` is how long a request's body may pause.
 pub fn router(service: &Service, read_timeout: Duration) -> Router {
     let mut routes = Routes(Vec::new());
     operations::visit(&mut routes);
@@ -136,7 +136,7 @@ impl Route {
 }
 
 fn credentials(head: &Parts) -> Credentials<'_> {
-    // A header that is not text is a wrong token, not an absent one.
+    // Treat a header that is not text as a wrong token, not as an absent one.
     let text = |name: &str| Some(head.headers.get(name)?.to_str().unwrap_or_default());
     Credentials {
         token: text(header::AUTHORIZATION.as_str()).and_then(|value| value.strip_prefix("Bearer ")),
@@ -159,7 +159,8 @@ fn respond(reply: Reply) -> Response {
     }
 }
 
-/// An error on the way breaks the connection off, so that half a file is never taken for a whole one.
+/// Streams a download. An error midway aborts the connection, so that a partial file is never mistaken for a complete
+/// one.
 fn stream(download: Download) -> Response {
     let body = Body::from_stream(blocking_stream(download.chunks));
     let mut response = ([(header::CONTENT_TYPE, download.media_type)], body).into_response();
@@ -171,7 +172,7 @@ fn stream(download: Download) -> Response {
     response
 }
 
-/// Leaves an empty value out.
+/// Sets a header, unless `value` is empty or invalid.
 fn set_header(response: &mut Response, name: &'static str, value: String) {
     if !value.is_empty()
         && let Ok(value) = HeaderValue::try_from(value)

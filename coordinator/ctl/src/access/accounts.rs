@@ -1,4 +1,4 @@
-//! `parikshactl account` and `parikshactl token`: who may do what.
+//! `parikshactl account` and `parikshactl token`, which manage people's accounts and programs' named tokens.
 
 use std::path::PathBuf;
 
@@ -259,7 +259,7 @@ pub(crate) async fn tokens(command: TokenCommand, client: &Client, output: &Outp
                 secret_hash: token_hash(&secret).to_string(),
             };
             let decided = client.call(AddToken { body }).await;
-            // After any other failure, the centre may have taken it.
+            // Delete the file only after a refusal. After any other failure, the centre may have accepted the token.
             if matches!(decided, Err(Failure::Refused(_))) {
                 let _ = std::fs::remove_file(&out);
             }
@@ -299,7 +299,7 @@ async fn invite(
     Ok(())
 }
 
-/// The account stands even if its invitation cannot be fetched now.
+/// Prints an account's invitation. A failure to fetch it is only a warning, because the account exists regardless.
 pub(crate) async fn show_invitation(account: String, client: &Client, output: &Output) {
     match client.call(GetInvitation { account }).await {
         Ok(part) => output.note(&invitation(&part)),

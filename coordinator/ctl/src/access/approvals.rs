@@ -1,4 +1,4 @@
-//! `parikshactl approval`: what waits for a second officer.
+//! `parikshactl approval` lists, shows, approves and rejects the requests that wait for a second officer.
 
 mod awaited;
 mod previews;
@@ -133,7 +133,7 @@ pub(crate) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
     }
 }
 
-/// Gives the second approval. Whatever `--out` needs is checked first, because an approval cannot be undone.
+/// Gives the second officer's approval. The `--out` folder is checked first, because an approval cannot be undone.
 async fn approve(
     request: String,
     out: Option<PathBuf>,
@@ -204,7 +204,8 @@ async fn approve(
     Ok(())
 }
 
-/// Shows the request and asks, unless its line in `approval list` has said everything.
+/// Shows the request and asks for confirmation. It skips both if the request has no preview and no warning, because
+/// `approval list` has then shown everything.
 fn review(
     approver: &Approver<'_>,
     pending: &PendingRequest,

@@ -6,12 +6,13 @@ use serde::{Serialize, de::DeserializeOwned};
 use super::fresh_code;
 use crate::{client::Client, failure::Failure, output::Output};
 
-/// Words a preview. It is a trait because its implementation, in [`crate::access::approvals`], uses the commands that use this module.
+/// Renders a preview. It is a trait to avoid a cycle: its implementation, in [`crate::access::approvals`], uses the
+/// commands that use this module.
 pub(crate) trait View {
-    /// The whole preview, for a person.
+    /// Returns the whole preview as text for a person.
     fn text(&self) -> String;
 
-    /// Prints the warnings that a script's log must have too.
+    /// Prints the warnings that must also appear in a script's log.
     fn warn(&self, output: &Output);
 }
 
@@ -20,7 +21,7 @@ pub(crate) trait View {
 pub(crate) struct Approved<Preview> {
     #[serde(flatten)]
     pub(crate) decided: Decided,
-    /// What the officer agreed to.
+    /// The preview that the officer agreed to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) preview: Option<Preview>,
 }
@@ -43,17 +44,18 @@ impl<'a> Approver<'a> {
         }
     }
 
-    /// Takes `--dry-run`, which makes the preview the command's result.
+    /// Applies `--dry-run`, which makes the preview the command's result.
     pub(crate) fn dry_run(self, is_dry_run: bool) -> Self {
         Self { is_dry_run, ..self }
     }
 
-    /// Takes `--yes`, which shows the preview and asks no question.
+    /// Applies `--yes`, which shows the preview without asking for confirmation.
     pub(crate) fn yes(self, is_confirmed: bool) -> Self {
         Self { is_confirmed, ..self }
     }
 
-    /// Fetches a preview, shows it, and asks. Returns what the officer agreed to, or `None` after a dry run.
+    /// Fetches a preview, shows it, and asks `question`. Returns the preview that the officer agreed to, or `None`
+    /// after a dry run.
     pub(crate) async fn review<P>(
         &self,
         request: impl Operation<Output = P>,
@@ -71,14 +73,15 @@ impl<'a> Approver<'a> {
             return Ok(None);
         }
         self.show(&shown)?;
-        // The centre answers an act that changes nothing, and says why.
+        // An act that changes nothing needs no confirmation. The centre's response will explain why nothing changed.
         if !shown.changes_nothing() {
             self.confirm(question)?;
         }
         Ok(Some(preview))
     }
 
-    /// Calls an operation that computes a preview, which may read every attempt.
+    /// Calls an operation that computes a preview. It shows a spinner, because the centre may have to read every
+    /// attempt.
     pub(crate) async fn fetch<P: DeserializeOwned>(
         &self,
         request: impl Operation<Output = P>,
@@ -97,7 +100,7 @@ impl<'a> Approver<'a> {
             .map_or(Ok(()), |why| Err(Failure::conflict(why)))
     }
 
-    /// Fails if a person at the terminal does not agree.
+    /// Asks `question` unless `--yes` was given, and fails if the person at the terminal declines.
     pub(crate) fn confirm(&self, question: &str) -> Result<(), Failure> {
         if self.is_confirmed || self.output.agreed(question) {
             return Ok(());
@@ -112,7 +115,7 @@ impl<'a> Approver<'a> {
         self.output.spin("approving", self.client.call(request)).await
     }
 
-    /// Approves with a fresh code, and asks for one unless it is `given`.
+    /// Approves with a fresh authenticator code, which is prompted for unless it is `given`.
     pub(crate) async fn approve_with_code<O>(
         &self,
         request: impl Fn(Confirmation) -> O,

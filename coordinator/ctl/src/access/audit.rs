@@ -1,4 +1,5 @@
-//! `parikshactl audit`: read the audit log, keep a copy, and check the hash chain. The check runs here, so it does not trust the centre.
+//! `parikshactl audit` lists the audit log, exports it, and verifies its hash chain. The verification runs locally, so
+//! it does not trust the centre.
 
 use std::{
     fs::File,
@@ -23,10 +24,10 @@ use crate::{
     times,
 };
 
-/// Changed values of one entry that a person is shown; `--json` has all.
+/// The maximum number of changed values shown for one entry. `--json` prints all of them.
 const CHANGES_SHOWN_MAX: usize = 20;
 
-/// Far above the longest entry, a changed roster page.
+/// The maximum length of a line in an export. It is far above the longest entry, which is a changed roster page.
 const LINE_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 #[derive(Debug, Subcommand)]
@@ -70,7 +71,7 @@ pub(crate) enum AuditCommand {
     },
 }
 
-/// The ends of the log that editions have signed, each with its edition's number.
+/// The audit log's heads that editions have signed, each with its edition's number, and the key that signed them.
 #[derive(Default)]
 struct SignedHeads {
     heads: Vec<(u32, AuditHead)>,
@@ -82,7 +83,7 @@ struct SignedHeads {
 struct Verified<'a> {
     #[serde(flatten)]
     head: AuditHead,
-    /// How many of the entries a signature covers. Absent without `--closing`, as are the next two.
+    /// The number of entries that a signature covers. This field, `unsigned` and `key` are absent without `--closing`.
     #[serde(skip_serializing_if = "Option::is_none")]
     signed: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -91,12 +92,12 @@ struct Verified<'a> {
     key: Option<&'a str>,
 }
 
-/// Checks an export while its bytes arrive.
+/// Verifies an export's hash chain incrementally, as its bytes arrive.
 struct Verifier<'a> {
     signed: &'a SignedHeads,
     source: String,
     head: AuditHead,
-    /// The end of an earlier export, which the chain must pass through.
+    /// The head of an earlier export, which the chain must pass through.
     earlier: AuditHead,
     line: Vec<u8>,
 }
@@ -222,7 +223,7 @@ impl SignedHeads {
         })
     }
 
-    /// For a log that has passed through all of them.
+    /// Builds the result for a log that ends at `head` and has been verified against all signed heads.
     fn covering(&self, head: AuditHead) -> Verified<'_> {
         let signed = self.heads.iter().map(|(_, head)| head.entries).max();
         Verified {
@@ -260,7 +261,7 @@ impl<'a> Verifier<'a> {
         if line.trim_ascii().is_empty() {
             return Ok(());
         }
-        // Windows puts a byte order mark first.
+        // Strip the byte order mark that Windows tools may add.
         let entry = serde_json::from_slice(line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&line))
             .map_err(|_| self.broken(format!("entry {} cannot be read", self.head.entries + 1)))?;
         self.head = self.head.verify(&entry).map_err(|error| self.broken(error))?;
@@ -355,7 +356,7 @@ mod tests {
     use super::*;
     use crate::close::closings::folder::tests::Sample;
 
-    /// Writes a consistent log with these subjects, and returns its end.
+    /// Writes a consistent log with these subjects, and returns its head.
     fn export(path: &Path, subjects: &[&str]) -> AuditHead {
         let (mut head, mut lines) = (AuditHead::default(), Vec::new());
         for subject in subjects {

@@ -10,7 +10,8 @@ use crate::{client::Client, failure::Failure, output::Output};
 
 const CODE_NEEDED: &str = "urn:pariksha:problem:code-needed";
 
-/// A person who is signed in is asked first, so that the audit log gets no refusal. A script is asked once the centre wants a code.
+/// Calls `request` with the `given` code, or prompts for one. A signed-in person is prompted before the call, so that
+/// no refusal enters the audit log. A script's code is read only after the centre has demanded one.
 pub(crate) async fn call<O>(
     request: impl Fn(Confirmation) -> O,
     given: Option<String>,

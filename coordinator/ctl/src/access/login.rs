@@ -1,5 +1,6 @@
-//! `parikshactl login`, `logout`, `whoami`, `account activate` and `account password`. A secret is never an argument, where other users
-//! of the machine could see it: a person types it unseen, and a script gives it as a line on stdin.
+//! `parikshactl login`, `logout`, `whoami`, `account activate` and `account password`. A secret is never a command-line
+//! argument, where other users of the machine could see it. A person types it at a prompt, and a script passes it as a
+//! line on stdin.
 
 use std::{
     io::{self, IsTerminal},
@@ -48,7 +49,8 @@ pub(crate) async fn login(
     keep(signed_in, path, output)
 }
 
-/// `secret` is that of an officer from before accounts, who needs no invitation.
+/// Activates an account and signs in. `secret` is the token of an officer appointed before accounts existed, which
+/// replaces the invitation.
 pub(crate) async fn activate(
     account: String,
     secret: Option<String>,
@@ -82,7 +84,7 @@ fn show_app_setup(uri: &str) {
         .ok()
         .filter(|_| io::stderr().is_terminal())
         .map(|code| code.render::<Dense1x2>().build());
-    // Black on white whatever the terminal's colours: not every app reads an inverted code.
+    // Print black on white whatever the terminal's colours, because not every app can scan an inverted QR code.
     for line in picture.iter().flat_map(|picture| picture.lines()) {
         eprintln!(
             "{}",

@@ -1,5 +1,5 @@
-//! The context file `ops.json`: which cluster, by which URLs, under which CA, with which token. Written by
-//! `pariksha-coordinator init` (mode 0600); `--context` or the variable `PARIKSHA_OPS` names it.
+//! The context file `ops.json`, which contains a cluster's URLs, its CA and the operators' token.
+//! `pariksha-coordinator init` writes it with mode 0600. `--context` or the variable `PARIKSHA_OPS` gives its path.
 
 use std::path::{Path, PathBuf};
 
@@ -9,30 +9,30 @@ use reqwest::Url;
 use super::discovery::Discovery;
 use crate::failure::Failure;
 
-/// Where the file is looked for when nothing names it.
+/// The path that is tried first if none is given.
 const DEFAULT_FILE: &str = "ops.json";
 
-/// Larger is not a context file.
+/// The maximum size of a context file.
 const CONTEXT_BYTES_MAX: u64 = 1024 * 1024;
 
-/// A context that was read and checked.
+/// A parsed and validated context file.
 #[derive(Clone)]
 pub(crate) struct Context {
     /// The API's addresses, tried in this order.
     pub(crate) urls: Vec<Url>,
-    /// The cluster's CA, PEM: the only one that is trusted.
+    /// The cluster's CA certificate as PEM. No other CA is trusted.
     pub(crate) ca: String,
-    /// The bearer token.
     pub(crate) token: String,
-    /// Where it was read.
+    /// The file that the context was read from.
     pub(crate) path: PathBuf,
 }
 
-/// URLs that a context file names at most.
+/// The maximum number of URLs written to a context file.
 const URLS_MAX: usize = 16;
 
 impl Context {
-    /// Reads the file that is named, or `ops.json` here, or the one that a package's coordinator keeps for root.
+    /// Reads the file at `path`. The default is `ops.json` in the current directory, or else the copy that the
+    /// coordinator's package installs for root.
     pub(crate) fn read(path: Option<&Path>) -> Result<Self, Failure> {
         let usual = [DEFAULT_FILE, INSTALLED_CONTEXT]
             .map(Path::new)
@@ -58,9 +58,9 @@ impl Context {
             .map_err(|problem| Failure::Usage(format!("{}: {problem}", path.display())))
     }
 
-    /// Writes the coordinators into the file that were not there when it was made, and those last that do not answer: so it leads
-    /// somewhere after all of them were replaced, one after the other. Where the file cannot be written, nothing is lost.
-    /// `ca` is whom it trusts from now on.
+    /// Updates the file: adds newly discovered coordinators, moves unreachable ones to the end, and trusts `ca` from
+    /// now on. The file thus keeps working even after all coordinators have been replaced one by one. A failure to
+    /// write it is ignored.
     pub(crate) fn follow(&self, discovery: &Discovery, ca: String) {
         let (silent, mut urls): (Vec<Url>, Vec<Url>) = self
             .urls
@@ -86,7 +86,7 @@ impl Context {
             ca,
             token: self.token.clone(),
         };
-        // Somebody else's, or on a disk that is read only.
+        // The file may belong to another user, or be on a read-only disk.
         let _ = file.write_to(&self.path);
     }
 
@@ -132,7 +132,7 @@ mod tests {
         }
     }
 
-    /// What becomes of a file that names A and B.
+    /// Returns a context file with the URLs A and B after [`Context::follow`] has updated it.
     fn followed(listed: &[&str], silent: &[&str], ca: &str) -> ContextFile {
         let place = tempfile::tempdir().unwrap();
         file(&[A, B], "ca").write(place.path()).unwrap();

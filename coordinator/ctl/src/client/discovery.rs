@@ -1,14 +1,14 @@
-//! What a command learnt of the coordinators on the way.
+//! What a command has learnt about the coordinators from its calls.
 
 use reqwest::Url;
 
-/// Where they are, and who is silent.
+/// The information with which the context file is updated after a command.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Discovery {
-    /// Where the ops APIs are, as the last answer had it.
+    /// The URLs of the coordinators' ops APIs, from the latest response that listed them.
     pub(crate) listed: Vec<String>,
-    /// Who could not be talked to.
+    /// The URLs that were unreachable or belong to a removed coordinator.
     pub(crate) silent: Vec<Url>,
-    /// What should be trusted, once the CA was replaced.
+    /// The fingerprint of the CA certificates to trust, from the latest response. `None` if the CA was never replaced.
     pub(crate) ca_mark: Option<String>,
 }

@@ -1,4 +1,5 @@
-//! The file whose token commands act with: the one that `--token-file` names, or else this user's session for this context.
+//! The file with the token that commands use: the file given with `--token-file`, or else this user's session for this
+//! context.
 
 use std::path::{Path, PathBuf};
 
@@ -7,13 +8,14 @@ use protocol::hash::Hash;
 use super::context::Context;
 use crate::{failure::Failure, files::secret};
 
-/// How every session token begins.
+/// The prefix of every session token.
 const SESSION_PREFIX: &str = "pks1-";
 
 pub(crate) enum SessionFile {
-    /// It must exist. Falling back to the context's token would act with more rights than was meant.
+    /// The file given with `--token-file`. Reading fails if it is missing, because falling back to the context's token
+    /// would act with more rights than intended.
     Named(PathBuf),
-    /// It exists while the user is signed in. `None` for a user without a home.
+    /// The default session file, which exists while the user is signed in. `None` for a user without a home directory.
     Usual(Option<PathBuf>),
 }
 
@@ -47,7 +49,8 @@ impl SessionFile {
         .transpose()
     }
 
-    /// Where a session can be written, or deleted. Never a file that holds something else.
+    /// Returns the path at which a session may be written or deleted, and creates its folder. Fails if a named file
+    /// contains anything other than a session.
     pub(crate) fn prepare(&self) -> Result<&Path, Failure> {
         let (Self::Named(path) | Self::Usual(Some(path))) = self else {
             return Err(Failure::Usage(

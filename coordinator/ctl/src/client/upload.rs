@@ -1,5 +1,5 @@
-//! A request's body that tells when the connection last took some of it, so that a timeout measures silence and not the length of the
-//! upload. reqwest's own timeouts, `read_timeout` too, run while the body is sent.
+//! A request body that reports its progress, so that a timeout can measure idle time instead of the duration of the
+//! upload. reqwest's own timeouts, even `read_timeout`, keep running while the body is sent.
 
 use std::{
     convert::Infallible,
@@ -12,10 +12,10 @@ use bytes::Bytes;
 use hyper::body::{Body, Frame, SizeHint};
 use tokio::{sync::watch, time::timeout};
 
-/// One TLS record, which takes 8 s at 16 kbit/s.
+/// The size of a chunk: one TLS record, which takes 8 s at 16 kbit/s.
 const CHUNK_BYTES: usize = 16 * 1024;
 
-/// The progress of one request.
+/// Tracks the progress of one request's body.
 pub(crate) struct Upload {
     taken: watch::Sender<()>,
 }
@@ -39,7 +39,7 @@ impl Upload {
         })
     }
 
-    /// Waits for the request's answer; `None` once `silence` has passed since the last chunk of the body was taken.
+    /// Awaits `answer`. Returns `None` once `silence` has passed since the connection last took a chunk of the body.
     pub(crate) async fn timeout<T>(&self, silence: Duration, answer: impl Future<Output = T>) -> Option<T> {
         let (mut answer, mut taken) = (pin!(answer), self.taken.subscribe());
         loop {
@@ -84,7 +84,7 @@ mod tests {
 
     const SILENCE: Duration = Duration::from_millis(50);
 
-    /// Takes so many chunks, each in time.
+    /// Reads `chunks` chunks of the body, each within the timeout.
     async fn take(mut body: reqwest::Body, chunks: usize) -> Vec<u8> {
         let mut taken = Vec::new();
         for _ in 0..chunks {

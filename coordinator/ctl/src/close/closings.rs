@@ -1,4 +1,5 @@
-//! `parikshactl exam close|exception|adopt|take-back|verify`: an exam's answer sheets, and the board's copy of them.
+//! `parikshactl exam close|exception|adopt|take-back|verify`: the commands for an exam's answer sheets, and for the
+//! board's copy of them.
 
 mod arguments;
 mod differences;
@@ -62,12 +63,12 @@ pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Outpu
     }
 }
 
-/// Asks no centre.
+/// Verifies the board's folder or an observer's file offline, and prints the result.
 pub(crate) fn verify(path: &Path, output: &Output) -> Result<(), Failure> {
     output.show(&folder::verify(path)?, view::verified)
 }
 
-/// Before anything is approved, because that cannot be undone.
+/// Fails if `out` exists but is not a folder. Call it before approving, because an approval cannot be undone.
 pub(crate) fn check_folder(out: Option<&Path>) -> Result<(), Failure> {
     match out.filter(|path| path.exists() && !path.is_dir()) {
         Some(path) => Err(Failure::Other(format!(
@@ -120,7 +121,8 @@ async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Resu
         .await;
     }
     if let Some(why) = preview.refusal {
-        // A planned resit must not keep the board from its copy of what is signed.
+        // Still write the editions that are already signed. A refusal, for example because a resit is planned, must not
+        // keep the board from getting its copy.
         if let Some(out) = out.filter(|_| !editions.is_empty()) {
             download::write_folder(exam, &editions, out, client, output).await?;
         }

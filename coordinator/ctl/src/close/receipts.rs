@@ -1,4 +1,5 @@
-//! `parikshactl receipt`: is a receipt genuine (offline, by anyone), and does the centre hold and score what it says.
+//! `parikshactl receipt` checks that a receipt is genuine, which anyone can do offline, and that the centre has stored
+//! and scored its answers.
 
 use std::path::Path;
 
@@ -13,10 +14,10 @@ use serde::Deserialize;
 
 use crate::{client::Client, failure::Failure, output::Output};
 
-/// No receipt is longer.
+/// The maximum size of a receipt file.
 const RECEIPT_BYTES_MAX: u64 = 64 * 1024;
 
-/// A receipt alone, or in the answer to a submission, as the page keeps it.
+/// A receipt file: either the bare receipt, or the whole response to a submission, as the exam page saves it.
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum ReceiptFile {
@@ -24,7 +25,7 @@ enum ReceiptFile {
     Within { receipt: ReceiptForm },
 }
 
-/// Offline: needs no context and no network.
+/// Verifies a receipt's signatures against the cluster's public key. It needs no context file and no network.
 pub(crate) fn verify(file: &Path, cluster_key: &str, output: &Output) -> Result<(), Failure> {
     let cluster = cluster_of(cluster_key)?;
     let form = read(file)?;
@@ -68,7 +69,7 @@ pub(crate) fn verify(file: &Path, cluster_key: &str, output: &Output) -> Result<
     })
 }
 
-/// Asks the centre.
+/// Asks the centre whether it has stored and scored the receipt's answers. Fails if they differ.
 pub(crate) async fn check(file: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
     let form = read(file)?;
     let sitting = signed(&form)?.receipt.attempt.sitting;

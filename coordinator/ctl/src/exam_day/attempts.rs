@@ -1,4 +1,4 @@
-//! `parikshactl attempt`: merged attempts, one JSON object a line, as they come; and opening one again.
+//! `parikshactl attempt` streams a sitting's merged attempts as one JSON object per line, and reopens an attempt.
 
 use clap::Subcommand;
 use ops_api::{

@@ -1,4 +1,4 @@
-//! `parikshactl case`: what the halls report, and what the board decides about it.
+//! `parikshactl case` shows the cases that the halls report, and records the board's decisions on them.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +26,7 @@ use crate::{
     times,
 };
 
-/// Of a text in the list. `case show` has all of it.
+/// The length to which a case's text is truncated in the list. `case show` prints all of it.
 const LISTED_CHARS_MAX: usize = 60;
 
 #[derive(Debug, Subcommand)]
@@ -250,7 +250,7 @@ fn status(case: &Case) -> String {
     }
 }
 
-/// What people wrote is quoted, so that it cannot pass for a line of ours.
+/// Formats a case. Text that people wrote is quoted, so that it cannot be mistaken for the program's own output.
 fn shown(case: &Case) -> String {
     let (at, by) = (times::shown(case.at), &case.by);
     let mut lines = vec![

@@ -1,4 +1,4 @@
-//! `parikshactl incident`: what happened at nodes and to logs.
+//! `parikshactl incident` lists and acknowledges the incidents at nodes and in logs.
 
 use clap::Subcommand;
 use ops_api::{

@@ -21,7 +21,8 @@ pub(crate) async fn run(district: Option<String>, client: &Client, output: &Outp
     }
 }
 
-/// For several districts, each gap takes a line for each district. For one, it takes a line for each venue.
+/// Formats the report, grouped by what is lacking. Each group has a line per district, or a line per venue if the
+/// report covers only one district.
 fn text(report: &ReadinessReport) -> String {
     let row = |one: &DistrictReadiness| {
         let contacts = one

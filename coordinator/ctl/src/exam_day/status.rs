@@ -62,7 +62,7 @@ fn backups(status: &Status) -> String {
     lines.collect::<Vec<_>>().concat()
 }
 
-/// One line for all venues with their own nodes. The alarms name those in trouble.
+/// Summarises all venues that have their own nodes in one line. The alarms name any that are in trouble.
 fn venues(districts: &[DistrictStatus]) -> String {
     let venues: Vec<_> = districts.iter().flat_map(|district| &district.venues).collect();
     if venues.is_empty() {
@@ -85,7 +85,7 @@ fn venues(districts: &[DistrictStatus]) -> String {
     )
 }
 
-/// A line for each sitting, over all its districts.
+/// Formats a line for each sitting, with its counts summed over all districts.
 fn sittings(rows: &[SittingAttendance]) -> String {
     let lines = rows
         .chunk_by(|one, next| one.sitting == next.sitting)
@@ -104,7 +104,8 @@ fn sittings(rows: &[SittingAttendance]) -> String {
     lines.collect()
 }
 
-/// A line for each sitting that has ended and is not delivered from everywhere. The table counts only the answers that nodes have reported.
+/// Formats a line for each sitting that has ended but has not been delivered by every site. The districts' table cannot
+/// show that, because it counts only the answers that nodes have reported.
 fn outstanding(sites: &[OutstandingSite]) -> String {
     let lines = sites
         .chunk_by(|one, next| one.sitting == next.sitting)
@@ -134,7 +135,7 @@ fn outstanding(sites: &[OutstandingSite]) -> String {
     lines.collect()
 }
 
-/// A line for each node whose line does not keep up.
+/// Formats a line for each node whose connection is too slow for its answers.
 fn slow_lines(districts: &[DistrictStatus]) -> String {
     let nodes = districts.iter().flat_map(|district| &district.nodes);
     let lines = nodes.filter_map(|node| {
@@ -150,7 +151,7 @@ fn slow_lines(districts: &[DistrictStatus]) -> String {
     lines.collect()
 }
 
-/// A line for each reason why a node is not ready.
+/// Formats a line for each reason why a node is not ready.
 fn not_ready(districts: &[DistrictStatus]) -> String {
     let nodes = districts.iter().flat_map(|district| &district.nodes);
     let lines = nodes.flat_map(|node| {
@@ -222,7 +223,8 @@ fn last_heard(node: &NodeStatus) -> String {
     }
 }
 
-/// Neither a district nor a venue is cut off while one of its nodes is heard.
+/// Formats a district's WAN column. A district or a venue does not count as cut off while any of its nodes is
+/// connected.
 fn district_wan(district: &DistrictStatus) -> String {
     let connected = |nodes: &[NodeStatus]| nodes.iter().filter(|node| node.wan == Wan::Connected).count();
     let own = match (district.wan, connected(&district.nodes)) {

@@ -1,4 +1,5 @@
-//! Files that hold one secret. An officer's secret is made on their own machine, and only its hash leaves it.
+//! Files that contain a single secret. An officer's secret is generated on their own machine, and only its hash leaves
+//! that machine.
 
 use std::{
     fs::OpenOptions,
@@ -12,10 +13,10 @@ use serde::Serialize;
 
 use crate::{failure::Failure, output::Output};
 
-/// A token's file is not longer.
+/// The maximum size of a token file.
 const FILE_BYTES_MAX: u64 = 1024;
 
-/// What is printed: nothing of it is secret.
+/// The result of `officer secret`, as it is printed. None of it is secret.
 #[derive(Serialize)]
 struct NewSecret<'a> {
     file: &'a Path,
@@ -23,7 +24,7 @@ struct NewSecret<'a> {
     fingerprint: String,
 }
 
-/// Writes a new secret for its owner alone, never over another file, and prints its hash.
+/// Writes a new secret to a file that only its owner can read, and prints its hash. It never overwrites a file.
 pub(crate) fn make(path: &Path, output: &Output) -> Result<(), Failure> {
     let secret = new_officer_secret();
     let failed = |error| Failure::file(path, &error);
@@ -56,7 +57,7 @@ pub(crate) fn make(path: &Path, output: &Output) -> Result<(), Failure> {
     output.show(&made, |made| made.secret_hash.clone())
 }
 
-/// Reads a token or a session. `what` ends the sentence "FILE does not hold".
+/// Reads a token or a session from a file. `what` completes the error message "FILE does not hold".
 pub(crate) fn read(path: &Path, what: &str) -> Result<String, Failure> {
     let failed = |error| Failure::file(path, &error);
     let is_short = std::fs::metadata(path).map_err(failed)?.len() <= FILE_BYTES_MAX;

@@ -1,24 +1,24 @@
-//! The files of a folder in a fixed order, within bounds. Symbolic links are never followed: what lies outside the folder
-//! is not part of what somebody hands in.
+//! Lists the files below a folder in sorted order, with limits on their number and depth. Symbolic links are never
+//! followed, because anything outside the folder is not part of the submission.
 
 use std::path::{Path, PathBuf};
 
 use crate::failure::Failure;
 
-/// Files and folders of one check.
+/// The maximum number of entries in one walk.
 const ENTRIES_MAX: usize = 5_000;
-/// Folders within each other.
+/// The maximum nesting depth of folders.
 const DEPTH_MAX: usize = 16;
 
-/// Anything below the folder that is not a folder itself.
+/// A file, symbolic link or other entry that is not a folder.
 #[derive(Debug)]
 pub(crate) struct Entry {
     pub(crate) path: PathBuf,
-    /// Why it is not opened, where it is not.
+    /// Why the entry must be skipped, or `None` for a regular file.
     pub(crate) skip_reason: Option<&'static str>,
 }
 
-/// The file itself, or everything below a folder, sorted by path.
+/// Returns everything below the folder `path`, sorted by path. If `path` is a file, returns just that.
 pub(crate) fn entries(path: &Path) -> Result<Vec<Entry>, Failure> {
     let mut found = Vec::new();
     let meta = std::fs::metadata(path).map_err(|error| Failure::file(path, &error))?;

@@ -1,5 +1,6 @@
-//! `parikshactl capacity`: what a number of candidates takes, with every assumption. Given that number it asks nobody, and so works before
-//! there is a cluster. Without it, it plans for the seats of the imported venues.
+//! `parikshactl capacity` estimates the resources for a number of candidates, and lists every assumption. With
+//! `--candidates` it works offline, even before a cluster exists. Without it, it plans for the seats of the imported
+//! venues.
 
 mod parameters;
 mod plan;
@@ -47,7 +48,7 @@ pub(crate) struct Flags {
 }
 
 impl Flags {
-    /// `None` where the centre must be asked for its venues.
+    /// Returns the exam size given by the flags, or `None` if it must be derived from the centre's venues.
     pub(crate) fn need(self) -> Option<Need> {
         Some(Need {
             candidates: self.candidates?,
@@ -84,7 +85,7 @@ pub(crate) async fn run_on_venues(flags: Flags, client: &Client, output: &Output
         venues: Some(seats.len() as u64),
         items: flags.items,
         largest: seats.iter().copied().max(),
-        // Spare seats may outnumber those who registered.
+        // `candidates` counts all seats, which may outnumber the registered candidates.
         registered: flags.registered.map(|registered| registered.max(candidates)),
     };
     output.show(&plan_for_seats(need, &seats), text)
@@ -212,7 +213,7 @@ fn assumptions(plan: &Plan) -> String {
     table(&["what it stands on", "", "unit", "source", "why"], rows)
 }
 
-/// Rounds up, like [`tenth`]: a need of 0.4 Mbit/s must not read as none.
+/// Formats a value rounded up, as [`tenth`] does, so that a need of 0.4 Mbit/s does not appear as 0.
 fn whole(value: f64) -> String {
     format!("{:.0}", value.ceil())
 }

@@ -42,7 +42,7 @@ pub(crate) async fn run(command: ClockCommand, client: &Client, output: &Output)
         });
     };
     let at = at.map(|at| match at.resolve_ms(installation.machine_time) {
-        // In the evening, a clock that is ahead shows the next day already.
+        // In the evening, a clock that is ahead may already show the next day, so the time of day means the day before.
         ms if matches!(at, Moment::OfDay(_)) && ms > installation.machine_time + HALF_DAY_MS => {
             ms - 2 * HALF_DAY_MS
         }

@@ -1,4 +1,4 @@
-//! `parikshactl cluster`: who the cluster is, how people find it, and strict mode.
+//! `parikshactl cluster` prints the cluster's identity or its context file, and switches strict mode.
 
 use ops_api::{
     access::accounts::{ListAccounts, SetStrict, Strict},

@@ -1,4 +1,4 @@
-//! `parikshactl district`.
+//! `parikshactl district` adds, renames and lists districts, and writes their bundles.
 
 pub(crate) mod bundle;
 

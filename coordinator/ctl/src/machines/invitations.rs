@@ -1,5 +1,5 @@
-//! `parikshactl node invite`, `coordinator invite` and their `replace`: a token with all that `setup` cannot find out, to be pasted or
-//! carried on a stick.
+//! `parikshactl node invite`, `coordinator invite` and their `replace` variants. An invitation is a join token plus
+//! everything that `setup` cannot find out by itself. It is pasted, or carried on a USB drive.
 
 use std::{
     fs,
@@ -76,7 +76,8 @@ pub(crate) async fn node(
     let made = client.call(InviteNode { body: asked.clone() }).await?;
     let invitation = invitation(&made, options.host, client).await?;
     show(&made, &invitation, "sudo pariksha-node setup", output)?;
-    // The LAN CA certifies bare addresses too. Main servers up to 0.5.0 do not know the question.
+    // A LAN CA certifies bare addresses too, so no warning is needed if there is one. Centres up to 0.5.0 do not have
+    // `GetLan`.
     if invitation.host.is_none()
         && client
             .call(GetLan {})
@@ -176,7 +177,7 @@ fn put_on_stick(folder: &Path, node: &str, invitation: &str, output: &Output) ->
     Ok(())
 }
 
-/// The new machine gets the old one's name, district, venue and host name.
+/// Removes a node and invites its replacement, which gets the old node's name, district, venue and host name.
 pub(crate) async fn replace_node(
     name: &str,
     undelivered: bool,
@@ -258,7 +259,8 @@ pub(crate) async fn coordinator(
 }
 
 impl InviteOptions {
-    /// Does what may fail before anything is changed at the centre. Gives the folder on the stick.
+    /// Validates the options and prepares the USB drive, so that a failure comes before anything changes at the centre.
+    /// Returns the folder on the drive, if `--stick` was given.
     fn prepare(&self) -> Result<Option<PathBuf>, Failure> {
         if let Some(host) = &self.host
             && link::web::name_in(&format!("https://{host}")) != Some(host.to_lowercase())
@@ -278,7 +280,7 @@ impl InviteOptions {
                     "--package {name} is not the package pariksha-node"
                 )));
             }
-            // Read first: it may be the one that lies there already.
+            // Read the package before writing, because it may already be the file on the drive.
             let bytes = fs::read(package).map_err(|error| Failure::file(package, &error))?;
             let copy = folder.join(package.file_name().unwrap_or_default());
             store::whole_file::replace_public(&copy, &bytes).map_err(|error| Failure::file(&copy, &error))?;
@@ -297,7 +299,7 @@ async fn invitation(
         .map_err(|_| Failure::Other("the main server's token cannot be read".into()))
 }
 
-/// The invitation alone on stdout, so that it can be piped.
+/// Prints only the invitation on stdout, so that it can be piped. The instructions go to stderr.
 fn show(
     made: &JoinTokenMade,
     invitation: &Invitation,

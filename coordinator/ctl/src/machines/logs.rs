@@ -1,4 +1,4 @@
-//! `parikshactl log`: the nodes' logs as the centre holds them, for the auditor.
+//! `parikshactl log` gives auditors the centre's copies of the nodes' logs, and imports exported logs.
 
 pub(crate) mod import;
 
@@ -117,7 +117,7 @@ async fn signed_list(
     })
 }
 
-/// Writes an answer to a new file; says its length.
+/// Streams a response into a new file, and returns its length in bytes.
 async fn write(response: &mut reqwest::Response, out: &Path, output: &Output) -> Result<usize, Failure> {
     let mut file = NewFile::create(out)?;
     let mut bytes = 0;

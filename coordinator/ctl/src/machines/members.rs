@@ -200,7 +200,7 @@ pub(crate) async fn upgrade(
     })
 }
 
-/// The coordinators as a table; also part of `status`.
+/// Formats the coordinators as a table. `status` uses it too.
 pub(crate) fn coordinators(rows: &[CoordinatorRow]) -> String {
     table(
         &["id", "state", "role", "applied", "link", "ops", "certificate"],
@@ -224,7 +224,7 @@ pub(crate) fn coordinators(rows: &[CoordinatorRow]) -> String {
     )
 }
 
-/// The token alone on stdout, so that it can be piped.
+/// Prints only the token on stdout, so that it can be piped. The details go to stderr.
 fn show_token(made: &JoinTokenMade, output: &Output) -> Result<(), Failure> {
     output.show(made, |made| made.token.clone())?;
     output.note(&format!(

@@ -1,4 +1,4 @@
-//! `parikshactl ca` and `node renew`, and how a context learns of a new CA.
+//! `parikshactl ca` and `node renew`, and the update of a context file to a new CA.
 
 use std::path::{Path, PathBuf};
 
@@ -99,7 +99,7 @@ fn text(state: &CaState) -> String {
     )
 }
 
-/// How long a certificate lasts, for a table.
+/// Formats a certificate's remaining days for a table.
 pub(crate) fn days(left: Option<i64>) -> String {
     match left {
         None => "?".into(),
@@ -136,7 +136,8 @@ fn write(path: &Path, beginning: &str, text: &str) -> Result<(), Failure> {
     file.finish()
 }
 
-/// Whom a context should trust that trusts `held`. What cannot be learnt now is learnt with the next command.
+/// Returns the CA certificates that a context should trust, given that it now trusts `held`. If the centre cannot be
+/// asked, returns `held`, and the next command tries again.
 pub(crate) async fn to_trust(client: &Client, held: &str) -> String {
     let now = Trusted { ca: held.to_owned() };
     if client

@@ -1,5 +1,5 @@
-//! `parikshactl web`: certificates that the halls' browsers trust. Each node's signing request is answered by an ACME client, by a web CA in
-//! a folder, or by hand; the centre sends the answer to the node.
+//! `parikshactl web` manages the certificates that the halls' browsers trust. Each node's signing request is signed
+//! through an ACME client, by a web CA in a folder, or by hand. The centre then sends the certificate to the node.
 
 use std::{
     fs,
@@ -28,10 +28,11 @@ use crate::{
 const CA_CERTIFICATE: &str = "web-ca.crt";
 const CA_KEY: &str = "web-ca.key";
 
-/// With the 30 days before its making, a certificate stays under the 398 days that some browsers take at most.
+/// The lifetime of a certificate from the web CA. Including the 30 days by which it is backdated, it stays under the
+/// 398 days that some browsers accept at most.
 const LASTS: Duration = Duration::from_hours(365 * 24);
 
-/// The new certificates that Let's Encrypt issues for one registered domain in seven days.
+/// The number of new certificates that Let's Encrypt issues for one registered domain in seven days.
 const PUBLIC_A_WEEK: usize = 50;
 
 /// Certificates for browsers.
@@ -96,7 +97,7 @@ pub(crate) async fn run(command: WebCommand, client: &Client, output: &Output) -
                 ));
             }
             let mut failures = Vec::new();
-            // One that fails keeps no other from getting its own.
+            // Continue after a failure, so that the other nodes still get their certificates.
             for row in wanted {
                 let chain = request_of(row).and_then(|request| match &ca {
                     Some(ca) => ca.issue(request, Validity::lasting(now(), LASTS)).map_err(other),
@@ -113,7 +114,7 @@ pub(crate) async fn run(command: WebCommand, client: &Client, output: &Output) -
             }
             output.show(&client.call(ListWebCertificates {}).await?, |rows| text(rows))
         }
-        // Answered before a client is made.
+        // This is handled by `run_offline`.
         WebCommand::Ca { .. } => Ok(()),
     }
 }
@@ -167,7 +168,8 @@ fn by_hook(hook: &str, row: &WebRow, request: &str) -> Result<String, Failure> {
     read(&chain).map_err(|_| Failure::Other("the hook wrote nothing to $PARIKSHA_CHAIN".into()))
 }
 
-/// Only certificates leave this machine, whatever else the file has.
+/// Uploads the certificates in `pem` for a node. Anything else in it, such as a private key, does not leave this
+/// machine.
 async fn put(node: &str, pem: &str, client: &Client) -> Result<WebRow, Failure> {
     let chain = link::web::certificates_in(pem).map_err(other)?;
     client

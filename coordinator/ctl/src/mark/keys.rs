@@ -1,4 +1,4 @@
-//! `paper key correct`: shows what a correction means before it takes effect.
+//! `parikshactl paper key correct` previews the effect of a key correction, and then approves it.
 
 use import::mapping::ColumnMapping;
 use ops_api::{
@@ -10,7 +10,7 @@ use protocol::wording::and_more;
 
 use crate::{access::approver::Approver, client::Client, failure::Failure, output::Output};
 
-/// Candidates of a sitting that a person is shown; `--json` has more.
+/// The maximum number of candidates listed for each sitting. `--json` prints more.
 const NAMED_MAX: usize = 20;
 
 pub(crate) async fn correct(
@@ -73,7 +73,7 @@ fn correction(corrected: &KeyCorrected) -> String {
     )
 }
 
-/// The command that scores a sitting as the board last did.
+/// Returns the command that scores a sitting again with the options that the board last used.
 fn score_command(again: &ScoreAgain) -> String {
     let late = if again.count_late { " --count-late" } else { "" };
     format!("  parikshactl result score {}{late}", again.sitting)
@@ -103,7 +103,7 @@ fn key_change(change: &KeyChange) -> String {
     )
 }
 
-/// Who gains and loses in one sitting.
+/// Formats who gains and loses marks in one sitting.
 fn key_effect(effect: &KeyEffect) -> String {
     let KeyEffect {
         sitting,
@@ -140,7 +140,7 @@ fn key_effect(effect: &KeyEffect) -> String {
     lines.join("\n")
 }
 
-/// One candidate's total before and after.
+/// Formats one candidate's total before and after a change.
 pub(crate) fn marks_change(change: &MarksChange) -> String {
     let from = change.from.as_deref().unwrap_or("none");
     let why = match change.why.as_str() {

@@ -1,4 +1,4 @@
-//! `parikshactl marks`: scripts for markers, marks back from them, how far the marking is.
+//! `parikshactl marks` exports scripts for markers, imports their marks, and shows the progress of marking.
 
 use std::path::{Path, PathBuf};
 
@@ -201,12 +201,12 @@ async fn export(
     }
 }
 
-/// A marker's file as it is sent.
+/// Reads a marker's file, and reduces it to the columns that are uploaded.
 fn read(file: &Path) -> Result<Upload, Failure> {
     Ok(without_responses(&read_input(file)?)?.into())
 }
 
-/// Writes a long answer into a file or to stdout.
+/// Streams a download into the file `out`, or to stdout.
 pub(crate) async fn save(
     request: impl Operation<Output = Download>,
     out: Option<&Path>,
@@ -217,7 +217,7 @@ pub(crate) async fn save(
     save_response(response, out, output).await
 }
 
-/// The second half of [`save`], for a caller who reads the response's headers.
+/// Like [`save`], for a caller that has made the request itself to read the response's headers.
 pub(crate) async fn save_response(
     mut response: reqwest::Response,
     out: Option<&Path>,
@@ -242,7 +242,7 @@ pub(crate) async fn save_response(
     Ok(())
 }
 
-/// Writes the scripts into a workbook for reading, with their question if the centre gives it.
+/// Writes the scripts into a workbook for the marker, including the question if the centre provides it.
 async fn save_workbook(
     request: ExportScripts,
     out: &Path,
@@ -316,7 +316,7 @@ async fn withdraw(request: WithdrawMarks, client: &Client, output: &Output) -> R
     })
 }
 
-/// Further lines that name each changed mark under a heading; nothing if there is none.
+/// Formats the changed marks as extra lines under `heading`. Returns an empty string if there are none.
 fn changes(heading: &str, changed: &[ChangedMark]) -> String {
     if changed.is_empty() {
         return String::new();
@@ -331,7 +331,8 @@ fn changes(heading: &str, changed: &[ChangedMark]) -> String {
     format!("\n{heading}:\n{}", lines.join("\n"))
 }
 
-/// What the centre needs of the file: neither the responses nor what else a marker wrote beside them.
+/// Rewrites a marker's file with only the columns that the centre needs, dropping the responses and any notes that the
+/// marker added.
 fn without_responses(file: &[u8]) -> Result<Vec<u8>, Failure> {
     let scripts = marks::read(file)
         .map_err(|errors| Failure::input("the file has errors; nothing was taken", errors))?;

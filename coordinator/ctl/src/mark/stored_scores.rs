@@ -1,4 +1,4 @@
-//! `parikshactl result`: score, export, compare, analyse, reconcile.
+//! `parikshactl result` scores a sitting, and exports, compares, analyses and reconciles its stored scores.
 
 mod analysis;
 mod arguments;
@@ -29,7 +29,7 @@ use crate::{
     table_file,
 };
 
-/// Candidates with other marks that a person is shown; `--json` has more.
+/// The maximum number of candidates with changed marks that are listed. `--json` prints more.
 const CHANGES_SHOWN_MAX: usize = 20;
 
 pub(crate) async fn run(command: ResultCommand, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -209,7 +209,7 @@ fn tallied(scored: &Scored) -> String {
     text
 }
 
-/// The results alone, into a file or to stdout.
+/// Exports only the results table, into a file or to stdout.
 async fn one_table(options: &ExportOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let format = match options.format {
         Some(ExportFormat::Json) => "json",
@@ -242,7 +242,7 @@ async fn reconcile(sitting: SittingId, client: &Client, output: &Output) -> Resu
         .spin("reconciling", client.call(Reconcile { sitting }))
         .await?;
     output.show(&report, text)?;
-    // The report itself lists what is open or missing.
+    // Drop the warnings about open and unregistered attempts, because the report already lists those.
     let mut shown = report.warnings.clone();
     shown.retain(|warning| !matches!(warning.kind, WarningKind::Open | WarningKind::Unregistered));
     warnings::show(

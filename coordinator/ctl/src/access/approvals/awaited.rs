@@ -1,5 +1,6 @@
-//! In an exam, the centre turns some older commands into requests. Their results have no place to say so, so it answers with a problem.
-//! That is a first approval and no failure.
+//! Handles the `awaits-approval` problem. In an exam, the centre turns some older commands into requests for approval.
+//! Their result types cannot express that, so the centre responds with this problem, which means a first approval and
+//! not a failure.
 
 use ops_api::{ActKind, Awaited, ProblemBody};
 use serde_json::{Value, json};
@@ -9,7 +10,8 @@ use crate::{failure::Failure, output::Output};
 const AWAITS_APPROVAL: &str = "urn:pariksha:problem:awaits-approval";
 const ID_DIGITS: usize = 10;
 
-/// Prints the requests that a command has become. Any other failure stays one.
+/// If `failure` means that the command now awaits approval, prints the resulting requests and succeeds. Otherwise
+/// returns `failure`.
 pub(crate) fn show_if_first(failure: Failure, output: &Output) -> Result<(), Failure> {
     let awaited = match failure {
         Failure::Refused(problem) if problem.kind == AWAITS_APPROVAL => awaited(*problem),

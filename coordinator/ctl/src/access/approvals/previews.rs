@@ -1,4 +1,5 @@
-//! The view of each act's preview. Both officers read it through this one match.
+//! Renders the preview of each kind of act. The first and the second officer both see it through this one
+//! implementation.
 
 use ops_api::access::approvals::ActPreview;
 
@@ -32,7 +33,7 @@ impl View for ActPreview {
 
     fn warn(&self, output: &Output) {
         match self {
-            // A person has read these in the text.
+            // Without `--json`, these warnings are already part of the preview's text.
             Self::Change(preview) if output.is_json() => {
                 for warning in &preview.warnings {
                     output.warn(&warning.text);

@@ -1,4 +1,4 @@
-//! The commands of `parikshactl exam` from the closing on, as they are typed.
+//! The arguments of the `parikshactl exam` subcommands for a closing and its exceptions.
 
 use std::path::PathBuf;
 

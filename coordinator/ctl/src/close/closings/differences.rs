@@ -1,4 +1,4 @@
-//! The changes during an exam, as the lines of the preview of a closing or an exception.
+//! Formats the changes made during an exam, for the preview of a closing or an exception.
 
 use ops_api::close::differences::{DifferenceRow, Differences, FieldChange};
 use papers::plural::counted;
@@ -6,7 +6,7 @@ use protocol::wording::first_few;
 
 use crate::{output::printable, times};
 
-/// A larger group of routine changes gets one line.
+/// A group with more routine changes than this is summarised in one line.
 const SHOWN_MAX: usize = 10;
 
 pub(super) fn lines(found: &Differences) -> Vec<String> {

@@ -1,4 +1,5 @@
-//! Writes the board's folder. A file gets its name only once it fits the signed root, and one that is there is checked and never replaced.
+//! Downloads the board's folder. A file gets its final name only after it is verified against the signed root. An
+//! existing file is verified, and never overwritten.
 
 use std::{io::Write, path::Path};
 
@@ -17,7 +18,7 @@ use crate::{
     output::Output,
 };
 
-/// Where one edition's files come from.
+/// One edition to download, with the client to use and the target folder.
 struct Source<'a> {
     client: &'a Client,
     exam: &'a str,
@@ -64,7 +65,8 @@ pub(super) async fn write_folder(
     Ok(())
 }
 
-/// For an auditor's set: the exam's first editions, which must have these roots.
+/// Downloads the exam's first editions without the candidates' names, for an auditor's set. The editions must have
+/// these `roots`.
 pub(crate) async fn write_without_names(
     exam: &str,
     roots: &[Hash],
@@ -157,7 +159,7 @@ impl Source<'_> {
         Ok(checked)
     }
 
-    /// Into a file of mode 0600, which is deleted unless it gets a name.
+    /// Downloads `file` into a temporary file with mode 0600, which is deleted unless the caller persists it.
     async fn fetch(&self, file: &str) -> Result<NamedTempFile, Failure> {
         let failed = |error| Failure::file(self.folder, &error);
         let mut fetched = NamedTempFile::with_prefix_in(format!(".{}-{file}-", self.number), self.folder)

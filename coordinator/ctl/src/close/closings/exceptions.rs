@@ -1,4 +1,5 @@
-//! `parikshactl exam exception`: what does not count in a closed exam, and admitting it.
+//! `parikshactl exam exception` lists the answers that do not count in a closed exam, and admits them or changes
+//! candidates' details.
 
 use ops_api::close::closings::{
     Admit, AdmitException, Arrivals, EditionRow, ListArrivals, NewDetails, NewException, PreviewException,
@@ -68,7 +69,7 @@ async fn add(options: &AddOptions, client: &Client, output: &Output) -> Result<(
     outcome::sign(exam, (approval, preview), options.out.as_deref(), client, output).await
 }
 
-/// The command line has exactly one of these.
+/// Builds what the exception admits. clap ensures that exactly one flag of the group `admit` is given.
 fn admit(options: &AddOptions) -> Result<Admit, Failure> {
     Ok(if let Some(district) = &options.logs {
         Admit::Logs(district.clone())

@@ -1,4 +1,5 @@
-//! The board's copy of an exam's editions, and all that can be checked of it without the centre. `docs/reference/closing.md` has the formats.
+//! The board's folder with an exam's editions, and its offline verification. `docs/reference/closing.md` describes the
+//! formats.
 
 use std::{
     collections::BTreeMap,
@@ -18,7 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::failure::Failure;
 
-/// Far above a manifest that names every log and 40,000 candidates.
+/// The maximum size of an observer's file. It is far above that of a manifest with every log and 40,000 candidates.
 pub(crate) const PROOF_BYTES_MAX: u64 = 32 * 1024 * 1024;
 
 pub(crate) const PROOF_ENDING: &str = ".tlog-proof";
@@ -26,7 +27,7 @@ pub(crate) const SHEETS_ENDING: &str = "-sheets.jsonl";
 pub(crate) const NAMES_ENDING: &str = "-names.jsonl";
 pub(crate) const DIFFERENCES_ENDING: &str = "-differences.jsonl";
 
-/// Where the files of one edition lie.
+/// The paths of one edition's files.
 pub(super) struct Paths {
     pub(super) proof: PathBuf,
     pub(super) sheets: PathBuf,
@@ -34,13 +35,13 @@ pub(super) struct Paths {
     pub(super) differences: PathBuf,
 }
 
-/// An observer's file that is signed by the key which it names.
+/// An observer's file whose signature has been verified against the key that the file itself names.
 pub(crate) struct Signed {
     pub(super) text: String,
     pub(crate) proof: Proof,
 }
 
-/// What the root says of one sheet's name.
+/// The fields of a signed answer sheet that bind it to a line of the names file.
 #[derive(Deserialize)]
 pub(super) struct NameHash {
     candidate: CandidateId,
@@ -55,14 +56,14 @@ pub(super) struct Verified {
     pub(super) board: String,
     pub(super) key: String,
     pub(super) editions: Vec<VerifiedEdition>,
-    /// What these files cannot show.
+    /// Descriptions of what could not be checked from these files.
     pub(super) unchecked: Vec<String>,
 }
 
 #[derive(Debug, Serialize)]
 pub(super) struct VerifiedEdition {
     pub(super) number: u32,
-    /// `None` for a closing.
+    /// The reason for an exception, or `None` for a closing.
     pub(super) reason: Option<String>,
     pub(super) by: String,
     pub(super) at: i64,
@@ -74,7 +75,7 @@ pub(super) struct VerifiedEdition {
     pub(super) undelivered: Vec<exams::edition::UndeliveredSite>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) differences: Option<Summary>,
-    /// What its manifest says differently from the edition before it.
+    /// How this edition's manifest differs from the previous edition's.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) changes: Vec<String>,
     #[serde(skip)]
@@ -96,7 +97,7 @@ impl Paths {
 }
 
 impl VerifiedEdition {
-    /// What the observer's file alone shows.
+    /// Builds the row from the observer's file alone, with sheets and names not yet checked.
     fn of(Proof { manifest, root, .. }: &Proof) -> Self {
         let edition = &manifest.edition;
         Self {
@@ -131,7 +132,8 @@ impl Signed {
     }
 }
 
-/// One observer's file, or all those of a folder: an unbroken chain from edition 1 on, under one key. Never empty.
+/// Reads one observer's file, or all such files in a folder. A folder's editions must form an unbroken chain from
+/// edition 1, under one key. The result is never empty.
 pub(crate) fn read_proofs(path: &Path) -> Result<Vec<Signed>, Failure> {
     if !path.is_dir() {
         return Ok(vec![Signed::read(path)?]);
@@ -142,7 +144,8 @@ pub(crate) fn read_proofs(path: &Path) -> Result<Vec<Signed>, Failure> {
         .iter()
         .map(|entry| entry.file_name().to_string_lossy().into_owned())
         .collect();
-    // By the number that is signed, so that an observer's copy under any name is compared too. A Mac leaves `._NAME` on a stick.
+    // Index by the signed number, so that an observer's copy under any file name is compared too. Skip hidden files,
+    // because a Mac leaves `._NAME` files on a USB drive.
     let mut by_number = BTreeMap::<u32, Signed>::new();
     for name in names
         .iter()
@@ -218,7 +221,7 @@ fn manifest_changes(all: &[Signed], one: &Signed) -> Vec<String> {
     })
 }
 
-/// Checks all that is there, and says what is not.
+/// Verifies all files that are present at `path`, and lists what could not be checked.
 pub(super) fn verify(path: &Path) -> Result<Verified, Failure> {
     let all = read_proofs(path)?;
     let (mut editions, mut unchecked) = (Vec::new(), Vec::new());
@@ -307,7 +310,7 @@ pub(super) fn check_differences(summary: &Summary, path: &Path) -> Result<Vec<u8
     Ok(list)
 }
 
-/// Checks that a file has exactly the names of these sheets, in their order.
+/// Checks that a names file has exactly the names that `hashes` commit to, in the same order.
 pub(super) fn check_names(hashes: &[NameHash], path: &Path) -> Result<(), Failure> {
     let mut lines = lines(path)?;
     for NameHash { candidate, name_hash } in hashes {
@@ -328,7 +331,7 @@ pub(super) fn check_names(hashes: &[NameHash], path: &Path) -> Result<(), Failur
     }
 }
 
-/// The lines that are not empty, without their line ends of either kind.
+/// Iterates over a file's non-empty lines, without their LF or CRLF endings.
 pub(super) fn lines(path: &Path) -> Result<impl Iterator<Item = Result<Vec<u8>, Failure>>, Failure> {
     let file = File::open(path).map_err(|error| Failure::file(path, &error))?;
     let trimmed = BufReader::new(file).split(b'\n').map(move |line| {

@@ -1,4 +1,5 @@
-//! How a closing and an exception end at the terminal: waiting for a second officer, or signed and written.
+//! The last steps of a closing or an exception: report that a second officer is needed, or wait for the signature and
+//! write the folder.
 
 use std::path::Path;
 
@@ -8,14 +9,14 @@ use serde::Serialize;
 use super::{download, signing, view};
 use crate::{client::Client, failure::Failure, output::Output, prepare::release::summary};
 
-/// As `--json` prints it.
+/// The result of a closing or an exception, as `--json` prints it.
 #[derive(Serialize)]
 struct ClosingApproval<'a, Preview> {
     #[serde(flatten)]
     decided: Decided,
-    /// What the officer agreed to; null for an exam that was closed already.
+    /// The preview that the officer agreed to. `None` if the exam was already closed.
     preview: Option<Preview>,
-    /// All of the exam's, the oldest first; none while a second officer is awaited.
+    /// All of the exam's editions, oldest first. Empty while a second officer's approval is pending.
     editions: Vec<EditionRow>,
     /// Where the files were written.
     folder: Option<&'a Path>,
@@ -48,7 +49,7 @@ fn show_waiting(decided: Decided, preview: impl Serialize, output: &Output) -> R
     output.show(&outcome, |outcome| summary(&outcome.decided))
 }
 
-/// Writes the folder if one is named, and prints the roots and what comes next.
+/// Writes `folder` if one is given, and prints the editions' roots and the next step.
 pub(super) async fn finish(
     exam: &str,
     (decided, preview): (Decided, Option<impl Serialize>),

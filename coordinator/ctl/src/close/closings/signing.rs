@@ -8,9 +8,10 @@ use tokio::time::{Instant, sleep};
 use crate::{client::Client, failure::Failure, output::Output};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// Without one more sheet. The centre reads all attempts before it writes the first.
+/// The wait fails after this long without a new sheet. It is long because the centre reads all attempts before it
+/// writes the first sheet.
 const STALL_MAX: Duration = Duration::from_mins(10);
-/// Outlasts the election of a leader, who resumes the work.
+/// How long the centre may be unreachable. It allows for the election of a new leader, which resumes the work.
 const UNREACHABLE_MAX: Duration = Duration::from_mins(1);
 
 pub(super) async fn list(exam: &str, client: &Client) -> Result<Vec<EditionRow>, Failure> {
@@ -21,7 +22,7 @@ pub(super) async fn list(exam: &str, client: &Client) -> Result<Vec<EditionRow>,
         .await
 }
 
-/// Returns the exam's first `number` editions, once the last of them is signed.
+/// Waits until edition `number` is signed, and returns the exam's editions up to it.
 pub(super) async fn wait(
     exam: &str,
     number: usize,
@@ -52,7 +53,7 @@ async fn poll(
             answer => answer.inspect(|_| heard = Instant::now())?,
         };
         all.truncate(number);
-        // A coordinator that has not applied the approval yet lacks the row.
+        // The edition is missing at a coordinator that has not applied the approval yet.
         match all
             .last()
             .filter(|_| all.len() == number)

@@ -12,10 +12,10 @@ use super::{
 };
 use crate::{client::Client, failure::Failure, output::Output};
 
-/// An upload ends with the sheet that reaches this size.
+/// The target size of one upload. It may be exceeded by one sheet and its name.
 const UPLOAD_BYTES: usize = 4 * 1024 * 1024;
 
-/// One edition on its way back.
+/// The upload of one edition to the centre.
 struct Transfer<'a> {
     exam: &'a str,
     signed: &'a Signed,
@@ -60,7 +60,7 @@ pub(super) async fn run(exam: &str, folder: &Path, client: &Client, output: &Out
 impl Transfer<'_> {
     async fn run(&self, held: Option<&EditionRow>) -> Result<EditionRow, Failure> {
         if held.is_none_or(|row| row.stage != EditionStage::Signed) {
-            // Beginning freezes the exam, so it waits until the files are known to be whole.
+            // Verify the files first, because starting a take-back freezes the exam.
             let hashes = folder::check_sheets(&self.signed.proof, &self.paths.sheets)?;
             folder::check_names(&hashes, &self.paths.names)?;
             self.differences()?;
@@ -68,7 +68,8 @@ impl Transfer<'_> {
         if let Some(row) =
             held.filter(|row| row.stage == EditionStage::TakingBack && self.is_same_edition(row))
         {
-            // The last sheet may lack parts. If an earlier try sent anything else, the root does not fit, and all is sent again.
+            // Resume, resending the last sheet because it may be incomplete. If an earlier attempt sent different data,
+            // the centre refuses the root, and everything is sent again.
             match self.send(row.sheets.saturating_sub(1)).await {
                 Err(Failure::Refused(_)) => {}
                 resumed => return resumed,
@@ -84,7 +85,7 @@ impl Transfer<'_> {
         }
     }
 
-    /// The checked list of changes during the exam; empty if the edition signs none.
+    /// Returns the verified list of changes during the exam, or no bytes if the edition has no such list.
     fn differences(&self) -> Result<Vec<u8>, Failure> {
         match &self.signed.proof.manifest.differences {
             Some(summary) => folder::check_differences(summary, &self.paths.differences),
@@ -97,7 +98,7 @@ impl Transfer<'_> {
         (row.at, &row.audit_hash) == (edition.at.0, &edition.audit_hash.to_string())
     }
 
-    /// Sends the sheets after the first `skipped`, and has the centre check all of them.
+    /// Uploads the sheets after the first `skipped`, and then asks the centre to verify the whole edition.
     async fn send(&self, skipped: u64) -> Result<EditionRow, Failure> {
         let (exam, number) = (self.exam.to_owned(), self.signed.number());
         let mut pairs = folder::lines(&self.paths.sheets)?
@@ -139,7 +140,8 @@ impl Transfer<'_> {
 
 type Line = Result<Vec<u8>, Failure>;
 
-/// Each sheet's line, followed by that of its name; `None` at the end.
+/// Collects about `bytes` of lines, with each sheet's line followed by its name's line. Returns `None` when no pairs
+/// are left.
 fn next_upload(
     pairs: &mut impl Iterator<Item = (Line, Line)>,
     bytes: usize,

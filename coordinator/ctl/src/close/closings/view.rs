@@ -15,7 +15,8 @@ use crate::{
     times,
 };
 
-/// Rows that a person is shown of a district's worth; `--json` has more.
+/// The maximum number of ordinary sheets shown when an exception changes very many, such as a whole district's.
+/// `--json` prints more.
 const SHOWN_MAX: usize = 50;
 
 pub(crate) fn closing(preview: &ClosingPreview) -> String {
@@ -117,7 +118,8 @@ pub(crate) fn exception(preview: &ExceptionPreview) -> String {
         lines.extend(super::differences::lines(&preview.differences));
         lines.push("the sheets:".into());
     }
-    // Details come 500 at most, and an officer must see every name that changes.
+    // A change of details covers at most 500 candidates, and an officer must see every name that changes, so show all
+    // sheets up to that number.
     let shown = if preview.changed > 500 {
         preview.unusual + SHOWN_MAX
     } else {
@@ -184,7 +186,7 @@ pub(super) fn roots(rows: &[EditionRow]) -> String {
         .join("\n")
 }
 
-/// Each with the command that admits it.
+/// Formats the answers that do not count yet, each group with the command that would admit it.
 pub(super) fn arrivals(exam: &str, arrivals: &Arrivals) -> String {
     let command = |flag: String| format!("  parikshactl exam exception add {exam} {flag} --reason TEXT");
     let mut lines = Vec::new();

@@ -1,30 +1,28 @@
-//! Every parameter of the plan, each with its unit and where it comes from. This is the one place to replace a
-//! parameter when it was measured (anew); the plan, the command and `docs/operating/plan.md` follow from here.
+//! The capacity plan's parameters, each with its unit and its source. After a new measurement, change the value only
+//! here: the plan, the command and `docs/operating/plan.md` are derived from it.
 
 use serde::Serialize;
 
-/// A parameter and its source.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub(crate) struct Parameter {
-    /// Scripts find the parameter by this, so it never changes.
+    /// The parameter's key. Scripts rely on it, so it must never change.
     pub(super) name: &'static str,
-    /// What people read, if that is not the name.
+    /// The text shown to people, if it differs from `name`.
     #[serde(skip)]
     pub(super) label: Option<&'static str>,
     pub(super) value: f64,
     pub(super) unit: &'static str,
     pub(super) source: Source,
-    /// Where it is recorded, or why it was chosen so.
+    /// Where the measurement is recorded, or why the value was chosen.
     pub(super) reason: &'static str,
 }
 
-/// How far a parameter can be trusted.
+/// Whether a parameter was measured or assumed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Source {
-    /// Measured on this product; the reason says where it is recorded.
+    /// Measured on this product.
     Measured,
-    /// Chosen; the reason says why.
     Assumed,
 }
 
@@ -38,7 +36,7 @@ macro_rules! parameters {
             source: Source::$source,
             reason: $reason,
         };)*
-        /// All of them, in the order in which they are shown.
+        /// All parameters, in the order in which they are shown.
         pub(super) const ALL: &[Parameter] = &[$($constant),*];
     };
 }

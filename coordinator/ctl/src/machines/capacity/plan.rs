@@ -1,5 +1,5 @@
-//! From the number of candidates, districts and items to machines, disks, lines and money: a pure function over the
-//! [parameters](super::parameters). Nothing here is measured, and nothing is rounded before the end but machines.
+//! Computes machines, disks, lines and cost from the numbers of candidates, districts and items, as a pure function of
+//! the [parameters](super::parameters). Only counts of machines and lines are rounded before the output.
 
 use serde::Serialize;
 
@@ -8,28 +8,29 @@ use super::parameters as p;
 const MEGA: f64 = 1e6;
 const GIGA: f64 = 1e9;
 
-/// The bound of one cluster.
+/// The maximum number of nodes in one cluster.
 const NODES_MAX: u64 = 10_000;
 
 /// The size of the exam that is planned for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct Need {
-    /// At one time, in the whole state.
+    /// The number of candidates who sit at one time, in the whole state.
     pub(super) candidates: u64,
-    /// Zero where only venues were given.
+    /// The number of districts, or zero if only venues were given.
     pub(super) districts: u64,
-    /// With these, each venue has nodes and no district has. All that the plan says of a district is then said of a venue.
+    /// The number of venues, if each venue has its own nodes and no district has any. The plan's figures for a district
+    /// then apply to a venue.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) venues: Option<u64>,
     pub(super) items: u64,
-    /// The candidates of the largest district or venue.
+    /// The number of candidates in the largest district or venue.
     pub(super) largest: Option<u64>,
-    /// Those of all sittings of one test.
+    /// The number of candidates in all sittings of one exam.
     pub(super) registered: Option<u64>,
 }
 
 impl Need {
-    /// How many places have nodes, and what they are called.
+    /// Returns the number of sites that have nodes, and the word for one in the output.
     pub(super) fn places(self) -> (u64, &'static str) {
         self.venues
             .map_or((self.districts, "district"), |venues| (venues, "exam centre"))
@@ -54,7 +55,7 @@ impl Need {
     }
 }
 
-/// What it takes.
+/// The estimated machines, lines and cost for a [`Need`].
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub(crate) struct Plan {
     pub(super) need: Need,
@@ -72,14 +73,15 @@ pub(crate) struct Plan {
 pub(crate) struct District {
     pub(super) candidates: u64,
     pub(super) nodes: u64,
-    /// Of one node, when one of them has failed.
+    /// The candidates that each remaining node serves after one node has failed.
     pub(super) candidates_per_node: u64,
     pub(super) memory_mb_per_node: f64,
-    /// The part that the program takes with one exam, without connections. The state's test fails if a node takes more.
+    /// The part of a node's memory that the program needs for one exam, excluding connections. The state-wide load test
+    /// fails if a node uses more.
     pub(super) one_exam_memory_mb: f64,
     pub(super) disk_gb_per_node: f64,
     pub(super) answers_per_second: f64,
-    /// Of one node's cores, in the start rush: the share of handshakes and answers.
+    /// The fraction of a node's cores that handshakes and answers use while all candidates start at once.
     pub(super) rush_cpu_share: f64,
     pub(super) wan_up_mbit: f64,
     pub(super) wan_catch_up_mbit: f64,
@@ -95,7 +97,8 @@ pub(crate) struct Centre {
     pub(super) coordinators: u64,
     pub(super) answers_per_second: f64,
     pub(super) memory_mb_per_coordinator: f64,
-    /// The part that one exam takes up to its closing and its results. The state's test fails if a coordinator takes more.
+    /// The part of a coordinator's memory needed for one exam, including its closing and results. The state-wide load
+    /// test fails if a coordinator uses more.
     pub(super) one_exam_memory_mb: f64,
     pub(super) disk_gb_per_coordinator: f64,
     pub(super) wan_in_mbit: f64,
@@ -113,23 +116,23 @@ pub(crate) struct Monthly {
     pub(super) cents_per_candidate: f64,
 }
 
-/// Plans for this need.
+/// Plans for one largest site, and other sites of the mean size.
 pub(crate) fn plan(need: Need) -> Plan {
     let count = need.places().0;
     let mean = need.candidates as f64 / count as f64;
-    // One district has them all where there is one.
+    // Cap the size at the total, which matters if there is only one district.
     let assumed = (mean * p::LARGEST_DISTRICT.value).min(need.candidates as f64);
     let largest = need.largest.map_or(assumed, |largest| largest as f64);
     plan_for_sizes(need, &[(mean, count - 1), (largest, 1)])
 }
 
-/// The same where each venue's size is known.
+/// Like [`plan`], but with the actual number of seats at each venue.
 pub(crate) fn plan_for_seats(need: Need, seats: &[u64]) -> Plan {
     let sizes: Vec<_> = seats.iter().map(|seats| (*seats as f64, 1)).collect();
     plan_for_sizes(need, &sizes)
 }
 
-/// `sizes` are numbers of candidates, each with how many places have it.
+/// Builds the plan. Each element of `sizes` is a number of candidates, and how many sites have that size.
 fn plan_for_sizes(need: Need, sizes: &[(f64, u64)]) -> Plan {
     let mean_district = district(need.candidates as f64 / need.places().0 as f64, need.items);
     let largest_district = district(
@@ -162,18 +165,18 @@ fn plan_for_sizes(need: Need, sizes: &[(f64, u64)]) -> Plan {
     }
 }
 
-/// Answers that a number of candidates give in one sitting.
+/// Returns the number of answers that `candidates` save in one sitting.
 fn answers(candidates: f64, items: u64) -> f64 {
     candidates * items as f64 * p::SAVES_PER_ITEM.value
 }
 
-/// Memory of one sitting's attempts and candidates at a node, if each question takes `item_bytes`.
+/// Returns a node's memory for one sitting's attempts and candidates, if each question takes `item_bytes`.
 fn node_sitting_mb(candidates: f64, items: u64, item_bytes: f64) -> f64 {
     let attempt = p::NODE_ATTEMPT_BYTES.value + items as f64 * item_bytes;
     candidates * (attempt + p::NODE_CANDIDATE_BYTES.value) / MEGA
 }
 
-/// Memory of one sitting's attempts at a coordinator.
+/// Returns a coordinator's memory for one sitting's attempts.
 fn centre_sitting_mb(candidates: f64, items: u64) -> f64 {
     candidates * (p::CENTRE_ATTEMPT_BYTES.value + items as f64 * p::CENTRE_ANSWER_BYTES.value) / MEGA
 }
@@ -187,7 +190,7 @@ fn district(candidates: f64, items: u64) -> District {
     let rush =
         each / p::RUSH.value / p::HANDSHAKES.value + each / p::SAVE_EVERY.value / p::HTTPS_ANSWERS.value;
     let retained = answers(candidates, items) * p::NODE_SITTINGS_RETAINED.value;
-    // Every node holds every log of its district.
+    // Every node stores every log of its district.
     let disk_gb_per_node = p::NODE_BASE_DISK_GB.value + retained * p::NODE_DISK_BYTES.value / GIGA;
     let open_mb = node_sitting_mb(
         candidates,
@@ -241,7 +244,8 @@ fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
     let answers_gb = retained * p::CENTRE_DISK_BYTES.value / GIGA;
     let disk_gb_per_coordinator = p::CENTRE_BASE_DISK_GB.value + answers_gb / clusters;
     let traffic_out_gb = nodes as f64 * feed_mb_per_node * MEGA / GIGA;
-    // Those of a few districts' nodes are within the measured bytes of an answer.
+    // Count the nodes' reports only for venues. With a few districts, the measured bytes per answer already include
+    // them.
     let reports = need
         .venues
         .map_or(0.0, |_| nodes as f64 * p::NODE_LINK_BYTES.value);

@@ -1,5 +1,6 @@
-//! `parikshactl district bundle`: the feed of a district or venue as a file. The file gets its name only after it was read back and its signatures were
-//! checked, because the next chance to notice is a day's journey away.
+//! `parikshactl district bundle` writes the feed of a district or venue to a file. The file gets its final name only
+//! after it is read back and its signatures are verified, because the next chance to notice a fault is a day's journey
+//! away.
 
 use std::{
     fs::File,
@@ -22,14 +23,14 @@ use crate::{
     times,
 };
 
-/// What is in the file.
+/// The summary of a written bundle, as it is printed.
 #[derive(Debug, Serialize)]
 struct Bundle {
     out: PathBuf,
     bytes: u64,
     district: String,
     made: i64,
-    /// Those that can read it.
+    /// The names of the nodes that can decrypt the bundle.
     nodes: Vec<String>,
     contents: Contents,
 }

@@ -1,5 +1,5 @@
-//! `parikshactl log import`: an exported file, checked whole first and then sent in parts. Sending one twice, or a log of
-//! which the centre has a part, changes nothing that is there.
+//! `parikshactl log import` verifies a whole exported file, and then uploads it in parts. The import is idempotent:
+//! frames that the centre already has are not changed.
 
 use std::path::Path;
 
@@ -15,10 +15,10 @@ use crate::{
     output::{Output, printable},
 };
 
-/// Bytes of one part: far below what an upload may have, enough that the round trips do not count.
+/// The size of one part. It is far below the upload limit, but large enough to make the round trips negligible.
 const PART_BYTES: usize = 4 * 1024 * 1024;
 
-/// What became of one log.
+/// The result of importing one log: the frames sent, and the centre's last sequence before and after.
 #[derive(Debug, Serialize)]
 struct ImportedLog {
     log: String,
@@ -27,7 +27,7 @@ struct ImportedLog {
     after: u64,
 }
 
-/// Pieces of one log that are sent together.
+/// One upload: a log's header and consecutive frames.
 struct Part {
     bytes: Vec<u8>,
     index: u64,
@@ -60,7 +60,7 @@ pub(crate) async fn run(path: &Path, client: &Client, output: &Output) -> Result
         };
         logs.iter().map(line).collect::<Vec<_>>().join("\n")
     })?;
-    // The frames are in, so a centre that cannot take the rest, such as an older one, is no failure.
+    // The frames are already imported, so it is only a warning if this call fails, for example at an older centre.
     match client.call(FinishLogImport { body: ends }).await {
         Ok(finished) => {
             finished
@@ -79,7 +79,7 @@ pub(crate) async fn run(path: &Path, client: &Client, output: &Output) -> Result
     Ok(())
 }
 
-/// Goes through the whole file before a byte of it is sent.
+/// Verifies the whole file, before any of it is uploaded.
 fn check(path: &Path, keys: &ClusterKeys, output: &Output) -> Result<(), Failure> {
     let (mut file, length) = Exported::open(path).map_err(|error| Failure::file(path, &error))?;
     let bar = output.bar(Some(length), "checking");

@@ -1,4 +1,4 @@
-//! `parikshactl result analyse`.
+//! `parikshactl sitting analyse` (formerly `result analyse`) prints or saves a sitting's item analysis.
 
 use std::path::Path;
 
@@ -15,7 +15,7 @@ use crate::{
     table_file,
 };
 
-/// What was given most often, so many in a line of the table.
+/// The number of most frequent responses shown in each row of the table.
 const GIVEN_SHOWN: usize = 6;
 
 pub(super) async fn analyse(

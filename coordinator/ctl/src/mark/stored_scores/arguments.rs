@@ -168,7 +168,7 @@ fn table_format() -> impl TypedValueParser<Value = ExportFormat> {
 }
 
 impl ResultCommand {
-    /// The sittings whose stored scores or ranks the command gives out.
+    /// Returns the sittings whose stored scores or ranks the command outputs.
     pub(super) fn scored_sittings(&self) -> &[SittingId] {
         match self {
             Self::Normalise { sittings, .. } => sittings,
@@ -181,7 +181,7 @@ impl ResultCommand {
 }
 
 impl ExportFormat {
-    /// How the names of its files end.
+    /// Returns the format's file extension.
     pub(super) fn ending(self) -> &'static str {
         match self {
             Self::Csv => "csv",

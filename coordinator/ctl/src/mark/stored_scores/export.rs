@@ -1,5 +1,5 @@
-//! `parikshactl result export --dir`: every table of a sitting as files, and a manifest with their hashes, written last: a
-//! folder without one is not whole. `sitting export` writes two of these tables.
+//! `parikshactl result export --dir` writes every table of a sitting as a file, and a manifest with their hashes. The
+//! manifest is written last, so a folder without one is incomplete. `sitting export` writes two of these tables.
 
 use std::{
     fs::DirBuilder,
@@ -29,7 +29,6 @@ use crate::{
     output::Output,
 };
 
-/// The file that says what the others are.
 const MANIFEST: &str = "manifest.json";
 
 pub(super) async fn folder(
@@ -84,7 +83,7 @@ pub(super) async fn folder(
     Ok(())
 }
 
-/// `parikshactl sitting export`: the tables that need no stored scores.
+/// Runs `parikshactl sitting export`, which writes the tables that need no stored scores.
 pub(crate) async fn records(
     options: &RecordsOptions,
     client: &Client,
@@ -112,7 +111,7 @@ pub(crate) async fn records(
     })
 }
 
-/// The folder, made when it is not there. Nothing in it is ever overwritten.
+/// Creates the folder if it is missing, and fails unless it is empty, so that nothing is overwritten.
 fn prepare(folder: &Path) -> Result<(), Failure> {
     DirBuilder::new()
         .recursive(true)
@@ -129,7 +128,7 @@ fn prepare(folder: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The finished set that is meant.
+/// Returns the finished set of scores that `options` select.
 fn chosen(options: &ExportOptions, all: &[ScoreSetRow]) -> Result<ScoreSetRow, Failure> {
     let found = sets::select(all, options.key_version).cloned();
     found.ok_or_else(|| {
@@ -140,7 +139,8 @@ fn chosen(options: &ExportOptions, all: &[ScoreSetRow]) -> Result<ScoreSetRow, F
     })
 }
 
-/// Fetches all tables at once, because the coordinator writes each on one thread. A failure leaves none, so the folder can be used again.
+/// Downloads all tables concurrently, because the coordinator generates each on a single thread. After a failure it
+/// deletes them all, so that the folder can be reused.
 async fn write_tables(
     all: &[Table],
     (sitting, set): (protocol::ids::SittingId, Option<&ScoreSetRow>),

@@ -8,7 +8,7 @@ use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
 
 use crate::{client::Client, failure::Failure, output::Output};
 
-/// Sends corrections in chunks, and adds up what they did.
+/// Sends corrections in chunks, and merges their results.
 pub(crate) async fn correct(
     sitting: SittingId,
     corrections: &[NameCorrection],
@@ -50,7 +50,7 @@ pub(super) async fn correct_one(
     })
 }
 
-/// For example ``candidate 7: `Asa (R1)` becomes `Asha (R1)` ``.
+/// Formats a change of name, for example ``candidate 7: `Asa (R1)` becomes `Asha (R1)` ``.
 pub(crate) fn described(change: &NameChange) -> String {
     format!(
         "candidate {}: `{}` becomes `{}`",
@@ -60,7 +60,7 @@ pub(crate) fn described(change: &NameChange) -> String {
     )
 }
 
-/// The name, with the roll number if there is one.
+/// Formats a name, with the roll number if there is one.
 pub(crate) fn shown(ShownName { name, roll }: &ShownName) -> String {
     if roll.is_empty() {
         name.clone()

@@ -1,4 +1,4 @@
-//! `parikshactl result review` and `decide`: answers that no rule can score.
+//! `parikshactl marks review` and `decide` (formerly under `result`), for answers that no rule can score.
 
 use ops_api::{
     Decide, DecisionRow, ReviewRow,
@@ -65,7 +65,7 @@ fn case(sitting: SittingId, row: &ReviewRow) -> String {
     lines.extend((!row.question.is_empty()).then(|| format!("  question: {}", printable(&row.question))));
     for answer in &row.answers {
         let late = if answer.late { ", late" } else { "" };
-        // An answer sheet has neither devices nor times.
+        // An answer from an answer sheet has no device and no time, and so has `at == 0`.
         let origin = (answer.at != 0)
             .then(|| format!(" (device {}, {}{late})", answer.device, times::shown(answer.at)));
         lines.push(format!("  answer {}{}:", answer.id, origin.unwrap_or_default()));
@@ -105,7 +105,7 @@ fn how_to_decide(sitting: SittingId, row: &ReviewRow) -> String {
     format!("  to decide: parikshactl marks decide {sitting} {candidate} {item} {how} --reason \"...\"")
 }
 
-/// A candidate's text must not steer the terminal.
+/// Replaces control characters, so that a candidate's text cannot send escape sequences to the terminal.
 fn printable(text: &str) -> String {
     text.replace(char::is_control, " ")
 }

@@ -1,16 +1,16 @@
-//! The sets of scores of a sitting, and which of them a command means.
+//! Fetches a sitting's sets of scores, and selects the set that a command refers to.
 
 use ops_api::{ScoreSetRow, ScoreWarning, WarningKind, mark::stored_scores::ListScoreSets};
 use protocol::ids::SittingId;
 
 use crate::{client::Client, failure::Failure};
 
-/// The sets of a sitting.
 pub(super) async fn list(sitting: SittingId, client: &Client) -> Result<Vec<ScoreSetRow>, Failure> {
     client.call(ListScoreSets { sitting }).await
 }
 
-/// The finished set of this key version, or the current one; as the centre chooses it.
+/// Returns the latest finished set of `key_version`, or the set in force if that is `None`. The centre selects in the
+/// same way.
 pub(super) fn select(sets: &[ScoreSetRow], key_version: Option<u16>) -> Option<&ScoreSetRow> {
     let matches = |set: &&ScoreSetRow| match key_version {
         None => set.stands,
@@ -19,7 +19,7 @@ pub(super) fn select(sets: &[ScoreSetRow], key_version: Option<u16>) -> Option<&
     sets.iter().filter(matches).max_by_key(|set| set.finished)
 }
 
-/// A set's warnings. A centre of an earlier version gives only `outdated`.
+/// Returns a set's warnings. A centre of an earlier version sends only `outdated`, which becomes a warning here.
 pub(super) fn warnings(set: &ScoreSetRow) -> Vec<ScoreWarning> {
     match &set.outdated {
         Some(why) if set.warnings.is_empty() => vec![ScoreWarning::new(WarningKind::Key, why)],

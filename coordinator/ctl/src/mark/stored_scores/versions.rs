@@ -49,7 +49,8 @@ pub(super) async fn versions(sitting: SittingId, client: &Client, output: &Outpu
     Ok(())
 }
 
-/// Prints each line as it comes.
+/// Streams the candidates whose marks differ between the key versions `from` and `to`, printing each line as it
+/// arrives.
 pub(super) async fn compare(
     sitting: SittingId,
     (from, to): (u16, u16),

@@ -1,4 +1,5 @@
-//! Admit cards: who gets one, and what stands on it now. Access codes pass through here in the clear, under TLS, and are only compared.
+//! Admit cards: who gets one, and its current contents. Access codes pass through here in plain text, under TLS, and
+//! are only compared with their hashes.
 
 mod contact;
 mod content;

@@ -1,4 +1,5 @@
-//! Starting, mending, ending and hiding a test with slips. These only choose ordinary acts, so the state has no rules of its own for them.
+//! Shortcuts for a class test (an exam with slips): start it, replace its paper, end it and hide it. They only choose
+//! ordinary acts, so the state machine has no special rules for them.
 
 mod make_up;
 
@@ -10,7 +11,8 @@ use state::{Act, Change, Command, SittingChange, State, SubjectCommand, Terms, s
 
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
 
-/// A sitting can only be moved to a time that is still ahead when the last approval is applied.
+/// How far ahead "start now" schedules a sitting. A sitting can only be moved to a time that is still in the future
+/// when the last approval is applied.
 const LEAD_MS: i64 = 3_000;
 const LEAD_FOR_TWO_OFFICERS_MS: i64 = 5 * 60_000;
 
@@ -103,7 +105,8 @@ impl Handler for EndEarly {
                     later.planned.title
                 )));
             }
-            // A replaced paper is withdrawn too, because a node that has not heard of the change would still hand it out.
+            // A replaced paper is withdrawn too, because a node that has not received the replacement would still serve
+            // it.
             let current =
                 all().filter(|terms| !terms.is_withdrawn && !terms.is_cancelled() && terms.is_near(0, now));
             Ok(current.map(|terms| terms.planned.paper).collect::<BTreeSet<_>>())
@@ -139,7 +142,7 @@ impl Handler for HideExam {
     }
 }
 
-/// Whether a sitting can still be begun, and nobody's start has arrived.
+/// Returns whether a sitting can still be begun, and the centre knows of nobody who has begun it.
 pub(crate) fn is_untouched(state: &State, terms: &Terms<'_>, now: Instant) -> bool {
     terms.takes_place()
         && now < terms.closes()

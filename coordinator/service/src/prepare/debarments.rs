@@ -1,4 +1,5 @@
-//! The list of the debarred: reading it, and the acts that change it. [`crate::prepare::namesakes`] matches applicants with it.
+//! The list of debarred people: reading it, and the acts that change it. [`crate::prepare::namesakes`] matches
+//! applicants against it.
 
 mod change;
 
@@ -81,7 +82,8 @@ impl Handler for ImportDebarments {
     }
 }
 
-/// Returns the entries that have a candidate's number, or their application under no other name. A namesake's entry is not theirs to read.
+/// Returns the entries that have the candidate's number, or that have their application number and no conflicting name.
+/// Entries that only match a namesake are not the candidate's to read.
 pub(crate) fn of_candidate(state: &State, id: CandidateId, now: Instant) -> Vec<DebarmentRow> {
     let own: Vec<_> = state
         .exams_of(id)

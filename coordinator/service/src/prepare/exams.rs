@@ -1,6 +1,7 @@
-//! Exams: created, listed, and where each stands.
+//! Creates and lists exams, and works out which step each has reached.
 //!
-//! Submodules: their registrations, what is wrong with those, the draw of seats, their lists, and their lock.
+//! The submodules cover their registrations, problems with those, the draw of seats, the exported lists, and the
+//! requirement of locked computers.
 
 mod allotment;
 mod checker;
@@ -145,7 +146,7 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
     Ok(detail)
 }
 
-/// Those whom a resit of the exam names.
+/// Returns the candidates of all the exam's resits.
 fn resitting(state: &State, exam: ExamId) -> std::collections::BTreeSet<CandidateId> {
     let own = state.sittings_in(Some(exam));
     own.filter_map(|sitting| state.replacement(sitting.id)?.candidates())
@@ -166,7 +167,7 @@ fn row(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     }
 }
 
-/// The row without its sittings. It loads no registration.
+/// Builds an exam's row without its list of sittings. It loads no registration.
 fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     let offered = state
         .sittings_of(exam)
@@ -188,12 +189,12 @@ fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     let all = state
         .sittings_of(exam)
         .flat_map(|sitting| state.all_terms(sitting));
-    // A class's closed test says nothing about its make-up.
+    // In a class test, ignore closed sittings, so that the step describes its make-up.
     let held: Vec<_> = all
         .filter(|terms| terms.takes_place() && !(row.has_slips() && state.is_closed(terms.planned.id)))
         .collect();
     let is_sealed = |paper| !state.is_released(paper) && state.schedule(paper).is_none();
-    // A sitting that has opened on a sealed paper has not really begun.
+    // A sitting that has opened while its paper is still sealed has not really begun.
     let has_begun = held
         .iter()
         .any(|terms| terms.opens() <= now && !is_sealed(terms.planned.paper));
@@ -220,7 +221,8 @@ fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     row
 }
 
-/// Goes through these registrations in pieces, so that applying never waits long. Blocks.
+/// Calls `visit` for each of `ids` that is registered and not removed. It reads in chunks, so that the state's lock
+/// never delays applying Raft entries for long. Blocks the thread.
 fn walk(
     service: &Service,
     exam: ExamId,
@@ -238,7 +240,7 @@ fn walk(
     }
 }
 
-/// The district's name, or an empty text for somebody who has no district yet.
+/// Returns the district's name, or an empty string for a candidate who has no district yet.
 pub(crate) fn district_name(state: &State, district: Option<DistrictId>) -> String {
     district
         .filter(|id| id.0 != 0)
@@ -246,7 +248,8 @@ pub(crate) fn district_name(state: &State, district: Option<DistrictId>) -> Stri
         .unwrap_or_default()
 }
 
-/// The exams of a candidate that are not over. If all are, their newest, unless the roster has them.
+/// Returns the candidate's exams that are not over. If all are over and the candidate is not on the roster, returns
+/// their newest exam.
 pub(crate) fn current_exams(state: &State, id: CandidateId, now: Instant) -> Vec<ExamId> {
     let (all, timetable) = (state.exams_of(id), state.timetable());
     let mut current: Vec<ExamId> = all
@@ -260,7 +263,7 @@ pub(crate) fn current_exams(state: &State, id: CandidateId, now: Instant) -> Vec
     current
 }
 
-/// Those of an exam's sitting for whom an admit card was made.
+/// Returns the candidates of an exam's sitting for whom an admit card was made.
 pub(crate) async fn with_cards(
     service: &Service,
     sitting: &Sitting,
@@ -291,7 +294,8 @@ pub(crate) fn removal(row: &exam::RegistrationRow) -> Option<Removal> {
     })
 }
 
-/// Those in the caller's districts. Category and the like are for those who see the whole state.
+/// Returns the candidate's registrations in the districts of `scope`. Category and similar details are included only
+/// for callers who see all districts.
 pub(crate) fn registrations_of(state: &State, id: CandidateId, scope: &Scope) -> Vec<RegistrationRow> {
     let timetable = state.timetable();
     let row = |exam: &ExamId| {

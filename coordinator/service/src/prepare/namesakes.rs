@@ -1,4 +1,5 @@
-//! A person across exams and applications: who is debarred, disqualified elsewhere, or in one exam twice. It only ever warns.
+//! Matches people across exams and applications, to find who is debarred, disqualified in another exam, or registered
+//! twice in one exam. The results are only ever warnings.
 
 pub(crate) mod other_exams;
 mod sanctions;
@@ -21,23 +22,26 @@ use state::State;
 use self::sanctions::Sanctions;
 use crate::{Service, ServiceError, blocking, query::CANDIDATES_AT_ONCE};
 
-/// The most duplicates that are named for one applicant. The exam's page has the whole group.
+/// The maximum number of duplicates that are named for one applicant. The exam's page shows the whole group.
 const DUPLICATES_MAX: usize = 3;
 
-/// The feed's revision, the version of the sanctions, and the day on which debarments are judged.
+/// The cache version of an exam's survey: the feed's revision, the version of the sanctions, and the day against which
+/// debarments are checked.
 type Version = (Revision, usize, String);
 
-/// Keeps what every chunk of an import and every refresh of an exam's page would compute again.
+/// Caches the index of sanctions and each exam's survey, which every chunk of an import and every refresh of an exam's
+/// page would otherwise recompute.
 #[derive(Default)]
 pub(crate) struct PeopleCaches {
     sanctions: Mutex<Arc<Sanctions>>,
     exams: Mutex<BTreeMap<ExamId, (Version, PeopleToCheck)>>,
 }
 
-/// Compares applicants for one exam with the sanctions and with those who are registered.
+/// Matches one exam's applicants against the sanctions and against its registered candidates.
 pub(crate) struct Matcher {
     exam: ExamId,
-    /// The exam's first day, or today if that is earlier. A debarment that ends before the closing still held when they sat.
+    /// The day against which debarments are checked: the exam's first day, or today if that is earlier. A debarment
+    /// that ends before the closing was still in force when the candidate sat.
     day: String,
     sanctions: Arc<Sanctions>,
 }
@@ -68,7 +72,7 @@ impl Matcher {
         }
     }
 
-    /// Words each debarment and each disqualification in another exam that this applicant matches.
+    /// Describes each debarment, and each disqualification in another exam, that this applicant matches.
     pub(crate) fn sanctions(&self, state: &State, id: CandidateId, one: &Registration) -> Vec<String> {
         let mut found = self.sanctions.debarments(state, &self.day, id, one);
         found.extend(self.sanctions.disqualifications(state, self.exam, id, one));
@@ -92,13 +96,14 @@ impl Matcher {
             .collect()
     }
 
-    /// Returns a registration unless the board has dealt with it, by a removal or a disqualification.
+    /// Returns a candidate's registration, unless they were already removed or disqualified.
     fn active<'a>(&self, state: &'a State, id: CandidateId) -> Option<&'a Registration> {
         let row = state.registered(self.exam, id)?;
         (row.removed.is_none() && !self.sanctions.is_disqualified(self.exam, id)).then_some(&row.registration)
     }
 
-    /// Compares only the suspects, and those whose keys collide.
+    /// Finds the exam's sanctioned and duplicate candidates. It examines only those who may match a sanction, and those
+    /// whose person keys collide.
     fn survey(&self, service: &Service) -> PeopleToCheck {
         let mut suspects = self.sanctions.suspects(service, self.exam);
         suspects.extend(
@@ -131,7 +136,7 @@ pub(crate) async fn to_check(service: &Service, exam: ExamId) -> Result<PeopleTo
     blocking::run(move || cached_survey(&service, exam)).await
 }
 
-/// Words the same findings for the preview of a publication. Blocks.
+/// Formats the findings of [`to_check`] as warnings for a publication's preview. Blocks the thread.
 pub(crate) fn publication_warnings(service: &Service, exam: ExamId) -> Vec<String> {
     let found = cached_survey(service, exam);
     let line = |ids: &[CandidateId], what: &str| {
@@ -177,7 +182,8 @@ fn cached_survey(service: &Service, exam: ExamId) -> PeopleToCheck {
         .clone()
 }
 
-/// Visits the items under the state's lock, and releases it now and then so that applying never waits long. Blocks.
+/// Calls `visit` for each item under the state's lock, which it releases between chunks so that applying Raft entries
+/// is never delayed for long. Blocks the thread.
 pub(crate) fn read_each<T>(
     service: &Service,
     items: impl IntoIterator<Item = T>,

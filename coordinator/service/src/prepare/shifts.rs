@@ -30,7 +30,8 @@ impl Handler for ScheduleReleases {
     }
 }
 
-/// Shows the times beside the sittings as they are planned now, which one officer may have changed since the request.
+/// Previews the release times next to the sittings as they are planned now, because one officer may have changed them
+/// since the request.
 pub(crate) async fn preview(
     service: &Service,
     exam: ExamId,
@@ -96,7 +97,7 @@ fn times(service: &Service, exam: ExamId, lead: &ReleaseLead) -> Result<Times, S
     Ok(times)
 }
 
-/// The opening and the title of the first coming sitting of each paper that is still sealed.
+/// Returns, for each paper that is still sealed, the opening time and title of its first upcoming sitting.
 fn first_openings(state: &State, exam: ExamId, now: Instant) -> BTreeMap<PaperRef, (Instant, String)> {
     let mut found = BTreeMap::new();
     for sitting in state

@@ -1,6 +1,6 @@
-//! Sittings: planned and listed.
+//! Plans and lists sittings.
 //!
-//! Submodules: what is doubtful in a plan, and one sitting in detail.
+//! The submodules cover the warnings about a plan, and the details of one sitting.
 
 mod possible;
 mod shared_seats;
@@ -34,9 +34,10 @@ use crate::{
     query,
 };
 
-/// An older node never gets a paper with electives. With this in the plan, its status says why it is not ready.
+/// The first node version that supports electives. Older nodes never receive such a paper, and with this minimum in the
+/// plan their status explains why they are not ready.
 const ELECTIVES_SINCE: &str = "0.4.0";
-/// Nor does one get the candidates of an exam.
+/// The first node version that supports exams. Older nodes never receive an exam's candidates.
 const EXAMS_SINCE: &str = "0.5.0";
 
 impl Handler for ListSittings {
@@ -108,7 +109,8 @@ impl Handler for PlanSitting {
         } else {
             Command::PlanSitting { sitting, versions }
         };
-        // Each plan has a secret of its own, so the second officer approves it by its id, and never gets here.
+        // Each plan has its own random secret, so the second officer approves it by its request id and never reaches
+        // this handler.
         countersign::request_all(&service, &caller, vec![command.clone()]).await?;
         let sitting = planned(&service, &caller, command).await?;
         Ok(PlannedSitting { sitting, warnings })
@@ -144,7 +146,7 @@ impl Handler for ReplanSitting {
             duration_ms: asked.duration_ms.unwrap_or(held.duration_ms),
         };
         let new = service.centre.read(|state| state.check_replan(&plan))?;
-        // Officers' shares open a paper at a node without a release.
+        // Check for attempts even if the paper is not released, because officers' shares can open it at a node.
         let _loaded = service.centre.load(id).await?;
         if attempt_scan::any(&service, id, |attempt| attempt.started.is_some()) {
             return Err(ServiceError::conflict(format!(

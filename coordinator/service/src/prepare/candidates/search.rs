@@ -1,5 +1,5 @@
-//! Whether what somebody typed means a candidate. A roster may have `पाटील` where a clerk types `Patil`, so names are also compared by
-//! a phonetic key. That errs towards too many matches, and ranks them last.
+//! Matches search text against candidates. A roster may have `पाटील` where a clerk types `Patil`, so names are also
+//! compared by a phonetic key. That errs towards too many matches, so such matches rank last.
 
 use std::{cell::RefCell, collections::HashMap};
 
@@ -7,10 +7,11 @@ use any_ascii::any_ascii;
 use protocol::ids::CandidateId;
 use state::Person;
 
-/// A shorter key must equal a whole word's: as a prefix it would match most names.
+/// The minimum length at which a phonetic key may match as a prefix. A shorter key must match a whole word, because as
+/// a prefix it would match most names.
 const PREFIX_LETTERS_MIN: usize = 4;
 
-/// Latin spellings of one sound, replaced in this order.
+/// Replacements that unify different Latin spellings of one sound. They are applied in this order.
 const SPELLINGS: [(&str, &str); 13] = [
     ("shaik", "shek"),
     ("sheik", "shek"),
@@ -30,13 +31,13 @@ const SPELLINGS: [(&str, &str); 13] = [
 pub(super) struct Search {
     pub(super) number: Option<CandidateId>,
     roll: String,
-    /// Each word in lower case, and its phonetic key.
+    /// Each word of the search text in lower case, with its phonetic key.
     words: Vec<(String, String)>,
-    /// The phonetic keys of the roster's words so far. Most words stand in many names.
+    /// A cache of the phonetic keys of the words in candidates' names. Most words occur in many names.
     keys: RefCell<HashMap<String, String>>,
 }
 
-/// How a candidate matches, the best first.
+/// The kinds of match, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
     Number,
@@ -57,7 +58,8 @@ impl Search {
         }
     }
 
-    /// Every word must match the name or the district, in any order, and at least one the name.
+    /// Returns how well a candidate matches, or `None` if they do not. Without a match by number or roll number, every
+    /// word must match the name or the district, in any order, and at least one must match the name.
     pub(super) fn rank(&self, number: CandidateId, person: Person, district: &str) -> Option<Rank> {
         if self.number == Some(number) {
             return Some(Rank::Number);
@@ -82,7 +84,7 @@ impl Search {
         worst
     }
 
-    /// For a roll number or an application number.
+    /// Returns [`Rank::Roll`] if the search text equals `roll`, which is a roll number or an application number.
     pub(super) fn rank_roll(&self, roll: &str) -> Option<Rank> {
         (!self.roll.is_empty() && self.roll == plain(roll)).then_some(Rank::Roll)
     }
@@ -104,7 +106,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     words.filter(|word| !word.is_empty())
 }
 
-/// Latin small letters and digits alone.
+/// Transliterates `text` to ASCII, and keeps only its letters, in lower case, and its digits.
 fn plain(text: &str) -> String {
     let mut plain = any_ascii(text);
     plain.retain(|letter| letter.is_ascii_alphanumeric());
@@ -112,7 +114,8 @@ fn plain(text: &str) -> String {
     plain
 }
 
-/// Leaves out what spellings of one name differ in: `a`, which Devanagari mostly does not write, `h`, and doubled letters.
+/// Returns a word's phonetic key. It drops what spellings of one name tend to differ in: `a`, which Devanagari mostly
+/// does not write, `h`, and doubled letters.
 fn phonetic_key(word: &str) -> String {
     let mut latin = plain(&word.replace(['ृ', 'ऋ'], "ri"));
     if latin.contains(|letter: char| letter.is_ascii_digit()) {
@@ -128,7 +131,7 @@ fn phonetic_key(word: &str) -> String {
         .enumerate()
         .filter_map(|(place, letter)| match letter {
             'a' | 'h' if place > 0 => None,
-            // The anusvara is written as either.
+            // The anusvara (nasal sign) is transliterated as either `m` or `n`.
             'm' if place > 0 => Some('n'),
             other => Some(other),
         });

@@ -1,9 +1,10 @@
-//! What all admit cards say about the board and its portal.
+//! The board's contact details and portal address, which appear on all admit cards.
 
 use papers::cards::CardContact;
 use state::State;
 
-/// Of several portals, cards name the one that takes objections, or else the first.
+/// Returns the contact details for cards. If there are several portals, cards name the one that accepts objections, or
+/// else the first.
 pub(super) fn of(state: &State) -> CardContact {
     let (entered, mut contact) = (state.board_details().contact, CardContact::default());
     (contact.telephone, contact.email, contact.privacy) = (entered.telephone, entered.email, entered.privacy);

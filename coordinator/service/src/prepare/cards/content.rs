@@ -1,4 +1,4 @@
-//! What stands on one person's card, by the state as it is now.
+//! Builds one person's admit card from the current state.
 
 use ops_api::prepare::cards::CardRow;
 use papers::cards::{AdmitCard, CardExam, CardTimes};
@@ -17,15 +17,15 @@ use crate::{ServiceError, query};
 
 const MS_PER_MINUTE: i64 = 60_000;
 
-/// Reads cards while the state is locked once.
+/// Builds cards during one read lock of the state.
 pub(super) struct Reader<'a> {
     state: &'a State,
     timetable: Timetable,
-    /// The sitting by batch that the cards are for. Without one they show the people's exams.
+    /// The sitting by batch that the cards are for. If it is `None`, the cards list each person's exams.
     by_batch: Option<&'a Sitting>,
-    /// The exams' resits, which the timetable lacks.
+    /// The exams' resits, which the timetable does not include.
     resits: Vec<&'a Sitting>,
-    /// The exams with several sittings. Their cards name the sitting too.
+    /// The exams with several sittings, whose cards also name the sitting.
     in_shifts: Vec<ExamId>,
     now: Instant,
 }
@@ -33,7 +33,7 @@ pub(super) struct Reader<'a> {
 /// One entry of a card.
 pub(super) struct Entry<'a> {
     pub(super) entrant: Entrant<'a>,
-    /// `None` while they have no sitting in that exam.
+    /// The terms of the candidate's sitting, or `None` while they have no sitting in that exam.
     pub(super) terms: Option<Terms<'a>>,
 }
 
@@ -65,7 +65,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// What somebody's card lists, the earliest first.
+    /// Returns the entries of a candidate's card, earliest first.
     pub(super) fn entries(&self, id: CandidateId) -> Vec<Entry<'a>> {
         if let Some(sitting) = self.by_batch {
             let entrant = self.state.entrant(None, id).filter(|one| !one.is_removed);
@@ -84,7 +84,7 @@ impl<'a> Reader<'a> {
         entries
     }
 
-    /// Their sitting and resits in one exam, unless those are over.
+    /// Returns the entries for a candidate's sitting and resits in one exam, except those that are over.
     fn in_exam(&self, exam: ExamId, id: CandidateId) -> Vec<Entry<'a>> {
         let (Some(row), Some(entrant)) = (
             self.state.registered(exam, id),
@@ -115,7 +115,7 @@ impl<'a> Reader<'a> {
         entries
     }
 
-    /// `None` unless the sitting is for them, and is held in their district.
+    /// Returns an entry, or `None` if the sitting is not for this candidate or is cancelled at their site.
     fn entry(&self, sitting: &'a Sitting, entrant: Entrant<'a>) -> Option<Entry<'a>> {
         let terms = self.state.selected(
             sitting,
@@ -128,7 +128,8 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// What a card with these entries settles: the exams on it, and those that an earlier card had and this one rightly lacks.
+    /// Returns the card's fingerprint for each exam that it brings up to date. These are the exams on it, and those
+    /// that an earlier card listed and that were called off for the candidate.
     fn fingerprints(&self, id: CandidateId, entries: &[Entry<'_>]) -> Vec<(ExamId, u64)> {
         let state = self.state;
         let of_exam = |exam: &ExamId| {
@@ -152,7 +153,7 @@ impl<'a> Reader<'a> {
         exams.iter().filter_map(of_exam).collect()
     }
 
-    /// Whether their newest card is wrong by now, or none was made.
+    /// Returns whether the candidate's latest card is out of date, or none was made.
     pub(super) fn is_outdated(&self, id: CandidateId, entries: &[Entry<'_>]) -> bool {
         let mut all = self.fingerprints(id, entries).into_iter();
         all.any(|(exam, fingerprint)| self.state.card(exam, id) != Some(fingerprint))
@@ -191,7 +192,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// A sitting by batch has the name that a new exam would get.
+    /// Returns the board's name for a card. A sitting by batch uses the default name that a new exam would get.
     fn board(&self, exam: Option<ExamId>) -> String {
         let exam = exam.and_then(|exam| self.state.exam(exam));
         exam.map_or_else(
@@ -257,8 +258,9 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// A photo is named by the candidate number, or by the application number with `_` for `/`. A name that could also mean somebody else
-/// counts only with `.candidate` or `.application` after it, so that nobody gets a stranger's face.
+/// Returns the file names under which the candidate's photo may be found: the candidate number, or the application
+/// number with `_` for `/`. A name that could also mean somebody else needs the suffix `.candidate` or `.application`,
+/// so that nobody gets a stranger's photo.
 fn photo_names(state: &State, card: &AdmitCard) -> Vec<String> {
     let is_other = |id: CandidateId| id.0 != card.number && state.code_hash(id).is_some();
     let is_others_application = |name: &str| {
@@ -283,7 +285,8 @@ fn times(terms: &Terms<'_>, extra_permille: u16, report_before_minutes: Option<u
     times.report_ms = report_before_minutes.map(|minutes| stay.from.0 - i64::from(minutes) * MS_PER_MINUTE);
     (times.opens_ms, times.ends_ms) = (stay.from.0, stay.until.0);
     times.extra_ms = stay.until.since_ms(terms.ends());
-    // What lies between the close and the end is the board's more time and their own, and both lengthen the attempt.
+    // The time between the close and the end of the stay is the board's extension plus the candidate's extra time, and
+    // both lengthen the attempt.
     times.duration_ms = i64::from(terms.planned.duration_ms) + stay.until.since_ms(terms.closes());
     times
 }

@@ -1,4 +1,4 @@
-//! Who gets a card, in the order in which cards are handed out: by district, venue, hall and seat.
+//! Lists who gets an admit card, in the order in which cards are handed out: by district, venue, hall and seat.
 
 use std::collections::BTreeMap;
 
@@ -14,23 +14,23 @@ use state::State;
 use super::content::{Entry, Reader};
 use crate::{Service, ServiceError, query};
 
-/// A selection with its names resolved.
+/// A [`CardSelection`] with its names resolved to ids.
 struct Wanted {
     exams: Vec<ExamId>,
-    /// The original sitting, also where a reserve was asked for.
+    /// The original sitting, even if the request named its reserve.
     sitting: Option<SittingId>,
     district: Option<DistrictId>,
     /// The venue's name after [`exams::fold`], so that capitals and spacing do not matter.
     venue: Option<String>,
 }
 
-/// Sorts `Hall 2` before `Hall 10`: the text before the first digits, their value, and the rest.
+/// A natural sort key that puts `Hall 2` before `Hall 10`: the text before the first digits, their value, and the rest.
 type Natural = (Box<str>, u64, Box<str>);
 
 /// The people of one venue, by hall.
 type Halls = BTreeMap<Natural, Vec<(Natural, CandidateId)>>;
 
-/// Locks the state for some hundred people at a time.
+/// Builds the plan. It takes the state's lock for a few hundred people at a time.
 pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardPlan, ServiceError> {
     let (wanted, mut people) = service.centre.read(|state| {
         let wanted = Wanted::new(state, selection)?;
@@ -91,7 +91,8 @@ pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardP
     })
 }
 
-/// See [`VenueCards::own_nodes`].
+/// Returns the number of joined nodes at the candidate's venue, or `None` if they use the district's nodes. See
+/// [`VenueCards::own_nodes`].
 fn own_nodes(state: &State, one: &state::Entrant<'_>) -> Option<usize> {
     let site = state.site_of_candidate(one.group.exam(), one.id)?;
     site.venue.map(|_| {
@@ -134,7 +135,7 @@ impl Wanted {
         })
     }
 
-    /// Everybody who may be meant, some more than once.
+    /// Returns everybody whom the selection may include, possibly with duplicates.
     fn people(&self, state: &State) -> Vec<CandidateId> {
         let sitting = self.sitting.and_then(|id| state.sitting(id));
         let terms = sitting.into_iter().flat_map(|sitting| state.all_terms(sitting));
@@ -164,7 +165,7 @@ impl Wanted {
                 .is_none_or(|wanted| *wanted == fold(seat.map_or("", |seat| &seat.hall.centre)))
     }
 
-    /// Whether somebody without a sitting would be among these cards if they had one.
+    /// Returns whether a candidate who has no sitting would be selected if they had one.
     fn misses(&self, state: &State, id: CandidateId) -> bool {
         let of_sitting = self
             .sitting

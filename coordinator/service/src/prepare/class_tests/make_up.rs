@@ -1,5 +1,5 @@
-//! A make-up is a resit together with its paper's release. A paper whose key is open cannot be sat again, so the same questions are
-//! sealed as a new version.
+//! Plans a class test's make-up, which is a resit together with the release of its paper. A paper whose answer key is
+//! unsealed cannot be sat again, so the same questions are sealed as a new version.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,8 @@ use crate::{
     prepare::papers::{answer_key, publish},
 };
 
-/// A release cannot be scheduled for a time that may pass while the command is under way.
+/// The minimum lead time for scheduling a release. An earlier time might pass while the command is in flight, so the
+/// paper is then released at once.
 const SCHEDULE_AHEAD_MS_MIN: i64 = 5_000;
 
 impl Handler for PlanMakeUp {
@@ -28,7 +29,7 @@ impl Handler for PlanMakeUp {
             self.body,
             service.now(),
         );
-        // Sealing needs no approval, so whoever cannot ask for the resit is refused before it.
+        // Sealing needs no approval, so a caller who could not request the resit must be refused before it.
         if caller.officer().is_none() && service.centre.read(State::has_officers) {
             return Err(state::Rejection::OfficerNeeded.into());
         }
@@ -98,7 +99,8 @@ fn check_candidates(
     Ok(())
 }
 
-/// The last closed sitting that is no resit and whose key is open. If a paper was replaced between batches, this has the mended one.
+/// Returns the last closed sitting that is not a resit and whose key is unsealed. If the paper was replaced between
+/// batches, this sitting has the corrected one.
 fn last_sat<'a>(state: &'a State, exam: &'a Exam) -> Result<&'a Sitting, ServiceError> {
     let sat = state.sittings_of(exam).filter(|one| {
         state.is_closed(one.id)

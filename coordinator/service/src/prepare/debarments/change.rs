@@ -1,4 +1,5 @@
-//! Turns what an officer asks for into the entries to add or delete, their preview and their act. Only `approve` does not block.
+//! Turns an officer's request into the entries to add or delete, their preview and their act. Everything here blocks
+//! the thread, except `approve`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,14 +23,14 @@ use crate::{
     prepare::namesakes::{day_of, read_each},
 };
 
-/// A change to the list that has passed its checks.
+/// A validated change to the list of debarred people.
 #[derive(Default)]
 pub(super) struct Change {
     people: Vec<Debarment>,
     /// The numbers of the entries to delete, or `None` if `people` are added.
     lifted: Option<BTreeSet<u32>>,
     reason: String,
-    /// How many rows of a file are on the list already, or past their last day.
+    /// The number of a file's rows that were skipped, because they are already on the list or have expired.
     skipped: usize,
 }
 
@@ -168,7 +169,7 @@ impl Change {
                 "this would not change the list of the debarred, so nothing was done",
             ));
         }
-        // Otherwise the operators' token could fill the room for staged parts.
+        // Refuse before staging, or the operators' token could use up the state's room for staged parts.
         if caller.officer().is_none()
             && service
                 .centre
@@ -229,9 +230,10 @@ async fn stage(service: &Service, caller: &Caller, people: &[Debarment]) -> Resu
     Ok(hashes)
 }
 
-/// Checks the last day and the reason that are given for a whole file, so that a fault in them is reported once.
+/// Validates the default last day and reason for a whole file, so that an error in them is reported once rather than
+/// for every row.
 fn check_defaults(rows: &[people::Person], until: &str, reason: &str) -> Result<(), ServiceError> {
-    // In such a file an empty cell means for life, which a default would shorten.
+    // In a file that has its own last days, an empty cell means for life, which a default would shorten.
     if !until.is_empty() && rows.iter().any(|row| !row.until.is_empty()) {
         return Err(ServiceError::bad_request(
             "the file has its own last days, so give none for all",
@@ -251,7 +253,8 @@ fn check_defaults(rows: &[people::Person], until: &str, reason: &str) -> Result<
     })?)
 }
 
-/// Fills in what the newest registration knows, because next year's application has another number. Refuses a number that is not theirs.
+/// Completes an entry with details from the candidate's registrations, newest first, because next year's application
+/// will have a different number. Fails if a given number belongs to somebody else.
 fn completed(state: &State, mut one: Debarment) -> Result<Debarment, String> {
     const REMEDY: &str = "correct the number, or leave it out if it is from another system";
     for text in [
@@ -290,7 +293,8 @@ fn completed(state: &State, mut one: Debarment) -> Result<Debarment, String> {
             .clone()
             .any(|held| held.confirms(&one.name, &one.date_of_birth))
     {
-        // Application numbers of earlier years can recur, so such a row stays as it is and only warns.
+        // Application numbers from earlier years can recur, so an entry without a candidate number is kept as it is,
+        // and only leads to warnings.
         return match one.number {
             Some(_) => Err(format!(
                 "candidate {id} is {}, not {}; {REMEDY}",
@@ -315,7 +319,7 @@ fn completed(state: &State, mut one: Debarment) -> Result<Debarment, String> {
     Ok(one)
 }
 
-/// Says what debarring these people does not do by itself.
+/// Returns warnings about what debarring `people` will not achieve by itself.
 fn consequences(service: &Service, people: &[Debarment]) -> Vec<String> {
     let numbers: BTreeSet<_> = people.iter().filter_map(|one| one.number).collect();
     let mut exams = BTreeMap::<_, Vec<_>>::new();

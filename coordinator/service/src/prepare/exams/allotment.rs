@@ -1,5 +1,5 @@
-//! Gathers what a draw depends on, lets [`exams::allot`] draw, and writes the seats in pieces. The state checks each piece again, so a
-//! change in between can stop a draw but never give a seat twice.
+//! Draws seats: gathers the inputs, runs [`exams::allot`], and writes the seats in chunks. The state machine validates
+//! each chunk again, so a concurrent change can stop a draw but never assign a seat twice.
 
 mod gathering;
 mod resit;
@@ -35,8 +35,9 @@ use self::gathering::{Before, chosen_venues, gather, has_opened, no_sitting};
 use super::{command, district_name, lists, registrations::register, walk};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 
-/// Seats are written in blocks of so many consecutive candidates, and by district within a block. Rows lie by number, and a block's fit
-/// the caches; the feed's pages go by district, and each is sent about twice. By district alone, every command went through the whole table.
+/// The number of consecutive candidates whose seats are written as one block, sorted by district within it. Rows are
+/// stored by candidate number, so a block's rows fit into the caches. The feed's pages are by district, so each is sent
+/// about twice. Sorting by district alone would make every command go through the whole table.
 const SEATS_PER_BLOCK: usize = 4 * SEATS_PER_COMMAND_MAX;
 
 impl Handler for PreviewAllotment {
@@ -138,7 +139,7 @@ async fn write(
     service.wait_until_applied(is_applied).await
 }
 
-/// The names of the other exams that share a coming day with this one, and in which seats are still to be drawn.
+/// Returns the names of the other exams that share an upcoming day with `exam` and still need seats drawn.
 pub(super) fn also_waiting(state: &State, exam: ExamId, now: Instant) -> Vec<String> {
     let timetable = state.timetable();
     let days = coming_days(&timetable, exam, now);
@@ -204,8 +205,8 @@ impl Handler for UnseatCandidates {
     }
 }
 
-/// Draws without writing, and gives each exam's seats in the order in which they are written. It takes seconds, so call it on a blocking
-/// thread.
+/// Draws seats without storing them. Returns each exam's report, and its seats in the order in which they are to be
+/// written. It takes seconds, so call it on a blocking thread.
 fn draw(service: &Service, asked: &JointDraw) -> Result<(Vec<Allotment>, Vec<Vec<DrawnSeat>>), ServiceError> {
     let (exams, now) = (exams_of_one_day(service, &asked.exams)?, service.now());
     let (mut requests, mut before) = (Vec::new(), Vec::new());
@@ -230,7 +231,8 @@ fn draw(service: &Service, asked: &JointDraw) -> Result<(Vec<Allotment>, Vec<Vec
         .unzip())
 }
 
-/// Looks up the exams of a draw. Each must share a day with another, because people get one venue for all of them.
+/// Looks up the exams of a joint draw. Each must share a day with another, because a candidate gets one venue for all
+/// of them.
 fn exams_of_one_day(service: &Service, names: &[String]) -> Result<Vec<Exam>, ServiceError> {
     if !(1..=JOINT_EXAMS_MAX).contains(&names.len()) {
         return Err(ServiceError::bad_request(format!(

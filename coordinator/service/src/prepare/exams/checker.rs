@@ -1,4 +1,5 @@
-//! Judges one entry of an import or a correction: what it would change, whom that concerns, or why it is refused. It writes nothing.
+//! Validates one entry of an import or a correction, and reports what it would change and whose exams that affects. It
+//! writes nothing.
 
 mod concerned;
 
@@ -24,13 +25,13 @@ use state::{
 use super::district_name;
 use crate::prepare::namesakes::Matcher;
 
-/// No candidate has this number, so it stands for a new person in a check.
+/// A number that no candidate has, used for a new person during validation.
 pub(super) const NOBODY: CandidateId = CandidateId(0);
 
-/// A column, which may be empty, and what is wrong in it.
+/// The name of a column, which may be empty, and an error message about it.
 pub(super) type Fault = (&'static str, String);
 
-/// Judges the entries of one request against one state.
+/// Validates the entries of one request against one view of the state.
 pub(super) struct Checker<'a> {
     state: &'a State,
     exam: ExamId,
@@ -39,7 +40,7 @@ pub(super) struct Checker<'a> {
     now: Instant,
 }
 
-/// An entry without a fault.
+/// An entry that passed validation.
 pub(super) struct Accepted {
     pub(super) entry: Entry,
     pub(super) new: Registration,
@@ -48,12 +49,13 @@ pub(super) struct Accepted {
 }
 
 impl Accepted {
-    /// Adds the sanctions that the entry matches, and who else in the exam seems to be this person.
+    /// Adds the sanctions that the entry matches, and the other candidates of the exam who seem to be the same person.
     pub(super) fn matched(mut self, state: &State, matcher: &Matcher) -> Self {
         let (id, patch) = (self.entry.id, &self.entry.patch);
         if !self.checked.is_removed {
             self.checked.sanctions = matcher.sanctions(state, id, &self.new);
-            // A seating list repeats the names, and would name every pair from both sides.
+            // Look for duplicates only if the identity is new or changed. A seating list repeats all names, and would
+            // otherwise report every pair twice.
             let is_renamed = self
                 .checked
                 .changes
@@ -66,7 +68,7 @@ impl Accepted {
         self
     }
 
-    /// Words what [`Self::matched`] has found.
+    /// Formats the findings of [`Self::matched`] as warnings.
     pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
         let duplicates = self.checked.duplicates.iter();
         let duplicates = duplicates.map(|id| format!("same name and date of birth as candidate {id}"));
@@ -90,7 +92,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// As [`Self::check`] for a row of a list, which undoes no correction.
+    /// Like [`Self::check`], for a row of an imported list. Such a row must not undo an earlier manual correction.
     pub(super) fn check_listed(&self, mut entry: RegistrationEntry) -> Result<Accepted, Fault> {
         let id = entry.number.or_else(|| {
             self.state
@@ -108,7 +110,7 @@ impl<'a> Checker<'a> {
         Ok(accepted)
     }
 
-    /// `None` for a new person, who gets a number later.
+    /// Returns the entry's candidate number, or `None` for a new person, who gets a number later.
     fn number_of(&self, entry: &RegistrationEntry) -> Result<Option<CandidateId>, Fault> {
         let (number, application) = (entry.number, entry.patch.application.as_deref());
         let application = application.filter(|text| !text.trim().is_empty());
@@ -207,7 +209,7 @@ impl<'a> Checker<'a> {
         Ok(access_code_hash(&key, id, &code))
     }
 
-    /// Until the exam has a paper with electives, any name may be right.
+    /// Refuses a new registration, or a change to a person's details, once the exam is closed.
     fn check_open(&self, held: Option<&Registration>, new: &Registration) -> Result<(), Fault> {
         let is_closed = self.state.editions(self.exam).next().is_some();
         if is_closed && held.is_none_or(|held| !exams::sheet::is_same_person(held, new)) {
@@ -217,6 +219,8 @@ impl<'a> Checker<'a> {
         Ok(())
     }
 
+    /// Refuses a newly chosen elective that the exam's papers lack. Until the exam has a paper with electives, any name
+    /// is accepted.
     fn check_electives(&self, held: Option<&Registration>, new: &Registration) -> Result<(), Fault> {
         let is_new = |elective| held.is_none_or(|held| !held.choices.electives.contains(elective));
         match new
@@ -236,14 +240,15 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Refuses to give somebody the number, and so the access code and the records, of another person. Returns another spelling of the name.
+    /// Refuses to give somebody another person's number, and with it their access code and records. Returns a different
+    /// spelling of the name, if another exam or the roster has one.
     fn check_person(
         &self,
         id: CandidateId,
         held: Option<&Registration>,
         new: &Registration,
     ) -> Result<Option<String>, Fault> {
-        // In a closed exam, only two officers' exception changes a name.
+        // Skip this check for a closed exam, where a name changes only by an exception that two officers approve.
         let is_open = self.state.editions(self.exam).next().is_none();
         if is_open
             && held.is_none_or(|held| held.name != new.name)
@@ -268,7 +273,8 @@ impl<'a> Checker<'a> {
                 .find(|one| one.name != new.name)
                 .map(|one| one.name.to_owned()));
         }
-        // A student may have had hundreds of tests. Nearly always the first decides, and the others are not read.
+        // Iterate lazily. A student may have had hundreds of tests, and nearly always the first one settles the
+        // question.
         let known = || {
             self.state.entrants(id).map(|one| {
                 let row = one.group.exam().and_then(|exam| self.state.registered(exam, id));
@@ -310,7 +316,7 @@ impl<'a> Checker<'a> {
     }
 }
 
-/// Texts that would be computed where lists and results are opened with a spreadsheet.
+/// Refuses text that a spreadsheet would evaluate as a formula when lists and results are opened.
 fn check_formulas(one: &Registration) -> Result<(), Fault> {
     let texts = [
         ("application", &one.application),

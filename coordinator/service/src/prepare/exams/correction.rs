@@ -1,4 +1,5 @@
-//! A correction of one candidate: a list of one entry for each exam that it is about.
+//! Corrects one candidate's registration. It is checked like an import with one entry, in each exam that the correction
+//! applies to.
 
 use exams::{Patch, Registration};
 use ops_api::prepare::registrations::{CorrectRegistration, Corrected, Correction, RegistrationEntry};
@@ -81,7 +82,8 @@ impl Handler for CorrectRegistration {
     }
 }
 
-/// Such as `, such as 38 or 39`: the highest free numbers of the hall, where its spare computers are. Empty if none is known.
+/// Returns a hint such as `, such as 38 or 39` with the hall's highest free seat numbers, where its spare computers
+/// are. It is empty if no free seat is known.
 fn free_seats(state: &State, key: (ExamId, CandidateId), one: &Registration) -> String {
     let venue = one
         .district
@@ -116,7 +118,8 @@ fn exams(service: &Service, id: CandidateId, asked: &Correction) -> Result<Vec<E
             return state.registered(exam.id(), id).map(|_| vec![exam.clone()]).ok_or_else(lacks);
         }
         let mut current = current_exams(state, id, service.now());
-        // The code still opens their records on the portal when all their exams are over.
+        // A new access code is allowed even when all exams are over, because the code still opens the candidate's
+        // records on the portal.
         if current.is_empty() && asked.access_code.is_some() && *patch == Patch::default() {
             current.extend(state.exams_of(id).last());
         }

@@ -1,4 +1,4 @@
-//! An exam's lists, as CSV or as a workbook. The first two can be imported again.
+//! Exports an exam's lists, as CSV or as a workbook. The lists `registrations` and `details` can be imported again.
 
 use std::collections::BTreeSet;
 
@@ -43,7 +43,7 @@ const DETAILS: &[&str] = &[
     "date_of_birth",
     "mothers_name",
 ];
-/// It hangs on the hall's door, so it has nothing personal but the name.
+/// The columns of the seating list. It is posted on the hall's door, so it has no personal details except the name.
 const SEATING: &[&str] = &[
     "district",
     "venue",
@@ -64,7 +64,7 @@ enum List {
     Absentees,
 }
 
-/// A district, the venues of one name, or both.
+/// A filter on candidates by district, by venue name, or by both.
 pub(super) struct Area {
     district: Option<DistrictId>,
     venue: Option<String>,
@@ -83,14 +83,15 @@ impl Area {
         })
     }
 
-    /// Those of the district. Ask [`Self::has`] for the venue.
+    /// Returns the exam's candidates in the area's district. Use [`Self::has`] to filter by venue as well.
     pub(super) fn candidates(&self, service: &Service, exam: ExamId) -> Vec<CandidateId> {
         service
             .centre
             .read(|state| state.candidates_in(exam, self.district))
     }
 
-    /// Refuses a name that no venue has. Call it if nobody sits there, because a list may have named a venue that was never imported.
+    /// Fails if no imported venue has the area's venue name. Call it only if nobody is seated there, because a list may
+    /// have seated people at a venue that was never imported.
     pub(super) fn check_venue(&self, service: &Service) -> Result<(), ServiceError> {
         let Some(name) = &self.venue else { return Ok(()) };
         let is_named = |venue: &&exams::Venue| {
@@ -150,7 +151,8 @@ impl Handler for ExportExam {
             let mut rows = Vec::with_capacity(ids.len());
             let timetable = (list == List::Seating).then(|| service.centre.read(State::timetable));
             walk(&service, exam, &ids, |state, id, one| {
-                // The other lists are made to be imported again, and a registration's own sitting is never a resit.
+                // Only the seating list shows resits. The other lists are meant to be imported again, and a
+                // registration's own sitting is never a resit.
                 let sitting = match &timetable {
                     Some(timetable) => state.seated_for(timetable, (exam, id), one),
                     None => state.sitting_of(exam, one),
@@ -185,7 +187,7 @@ async fn download(
     ))
 }
 
-/// The list's candidates in its order. Blocks.
+/// Returns the list's candidates, in the list's order. Blocks the thread.
 fn select(
     service: &Service,
     exam: ExamId,
@@ -233,8 +235,8 @@ fn select(
     Ok(found.into_iter().map(|(_, id)| id).collect())
 }
 
-/// Those whose sitting has closed, and who began none of the exam's sittings, as far as the nodes have delivered. An annulled attempt
-/// does not excuse anybody from a later resit.
+/// Returns the candidates whose sitting has closed and who began none of the exam's sittings, as far as the nodes have
+/// delivered. An annulled attempt does not excuse absence from a later resit.
 async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateId>, ServiceError> {
     let (worker, exam_id) = (service.clone(), exam.id());
     let orders = blocking::run(move || crate::publish::results::adjustments_of(&worker, exam_id)).await??;
@@ -271,7 +273,7 @@ async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateI
             }
         })
         .await?;
-        // Nobody is called absent whose exam centre has not delivered.
+        // Nobody counts as absent while their site has not delivered.
         crate::exam_day::deliveries::await_confirmations(service, |id, _| id == original.id).await;
         let undelivered = service
             .centre
@@ -287,7 +289,8 @@ async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateI
     Ok(&absent - &begun)
 }
 
-/// Whole minutes, if an import rounds them up to these thousandths. Otherwise exactly: one thousandth is 0.06 minutes.
+/// Formats extra time as minutes per hour. It uses whole minutes if an import would round them up to the same
+/// `permille`, and otherwise the exact value: one thousandth is 0.06 minutes.
 fn minutes_per_hour(permille: u16) -> String {
     let (permille, whole) = (u32::from(permille), u32::from(permille) * 60 / 1000);
     match permille {

@@ -67,7 +67,8 @@ impl Handler for ListSebFiles {
     }
 }
 
-/// A node that has not joined has no address, and so no file.
+/// Returns a Safe Exam Browser file for each node of `site`. A node that has not joined has no address, and so gets no
+/// file.
 fn files_at(state: &State, exam: &Exam, site: Site, asked: &ListSebFiles) -> Vec<SebFile> {
     let lock = state.exam_lock(site, exam.id());
     let files = state.nodes_at(site).filter_map(|(_, node)| {

@@ -1,5 +1,5 @@
-//! Matches the applicants' electives and mediums to an exam's papers. A list that is imported before the paper is planned has its own
-//! names for them.
+//! Maps the applicants' electives and mediums to those of the exam's papers. A list that was imported before the paper
+//! was planned may use other names for them.
 
 use exams::{Meaning, Patch, Topic, fold};
 use ops_api::prepare::{
@@ -12,13 +12,13 @@ use state::{State, exam::Entry};
 use super::{detail, registrations::register};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 
-/// Skips candidates who are known to have begun. Somebody who began by officers' shares at a node without a line is not known to have
-/// begun, so their registration can still change.
+/// Applies the matches to all registrations, except those of candidates who are known to have begun. The centre does
+/// not know of somebody who began with officers' shares at an offline node, so their registration can still change.
 impl Handler for MatchChoices {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (exam, matches) = (lookup::exam(&service, &self.exam)?, self.body);
         let found = detail(&service, exam.clone()).await?;
-        // A node without a line may have starts that nobody here knows of.
+        // Refuse once the exam is running, because an offline node may have attempts that the centre does not know of.
         if found.exam.step >= ExamStep::Running {
             return Err(ServiceError::conflict(
                 "the exam has begun, so nothing is matched for everybody any more; change the details of single candidates",
@@ -29,13 +29,13 @@ impl Handler for MatchChoices {
         SaveMeanings { body }.run(service.clone(), caller.clone()).await?;
         let (exam, mut changed) = (exam.id(), 0);
         let ids = service.centre.read(|state| state.candidates_in(exam, None));
-        // Each chunk is read just before it is written, so that a change of details in the meantime stays.
+        // Each chunk is read just before it is written, so that a concurrent change of details is not overwritten.
         for ids in ids.chunks(CHUNK_MAX) {
             let (worker, ids, matches) = (service.clone(), ids.to_vec(), matches.clone());
             let entries = blocking::run(move || {
                 let mut entries = Vec::new();
                 super::walk(&worker, exam, &ids, |state, id, one| {
-                    // Officers' shares let people begin without a release.
+                    // Check each candidate, because officers' shares let people begin before the paper is released.
                     if state
                         .sitting_of(exam, one)
                         .is_some_and(|own| state.has_begun(own, id))
@@ -59,7 +59,7 @@ impl Handler for MatchChoices {
     }
 }
 
-/// Only a value that the papers lack is replaced, and only by one that they have.
+/// Checks that each match replaces a value that the papers lack, with one that they have.
 fn check(matches: &[ChoiceMatch], unmatched: &[UnmatchedChoice]) -> Result<(), ServiceError> {
     let mut open: Vec<_> = unmatched.iter().collect();
     for ChoiceMatch { topic, value, means } in matches {
@@ -81,7 +81,8 @@ fn check(matches: &[ChoiceMatch], unmatched: &[UnmatchedChoice]) -> Result<(), S
     Ok(())
 }
 
-/// The replacement of a value, which is empty for none. A value without a match stays.
+/// Returns the replacement for `value`, which is empty if it was matched to nothing. A value without a match is
+/// returned unchanged.
 fn replaced<'a>(topic: Topic, value: &'a str, matches: &'a [ChoiceMatch]) -> &'a str {
     let found = matches
         .iter()
@@ -95,7 +96,7 @@ fn electives<'a>(names: impl Iterator<Item = &'a str>, matches: &[ChoiceMatch]) 
         .collect()
 }
 
-/// `None` if the matches change nothing of these choices.
+/// Returns the patch that applies `matches` to a candidate's choices, or `None` if nothing changes.
 fn patch(held: &Choices, matches: &[ChoiceMatch]) -> Option<Patch> {
     let medium = replaced(Topic::Medium, &held.medium, matches);
     let chosen = electives(held.electives.iter().map(Elective::as_str), matches);
@@ -107,8 +108,8 @@ fn patch(held: &Choices, matches: &[ChoiceMatch]) -> Option<Patch> {
     (patch != Patch::default()).then_some(patch)
 }
 
-/// What the next import must know: each matched elective, and each word that was said to mean one. A medium's meaning would hold
-/// for all exams, so it is not remembered.
+/// Returns the meanings to remember for the next import: each matched elective, and each earlier word that was mapped
+/// to one. Mediums are not remembered, because their meaning would apply to all exams.
 fn meanings(state: &State, exam: &str, matches: &[ChoiceMatch]) -> Vec<Meaning> {
     let earlier = state
         .meanings()

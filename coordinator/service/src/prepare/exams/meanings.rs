@@ -1,4 +1,5 @@
-//! What the words in lists of applicants mean. The centre remembers the board's answers, so that an import asks about a word only once.
+//! Stores what the words in lists of applicants mean. The centre remembers the board's answers, so that an import asks
+//! about each word only once.
 
 use exams::Topic;
 use ops_api::prepare::registrations::{ListMeanings, SaveMeanings};
@@ -18,7 +19,7 @@ impl Handler for ListMeanings {
 
 impl Handler for SaveMeanings {
     async fn run(mut self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        // Until an upgrade is finished, an import uses answers of the newer topics without remembering them.
+        // Until an upgrade is finished, answers on newer topics are used by the import but not stored.
         let level = service
             .centre
             .read(state::State::level)

@@ -1,4 +1,5 @@
-//! What can be done with an exam now. Pages offer nothing else. Each operation still checks for itself, and some accept more than is of use.
+//! Works out which actions are currently possible for an exam. The console offers no others. Each operation still does
+//! its own checks, and some accept more than is useful.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,8 @@ use state::{State, Terms};
 
 use crate::{Service, close::closings::conditions, prepare::class_tests};
 
-/// Fills in what the row's counts and step allow. `held` are the terms of the exam's sittings wherever they take place.
+/// Fills in the row's possible actions and publication stages. `held` are the terms of the exam's sittings wherever
+/// they take place.
 pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: Instant) {
     let exam = ExamId::of(&row.name);
     let is_open = state.editions(exam).next().is_none();
@@ -60,8 +62,8 @@ pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: In
     .collect();
 }
 
-/// Corrects the two actions that depend on single candidates. An exam can be closed early if all have handed in, and not during
-/// anybody's extra time. A seat in a cancelled sitting needs a new draw.
+/// Adjusts the two actions that depend on individual candidates. An exam can be closed early if all have handed in, but
+/// not during anybody's extra time. A seat in a cancelled sitting needs a new draw.
 pub(super) async fn refine(service: &Service, detail: &mut ExamDetail) {
     let (exam, row) = (ExamId::of(&detail.exam.name), &mut detail.exam);
     let unclosed: BTreeSet<_> = service

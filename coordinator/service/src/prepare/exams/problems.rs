@@ -1,5 +1,5 @@
-//! What is wrong with an exam's registrations as things stand. Papers, venues and times change after an import, so this is looked for again
-//! whenever somebody asks.
+//! Finds the current problems with an exam's registrations. Papers, venues and times can change after an import, so the
+//! problems are recomputed on request.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,17 +27,18 @@ use state::{
 use super::{district_name, walk};
 use crate::{Service, ServiceError, blocking, prepare::papers::publish};
 
-/// A list with more kinds of fault has another one, which the first show.
+/// The maximum number of distinct problems that are reported. A list with more has an underlying fault, which the first
+/// ones already show.
 const PROBLEMS_MAX: usize = 50;
 
-/// What is the same for all registrations of one exam.
+/// Checks registrations, using the data that all registrations of one exam share.
 pub(super) struct Inspector {
     exam: ExamId,
     timetable: Timetable,
     languages: BTreeMap<PaperRef, Arc<Vec<String>>>,
 }
 
-/// Counts the seats of each venue and sitting.
+/// The seated candidates, counted by venue and sitting.
 #[derive(Default)]
 pub(super) struct Fill(BTreeMap<(DistrictId, String, Option<SittingId>), Taken>);
 
@@ -47,7 +48,7 @@ type Tally = BTreeMap<String, u64>;
 /// The number of seated candidates, and their halls.
 type Taken = (u32, BTreeSet<String>);
 
-/// Counts the candidates of each category. `Open` and `OPEN` are one, under the spelling that came first.
+/// Counts the candidates of each category. `Open` and `OPEN` count as one, under the spelling that was seen first.
 #[derive(Default)]
 struct Categories(BTreeMap<String, (String, u64)>);
 
@@ -63,7 +64,7 @@ impl Categories {
 }
 
 impl Fill {
-    /// Makes a venue appear, though nobody may sit there.
+    /// Adds a row for the venue, even if nobody is seated there.
     pub(super) fn open(&mut self, venue: &Venue, sitting: SittingId) {
         self.0
             .entry((venue.district, venue.name.clone(), Some(sitting)))
@@ -96,7 +97,7 @@ impl Fill {
     }
 }
 
-/// The whole days of a stay, in India.
+/// Extends a stay to whole days in Indian time.
 pub(super) fn days_of(stay: Stay) -> Stay {
     Stay {
         from: Day::of(stay.from).begins(),
@@ -108,7 +109,8 @@ pub(super) fn needs_access(one: &Registration) -> bool {
     one.details.disability || !one.needs.is_empty()
 }
 
-/// A district without any venue has only those that lists name.
+/// Returns whether the registration names a venue that was not imported. In a district without imported venues, any
+/// name is accepted.
 pub(super) fn is_venue_unknown(state: &State, one: &Registration) -> bool {
     let name = &one.seat.hall.centre;
     one.district.is_some_and(|district| {
@@ -132,13 +134,14 @@ impl Inspector {
         })
     }
 
-    /// All but an outdated card. A text names nobody, so that equal ones can be put together.
+    /// Returns all problems of one registration, except an outdated card. The texts name nobody, so that identical ones
+    /// can be grouped.
     pub(super) fn problems(&self, state: &State, id: CandidateId, one: &Registration) -> Vec<(Kind, String)> {
         let (timetable, key) = (&self.timetable, (self.exam, id));
         let shift = match timetable.slot(self.exam, one) {
             Slot::In(shift) => shift,
             Slot::Stopped(sitting) if was_held(state, sitting, one) => return Vec::new(),
-            // The exam's next step says so.
+            // No sitting is planned yet, which the exam's next step already shows.
             Slot::Unplanned if timetable.span(self.exam).is_none() => return Vec::new(),
             slot => return vec![(Kind::NoSitting, without_sitting(state, slot, one))],
         };
@@ -184,7 +187,7 @@ impl Inspector {
         found
     }
 
-    /// The chosen values that none of the exam's papers has, electives first.
+    /// Returns the chosen electives and mediums that none of the exam's papers has, electives first.
     fn unmatched(&self, state: &State, electives: &Tally, mediums: &Tally) -> Vec<UnmatchedChoice> {
         if self.languages.is_empty() {
             return Vec::new();
@@ -232,7 +235,8 @@ impl Inspector {
         found
     }
 
-    /// Who has the seat whose number differs by so much, at the same time.
+    /// Returns the candidates who occupy, at the same time, the seat whose number differs from this registration's by
+    /// `by`.
     fn neighbours(
         &self,
         state: &State,
@@ -248,7 +252,8 @@ impl Inspector {
         state.seat_holders(&self.timetable, (self.exam, id), &next)
     }
 
-    /// Whether this seat is the one that somebody's scribe needs. [`Self::problems`] names that other candidate.
+    /// Returns whether this seat is needed for a neighbour's scribe. [`Self::problems`] reports that only for the
+    /// neighbour.
     pub(super) fn takes_scribes_seat(&self, state: &State, id: CandidateId, one: &Registration) -> bool {
         let has_scribe = |(exam, id)| {
             state
@@ -329,7 +334,7 @@ fn without_sitting(state: &State, slot: Slot, one: &Registration) -> String {
     }
 }
 
-/// Walks over all registrations. The caller fills in [`ExamDetail::exam`].
+/// Builds an exam's details from a scan of all its registrations. The caller fills in [`ExamDetail::exam`].
 pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail, ServiceError> {
     let (inspector, service, exam) = (Inspector::new(service, exam).await?, service.clone(), exam.id());
     blocking::run(move || {
@@ -404,7 +409,7 @@ fn draws(state: &State, exam: ExamId) -> Vec<DrawRow> {
         .collect()
 }
 
-/// Whether a sitting that admits nobody any more has taken place for this candidate.
+/// Returns whether a stopped sitting did take place in the candidate's district, and was only ended early.
 fn was_held(state: &State, sitting: SittingId, one: &Registration) -> bool {
     let both = state.sitting(sitting).zip(one.district);
     both.is_some_and(|(sitting, district)| state.ended_early(&state.selected(sitting, district)).is_some())

@@ -1,4 +1,5 @@
-//! Registrations, in chunks. Access codes pass through here in the clear once, under TLS, and become keyed hashes at once.
+//! Checks and imports registrations, in chunks. Access codes pass through here in plain text once, under TLS, and are
+//! immediately turned into keyed hashes.
 
 use ops_api::{
     InputError,
@@ -53,7 +54,8 @@ impl Handler for CompareRegistrations {
     }
 }
 
-/// Whether two names can be compared at all. Latin ends at U+024F, and each Indian script has its own block of 128 code points.
+/// Returns whether two names share a writing system, and so can be compared. Latin ends at U+024F, and each Indian
+/// script has its own block of 128 code points.
 fn share_a_script(one: &str, other: &str) -> bool {
     let [one, other] = [one, other].map(|name| {
         let letters = name.chars().filter(|letter| letter.is_alphabetic());
@@ -64,7 +66,8 @@ fn share_a_script(one: &str, other: &str) -> bool {
     !one.is_disjoint(&other)
 }
 
-/// Says how a row differs from the registration that it counts for. A name may lack words, or have them in another order.
+/// Describes how a row contradicts the registration that it refers to. A name with fewer words, or with its words in
+/// another order, is no contradiction.
 fn contradiction(state: &State, exam: ExamId, row: &ListedPerson) -> Option<String> {
     let id = row
         .number
@@ -103,7 +106,8 @@ fn contradiction(state: &State, exam: ExamId, row: &ListedPerson) -> Option<Stri
     ))
 }
 
-/// An entry's place in the chunk, from 1, is its line in the errors.
+/// Imports a chunk only if all its entries are valid. Errors give an entry's 1-based position in the chunk as their
+/// line.
 impl Handler for ImportRegistrations {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
@@ -177,7 +181,7 @@ async fn check(
     .await
 }
 
-/// This coordinator has applied them when it returns.
+/// Proposes the entries, and waits until this coordinator has applied them.
 pub(super) async fn register(
     service: &Service,
     caller: &Caller,
@@ -194,7 +198,7 @@ pub(super) async fn register(
     .await
 }
 
-/// The same for a correction by hand.
+/// Proposes a manual correction, and waits until this coordinator has applied it.
 pub(super) async fn correct(
     service: &Service,
     caller: &Caller,

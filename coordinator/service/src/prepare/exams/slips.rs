@@ -1,5 +1,5 @@
-//! Registers people by name alone, and gives their slips. Each access code is derived from the cluster key, so a slip can be printed again
-//! from any browser without ending the code that somebody is sitting with.
+//! Registers people by name alone, and issues their slips. Each access code is derived from the cluster key, so a slip
+//! can be reprinted from any browser without invalidating the code that somebody is using.
 
 use exams::{Patch, Registration};
 use ops_api::{
@@ -141,7 +141,7 @@ impl Handler for RenewSlip {
     }
 }
 
-/// What a person takes along into their next exam.
+/// Returns the personal details that carry over into a person's next exam.
 fn person(one: Registration) -> Patch {
     Patch {
         name: Some(one.name),
@@ -158,7 +158,8 @@ fn person(one: Registration) -> Patch {
     }
 }
 
-/// Checks that the exam takes so many more people with slips, and returns since when it has slips.
+/// Checks that the exam can take `count` more people with slips, switches it to slips if necessary, and returns the
+/// time of that switch.
 async fn use_slips(
     service: &Service,
     caller: &Caller,
@@ -227,7 +228,8 @@ impl Handler for ListSlips {
     }
 }
 
-/// `since` is when the person's first exam got slips, or else when their slip was last renewed.
+/// Derives a slip's access code. `first` is the person's first exam with slips. `since` is when their slip was last
+/// renewed, or else when that exam got slips.
 fn derived_code(service: &Service, first: &Exam, since: Instant, id: CandidateId) -> String {
     let secret = service
         .cluster_key
@@ -252,7 +254,8 @@ fn works(state: &State, id: CandidateId, code: &str) -> bool {
     })
 }
 
-/// The short address of an installation on one PC if that PC serves the candidate, and otherwise the URL of one of their nodes.
+/// Returns the sign-in address for a slip: the short address of a one-PC installation if that PC serves the candidate,
+/// and otherwise the URL of one of their nodes.
 fn address(state: &State, exam: &Exam, id: CandidateId, one: &Registration) -> Option<String> {
     let site = state.site_serving(Some(exam.id()), one.district?, &one.seat.hall.centre);
     let joined = state.nodes_at(site).filter_map(|(_, row)| row.contact.as_ref());

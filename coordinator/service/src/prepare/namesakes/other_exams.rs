@@ -1,6 +1,7 @@
-//! The other exams of the people whom an order or a change of details names.
+//! Finds the other exams of the people who are named in an order or a change of details.
 //!
-//! An included exam gets a request of its own, with its own preview, because each exam signs and publishes its own decisions.
+//! If the officers include such an exam, it gets a separate request with its own preview, because each exam signs and
+//! publishes its own decisions.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +17,8 @@ use state::{
 use super::{Matcher, key_of, read_each};
 use crate::{Service, ServiceError, lookup};
 
-/// Finds where a disqualification or a reinstatement would change something too. Blocks.
+/// Returns the other exams in which the same disqualification or reinstatement would also change something. Blocks the
+/// thread.
 pub(crate) fn of_order(service: &Service, exam: ExamId, order: &Order) -> Vec<OtherExam> {
     let must_be_disqualified = match order.kind {
         Hold::Withhold => return Vec::new(),
@@ -39,7 +41,8 @@ pub(crate) fn of_order(service: &Service, exam: ExamId, order: &Order) -> Vec<Ot
     found
 }
 
-/// Finds where these people would keep another name, date of birth or mother's name. Blocks.
+/// Returns the other exams in which these people would be left with a different name, date of birth or mother's name.
+/// Blocks the thread.
 pub(crate) fn of_details(
     service: &Service,
     exam: ExamId,
@@ -62,7 +65,7 @@ pub(crate) fn of_details(
     found
 }
 
-/// Returns the part of a change that holds in all exams. A category or a medium may rightly differ between them.
+/// Returns the part of a patch that applies to all exams. A category or a medium may legitimately differ between exams.
 pub(crate) fn identity(patch: &Patch) -> Patch {
     Patch {
         name: patch.name.clone(),
@@ -72,8 +75,8 @@ pub(crate) fn identity(patch: &Patch) -> Patch {
     }
 }
 
-/// Marks the exams that `also` names, and returns them. An exam with nothing to change is passed over, so that the second officer can
-/// repeat the first one's command.
+/// Marks the exams that `also` names as included, and returns them. An exam with nothing to change is skipped, so that
+/// the second officer can repeat the first officer's command.
 pub(crate) fn include(
     service: &Service,
     found: &mut [OtherExam],
@@ -93,7 +96,8 @@ pub(crate) fn include(
     Ok(included)
 }
 
-/// Adds the outcome in another exam to the first. An error says what has been approved nevertheless.
+/// Adds the outcome in another exam to `first`. If that outcome is an error, its message is extended to say what was
+/// approved nevertheless.
 pub(crate) fn append(
     first: &mut Decided,
     exam: &str,
@@ -116,7 +120,8 @@ pub(crate) fn append(
     Ok(())
 }
 
-/// `is_changed` says whether what is asked for a named candidate would change a registration in another exam.
+/// Returns the other exams in which the `named` candidates or their namesakes are registered. `is_changed` reports
+/// whether the request for a candidate would change such a registration.
 fn find<T>(
     service: &Service,
     exam: ExamId,
@@ -157,7 +162,8 @@ fn find<T>(
     found
 }
 
-/// Shows the second officer which exams the first has included. `names` gives the exam and the candidates of a request of the same kind.
+/// Marks the exams that already have a pending request, so that the second officer sees which ones the first has
+/// included. `names` extracts the exam and the candidates from a request of the same kind.
 fn mark_waiting(
     service: &Service,
     found: &mut [OtherExam],

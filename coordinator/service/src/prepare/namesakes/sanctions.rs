@@ -12,10 +12,10 @@ use state::State;
 use super::{key_of, read_each};
 use crate::Service;
 
-/// The most debarments that are named for one applicant.
+/// The maximum number of debarments that are reported for one applicant, for each way of matching.
 const NAMED_MAX: usize = 10;
 
-/// What an applicant can share with a debarred person.
+/// An identifier that an applicant can share with a debarred person.
 #[derive(PartialEq, Eq, Hash)]
 enum Key {
     Number(CandidateId),
@@ -23,20 +23,20 @@ enum Key {
     Person(PersonKey),
 }
 
-/// It holds nothing of any registration, so an import does not outdate it.
+/// The index of sanctions. It contains no registration data, so imports do not invalidate it.
 #[derive(Default)]
 pub(super) struct Sanctions {
-    /// The [`State::sanctions_version`] that it was built at.
+    /// The [`State::sanctions_version`] from which the index was built.
     pub(super) version: usize,
-    /// The numbers of the entries that have each key.
+    /// The numbers of the debarment entries that have each key.
     debarred: HashMap<Key, Vec<u32>>,
-    /// For each of [`word_keys`], the entries that have it, and how many words their names have.
+    /// For each key from [`word_keys`], the entries that have it, each with the number of words in its name.
     by_word: HashMap<PersonKey, Vec<(u32, usize)>>,
-    /// Each standing disqualification in words. No inner map is empty.
+    /// A description of each disqualification in force, by exam and candidate. No inner map is empty.
     disqualified: BTreeMap<ExamId, BTreeMap<CandidateId, Arc<str>>>,
 }
 
-/// Returns a person's keys, the surest first.
+/// Returns a person's keys, the most reliable first.
 fn keys(
     number: Option<CandidateId>,
     application: &str,
@@ -48,7 +48,7 @@ fn keys(
         .flatten()
 }
 
-/// Returns a key for each word of a name together with the date of birth. Titles have none.
+/// Returns one key for each word of a name, combined with the date of birth. Titles produce no key.
 fn word_keys(name: &str, date_of_birth: &str) -> HashSet<PersonKey> {
     name.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ',' | '-'))
         .filter_map(|word| PersonKey::new(word, date_of_birth))
@@ -96,7 +96,8 @@ impl Sanctions {
             .is_some_and(|all| all.contains_key(&id))
     }
 
-    /// Returns the entries with the applicant's date of birth where one name has all words of the other, and those are at least two.
+    /// Returns the entries with the applicant's date of birth and a similar name: one name contains all words of the
+    /// other, and they share at least two.
     fn similar(&self, one: &Registration) -> Vec<u32> {
         let (words, mut shared) = (
             word_keys(&one.name, &one.details.date_of_birth),
@@ -109,7 +110,7 @@ impl Sanctions {
         shared.into_keys().map(|(entry, _)| entry).collect()
     }
 
-    /// Words the debarments that the applicant matches and that have not ended before `day`.
+    /// Describes the debarments that the applicant matches and that did not end before `day`.
     pub(super) fn debarments(
         &self,
         state: &State,
@@ -145,7 +146,8 @@ impl Sanctions {
         found
     }
 
-    /// Words the disqualifications outside `exam` that the applicant matches. A known application has led to their number already.
+    /// Describes the disqualifications that the applicant matches: their own in other exams, and those of namesakes.
+    /// Application numbers need no check, because a known one has already been resolved to `id`.
     pub(super) fn disqualifications(
         &self,
         state: &State,
@@ -178,7 +180,8 @@ impl Sanctions {
         found
     }
 
-    /// Returns every number that may match a sanction in this exam, and some that the exam lacks. Blocks.
+    /// Returns every candidate number that may match a sanction in this exam. Some of them may not be registered in it.
+    /// Blocks the thread.
     pub(super) fn suspects(&self, service: &Service, exam: ExamId) -> BTreeSet<CandidateId> {
         let mut found = BTreeSet::new();
         read_each(service, self.debarred.keys(), |state, key| match key {

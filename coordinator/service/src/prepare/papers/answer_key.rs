@@ -1,5 +1,5 @@
-//! A paper's answer key, opened from where it lies wrapped. It must go nowhere but into a correction, a comparison or an answer to
-//! somebody who may read it.
+//! Decrypts a paper's stored answer key. The plain key may be used only for a correction, a comparison, or a reply to
+//! somebody who is allowed to read it.
 
 use cluster::keys::cluster_key::{ClusterKey, Secret};
 use papers::{AnswerKey, KeySet};
@@ -7,7 +7,7 @@ use protocol::ids::{KeyVersion, PaperRef};
 
 use crate::{Service, ServiceError};
 
-/// The common key of a version, without its corrections by medium.
+/// Returns the common key of `version`, without its corrections by medium.
 pub(crate) fn of_version(
     service: &Service,
     paper: PaperRef,
@@ -16,7 +16,7 @@ pub(crate) fn of_version(
     Ok(set_of_version(service, paper, version)?.common)
 }
 
-/// A version with the keys of all mediums.
+/// Returns `version` of the key, including the keys of all mediums.
 pub(crate) fn set_of_version(
     service: &Service,
     paper: PaperRef,
@@ -29,7 +29,7 @@ pub(crate) fn set_of_version(
     open(&service.cluster_key, paper, &wrapped)
 }
 
-/// The version that counts now.
+/// Returns the latest version of the key, including the keys of all mediums.
 pub(crate) fn newest(service: &Service, paper: PaperRef) -> Result<KeySet, ServiceError> {
     let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
     set_of_version(
@@ -39,7 +39,7 @@ pub(crate) fn newest(service: &Service, paper: PaperRef) -> Result<KeySet, Servi
     )
 }
 
-/// The keys that were wrapped.
+/// Decrypts and decodes a wrapped key set.
 pub(crate) fn open(
     cluster_key: &ClusterKey,
     paper: PaperRef,

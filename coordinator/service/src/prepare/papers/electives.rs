@@ -1,4 +1,5 @@
-//! Compares the electives of a sitting's candidates with its paper: when it is planned, and from then on, because rosters and papers change.
+//! Checks the electives of a sitting's candidates against its paper. This happens when the sitting is planned and
+//! repeatedly afterwards, because rosters and papers change.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +15,11 @@ use rust_decimal::Decimal;
 use super::answer_key;
 use crate::{Service, ServiceError};
 
-/// A roster with more unknown names has another fault, which the first show.
+/// The maximum number of unknown electives that are reported. A roster with more has an underlying fault, which the
+/// first ones already show.
 const UNKNOWN_NAMED_MAX: usize = 10;
 
-/// Who chose each combination.
+/// The candidates who chose each combination of electives.
 type Groups = BTreeMap<Electives, Vec<CandidateId>>;
 
 pub(crate) fn plan_warnings(service: &Service, plan: &Sitting) -> Result<Vec<PlanWarning>, ServiceError> {
@@ -45,7 +47,8 @@ pub(crate) fn plan_warnings(service: &Service, plan: &Sitting) -> Result<Vec<Pla
     Ok(warnings)
 }
 
-/// One for each sitting or reserve that has not closed. An unknown name alone is no alarm: it may be meant for another paper.
+/// Returns an alarm for each upcoming or open sitting in which electives give some candidates an unusual maximum. An
+/// unknown elective alone raises none, because it may be meant for another paper.
 pub(crate) async fn alarms(service: &Service) -> Vec<Alarm> {
     let now = service.now();
     let sittings: Vec<Sitting> = service.centre.read(|state| {
@@ -85,12 +88,14 @@ pub(crate) async fn alarms(service: &Service) -> Vec<Alarm> {
     alarms
 }
 
-/// A correction may drop items, which no roster can mend.
+/// Returns the answer key's first version. Later corrections may drop items and so change the maxima, which no roster
+/// could fix.
 fn first_key(service: &Service, paper: PaperRef) -> Result<AnswerKey, ServiceError> {
     answer_key::of_version(service, paper, KeyVersion(1))
 }
 
-/// Reads the state in pieces, because each release or change on exam day repeats this.
+/// Groups a sitting's candidates by their electives. It reads the state in chunks, because this is repeated after every
+/// release or change on exam day.
 fn groups(service: &Service, sitting: &Sitting) -> Groups {
     let (exam, mut groups) = (sitting.exam(), Groups::new());
     for piece in service
@@ -111,7 +116,8 @@ fn groups(service: &Service, sitting: &Sitting) -> Groups {
     groups
 }
 
-/// The usual maximum is the most frequent among those who get more than the common sections.
+/// Returns the candidates whose maximum marks differ from the usual maximum. That is the most frequent one among the
+/// candidates who get more than the common sections.
 fn other_maximum(key: &AnswerKey, groups: Groups) -> Option<OtherMaximum> {
     let mut by_max: BTreeMap<Decimal, Vec<CandidateId>> = BTreeMap::new();
     for (chosen, candidates) in groups {

@@ -1,13 +1,16 @@
-//! Recognises a question in another paper, whatever its number, its marks, the order of its options, or the file that it came from.
+//! Fingerprints that recognise a question in another paper, regardless of its number, its marks, the order of its
+//! options, or its source file.
 //!
-//! A question's fingerprints never depend on the key. They stay in memory, because they would confirm a guess at a sealed question.
+//! A question's fingerprints never depend on the answer key. They are kept only in memory, because they could confirm a
+//! guess at a sealed question.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use papers::{ItemKey, Key, Marks, answer_key::words};
 use protocol::paper::{Choice, Flow, Image, Item, KindOf, Node, Paper, Text};
 
-/// Sentence marks and invisible joiners change when a question is typed again. Signs such as `+` and `-` are part of its meaning.
+/// Punctuation and invisible joiners, which are ignored because they change when a question is retyped. Signs such as
+/// `+` and `-` are kept, because they carry meaning.
 const IGNORED: &str = ".,:;?!'\"‘’“”।\u{200c}\u{200d}";
 
 /// A question has one fingerprint in each language of its paper. Two questions are the same if they share any.
@@ -20,7 +23,7 @@ struct Content<'a> {
     pieces: Vec<String>,
 }
 
-/// The fingerprints of each question. A question that people mark has no answer key, and gets none.
+/// Returns the fingerprints of each question. A hand-marked question has no answer key to leak, and gets none.
 pub(super) fn of_paper(paper: &Paper) -> Vec<Fingerprints> {
     let of_item = |item: &Item| {
         if item.is_marked_by_hand {
@@ -32,7 +35,7 @@ pub(super) fn of_paper(paper: &Paper) -> Vec<Fingerprints> {
     paper.items.iter().map(of_item).collect()
 }
 
-/// The fingerprints of any question, an essay too.
+/// Returns the fingerprints of one question, even a hand-marked one.
 pub(crate) fn of_question(paper: &Paper, item: &Item) -> Fingerprints {
     paper
         .languages
@@ -41,7 +44,8 @@ pub(crate) fn of_question(paper: &Paper, item: &Item) -> Fingerprints {
         .collect()
 }
 
-/// The fingerprints of what a key accepts, by the options' words and not by their places. No reply may use it while the key is sealed.
+/// Returns the fingerprints of a key's right answers, based on the options' text rather than their positions. No reply
+/// may depend on them while the key is sealed.
 pub(crate) fn of_key(paper: &Paper, item: &Item, key: &ItemKey) -> Fingerprints {
     let in_language = |language: &String| {
         let mut content = Content {
@@ -107,7 +111,7 @@ impl Content<'_> {
         }
     }
 
-    /// Takes the words from the plain text where there is one, so that formatting makes no difference.
+    /// Adds a text and its pictures. It prefers the plain text if there is one, so that formatting makes no difference.
     fn add(&mut self, plain: &Text, formatted: &Flow) {
         let mut words = String::new();
         if let Some(nodes) = formatted.get(self.language) {
@@ -140,7 +144,8 @@ impl Content<'_> {
         self.pieces.extend(picture.map(|picture| picture.data.clone()));
     }
 
-    /// The JSON parser that opened the paper has bounded the depth.
+    /// Collects the text and pictures of `nodes`. The recursion is bounded by the depth limit of the JSON parser that
+    /// read the paper.
     fn walk(&mut self, nodes: &[Node], words: &mut String) {
         for node in nodes {
             match node {

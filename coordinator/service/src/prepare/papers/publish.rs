@@ -1,8 +1,9 @@
-//! Papers: imported from a file of any format, sealed under a random key, put as a blob, published.
+//! Imports a paper from a file of any supported format, seals it under a random key, stores it as a blob, and publishes
+//! it.
 //!
-//! The plain paper, its key and its answer key exist in this process's memory while it works and nowhere else: what goes
-//! into the state is the sealed paper and the two keys wrapped under the cluster key. Only a release puts the paper's key
-//! into the state in the clear.
+//! The plain paper, its key and its answer key exist only in this process's memory during the import. The state
+//! receives the sealed paper, and the two keys wrapped under the cluster key. Only a release stores the paper's key in
+//! the state in plain form.
 
 use std::collections::BTreeMap;
 
@@ -43,29 +44,30 @@ use state::{
 use super::tags;
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
 
-/// Another coordinator may publish between our look at the next number and our proposal; then it is sealed anew.
+/// The maximum number of attempts to publish a paper. Another coordinator may take the next number between the lookup
+/// and the proposal, and the paper is then sealed again.
 const NUMBER_TRIES_MAX: usize = 5;
 
-/// How a paper is published.
+/// The options for sealing and publishing a paper.
 #[derive(Default)]
 pub(crate) struct Sealing {
-    /// What staff call it.
+    /// The title under which staff see the paper.
     pub(crate) title: String,
     pub(crate) version_of: Option<PaperId>,
     pub(crate) tags: BTreeMap<ItemNo, Tags>,
     pub(crate) hand: Option<Hand>,
 }
 
-/// A paper's place in its draw.
+/// The draw that a paper belongs to, and its index in that draw.
 #[derive(Clone, Copy)]
 pub(crate) struct Hand {
     pub(crate) draw: u32,
     pub(crate) place: u16,
-    /// All papers of the draw are padded to this.
+    /// The size to which all papers of the draw are padded.
     pub(crate) gzip_bytes: usize,
 }
 
-/// A paper as it goes into the state.
+/// A sealed paper with its wrapped keys, as the state stores them.
 struct Sealed {
     bytes: Bytes,
     outline: Outline,
@@ -73,14 +75,15 @@ struct Sealed {
     wrapped_answer_key: Vec<u8>,
 }
 
-/// The languages that a paper is complete in. They are no secret, but the state lacks those of older papers.
+/// Returns the languages in which a paper is complete. They are not secret, but the state does not record them for
+/// older papers, so the paper is decrypted.
 pub(crate) async fn languages(
     service: &Service,
     paper: PaperRef,
 ) -> Result<std::sync::Arc<Vec<String>>, ServiceError> {
     let worker = service.clone();
     let read = async move { Ok(blocking::run(move || opened(&worker, paper)).await??.languages) };
-    // A published paper never changes.
+    // The cache version is constant, because a published paper never changes.
     service.caches.languages.get(paper, (0, 0), read).await
 }
 
@@ -93,7 +96,7 @@ impl Handler for ListPapers {
     }
 }
 
-/// A paper with its texts. Takes a while: call it where that may be.
+/// Decrypts a paper. This is slow, so call it on a thread that may block.
 pub(crate) fn opened(service: &Service, paper: PaperRef) -> Result<Paper, ServiceError> {
     let key = paper_key(&service.centre, &service.cluster_key, paper)?;
     let sealed = service.centre.read(|state| state.blob(&state.paper(paper)?.blob));
@@ -152,7 +155,8 @@ impl Handler for ImportPaper {
     }
 }
 
-/// Reads a file as an import would, and also gives what was left out. It has several parts only if it is too long for a paper.
+/// Parses a paper file as an import does. Returns its parts, and the errors of whatever was skipped. There are several
+/// parts only if the file is too long for one paper.
 pub(super) fn read_parts(request: &ImportPaper) -> Result<(Vec<Part>, Vec<InputError>), ServiceError> {
     let (format, bytes, decisions) =
         paper_file::split(request.format.as_deref().unwrap_or_default(), &request.body.0)
@@ -267,7 +271,7 @@ pub(crate) async fn publish(
     ))
 }
 
-/// Nodes never open a paper, so they are told its electives and languages.
+/// Records a paper's electives and languages in the state, because nodes never decrypt a paper.
 async fn note_for_nodes(
     service: &Service,
     caller: &Caller,

@@ -1,4 +1,5 @@
-//! What two officers decide: releases, their times, withdrawals, shares; and who is an officer. The rule of two is the state's.
+//! Acts that two officers approve: releasing, scheduling and withdrawing papers, dealing shares, and appointing
+//! officers. The state machine enforces the two-officer rule.
 
 use ops_api::{
     Decided, OfficerRow,
@@ -18,14 +19,14 @@ use crate::{
     lookup::paper_ref,
 };
 
-/// Gives a paper's key to the nodes: at once where there are no officers, else with the second approval.
+/// Releases a paper's key to the nodes: at once if there are no officers, and otherwise on the second approval.
 impl Handler for ReleasePaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         decide(&service, &caller, Act::Release(paper_ref(&self.paper)?)).await
     }
 }
 
-/// Sets the time at which a paper is released by itself.
+/// Schedules a paper's automatic release.
 impl Handler for ScheduleRelease {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (paper, at) = (paper_ref(&self.paper)?, Instant(self.body.at));
@@ -33,7 +34,7 @@ impl Handler for ScheduleRelease {
     }
 }
 
-/// Takes that time back.
+/// Cancels a paper's scheduled release.
 impl Handler for UnscheduleRelease {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let act = Act::Unschedule(paper_ref(&self.paper)?);
@@ -41,7 +42,6 @@ impl Handler for UnscheduleRelease {
     }
 }
 
-/// Withdraws a paper.
 impl Handler for WithdrawPaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let act = Act::Withdraw {
@@ -52,7 +52,7 @@ impl Handler for WithdrawPaper {
     }
 }
 
-/// Deals a paper's key to officers. The answer is the only place where the shares ever stand: nothing of them is kept.
+/// Splits a paper's key into shares for officers. The shares appear only in the response, and are never stored.
 impl Handler for DealShares {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
@@ -81,7 +81,7 @@ impl Handler for ListOfficers {
                 since: row.since.0,
                 removed: row.is_removed,
                 token: None,
-                // One who was added with an account has no secret.
+                // An officer who was added as an account has no secret.
                 fingerprint: if row.token_hash == Hash::ZERO {
                     String::new()
                 } else {
@@ -93,7 +93,8 @@ impl Handler for ListOfficers {
     }
 }
 
-/// Adds an officer. They make their secret themselves; the centre gets its hash, and both approvals name it.
+/// Adds an officer. The officer generates their own secret. The centre receives only its hash, which both approvals
+/// name.
 impl Handler for AppointOfficer {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let name = self.body.name.trim().to_owned();
@@ -126,8 +127,9 @@ impl Handler for AppointOfficer {
     }
 }
 
-/// For clients of format 1: the token is made here and shown to whoever asked. It stands for the first two officers alone: until
-/// there are two, whoever operates could make both anyway. After that, it would make one officer two.
+/// Adds an officer for a client of format 1, by generating the token here and returning it to the caller. This is
+/// allowed only for the first two officers, whom the operator could both create anyway. After that, it would let one
+/// officer act as two.
 async fn add_first_officer(
     service: &Service,
     caller: &Caller,
@@ -166,7 +168,6 @@ fn added(service: &Service, name: String, secret_hash: &Hash, token: Option<Stri
     }
 }
 
-/// Removes an officer.
 impl Handler for RemoveOfficer {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         decide(&service, &caller, Act::DismissOfficer { name: self.officer }).await

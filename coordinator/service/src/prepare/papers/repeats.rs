@@ -1,4 +1,5 @@
-//! Finds the questions of a paper that an earlier shift has had, or whose key has been open in another paper. Plans, releases and closings warn of them.
+//! Finds a paper's questions that were already used in an earlier shift, or whose key was unsealed in another paper.
+//! Plans, releases and closings warn about them.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -30,12 +31,14 @@ impl Handler for GetRepeats {
     }
 }
 
-/// The sentence that the second officer reads before approving a release, shares or a further sitting.
+/// Returns the warning about repeated questions that the second officer reads before approving a release, shares or a
+/// further sitting.
 pub(crate) async fn warning(service: &Service, paper: PaperRef) -> Result<Option<String>, ServiceError> {
     Ok(at_release(service, paper).await?.map(|found| found.to_string()))
 }
 
-/// What officers must know before a paper can leave the centre. Sittings by batch may use questions again, as practice tests do.
+/// Returns the repeated questions that officers must know of before a paper leaves the centre. Sittings by batch are
+/// exempt, because they may reuse questions, as practice tests do.
 async fn at_release(service: &Service, paper: PaperRef) -> Result<Option<RepeatedQuestions>, ServiceError> {
     let is_by_batch =
         |state: &State| state.exam_of_paper(paper).is_none() && state.sittings_on(paper).next().is_some();
@@ -45,7 +48,7 @@ async fn at_release(service: &Service, paper: PaperRef) -> Result<Option<Repeate
     of_paper(service, paper).await
 }
 
-/// What a paper repeats, if anything.
+/// Returns the questions that a paper repeats from other papers, if any.
 pub(crate) async fn of_paper(
     service: &Service,
     paper: PaperRef,
@@ -54,7 +57,7 @@ pub(crate) async fn of_paper(
     blocking::run(move || compare(&service, paper)).await
 }
 
-/// One sentence for each paper that repeats questions in these sittings. Unused reserves are left out.
+/// Returns one sentence for each paper of `sittings` that repeats questions. Unused reserves are left out.
 pub(crate) async fn of_sittings(
     service: &Service,
     sittings: &BTreeSet<SittingId>,
@@ -74,8 +77,9 @@ pub(crate) async fn of_sittings(
     Ok(sentences)
 }
 
-/// Outside an exam, the opening of a key is recorded only where there are officers. So a scored sitting counts too, but only
-/// if its paper was sat. Otherwise one officer could score an empty sitting on guessed questions, and test them against a sealed paper.
+/// Returns the papers whose answer keys have been unsealed. Outside an exam, that is recorded only where there are
+/// officers, so a scored sitting counts too, but only if its paper was sat. Otherwise one officer could score an empty
+/// sitting with guessed questions, and test them against a sealed paper.
 pub(crate) fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
     let is_open = |one: &&Sitting| {
         state.key_opened(one.paper).is_some()
@@ -84,7 +88,8 @@ pub(crate) fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<Pap
     state.sittings().filter(is_open).map(|one| one.paper).collect()
 }
 
-/// The papers of open exams whose sittings had all ended before this paper's last one opens. Any earlier, a warning would confirm a guess.
+/// Returns the papers of unclosed exams that were sat, and whose sittings had all ended both by now and by the opening
+/// of this paper's last sitting. Warning any earlier would confirm a guess at a sealed question.
 fn sat_before(state: &State, paper: PaperRef, now: Instant) -> BTreeSet<PaperRef> {
     let terms_of = |paper| state.sittings_on(paper).flat_map(|one| state.all_terms(one));
     let until = terms_of(paper)
@@ -99,8 +104,9 @@ fn sat_before(state: &State, paper: PaperRef, now: Instant) -> BTreeSet<PaperRef
         .collect()
 }
 
-/// Compares fingerprints, so it misses a question that was reworded. An earlier version of the same paper is named even if nothing matches.
-/// A drawn paper is compared only after its release. Its draw has left known questions out.
+/// Compares a paper with others by fingerprint, so a reworded question is missed. Another version of the same paper is
+/// named even if nothing matches. A drawn paper is compared only after its release, and its draw has already excluded
+/// known questions.
 fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
     let now = service.now();
     let mut others = service.centre.read(|state| {
@@ -145,7 +151,8 @@ fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
     })
 }
 
-/// Opens each paper once, because it never changes. An old paper that cannot be opened must not stop today's release.
+/// Returns a paper's fingerprints, which are cached because a paper never changes. A paper that cannot be decrypted
+/// yields none, so that an old paper cannot block today's release.
 pub(crate) fn questions(service: &Service, paper: PaperRef) -> Arc<[Fingerprints]> {
     let cache = || {
         service

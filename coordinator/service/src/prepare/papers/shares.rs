@@ -1,4 +1,5 @@
-//! Shares that belong to accounts. A share is derived when its holder fetches it, and only after the state has recorded that.
+//! Shares of a paper's key that are dealt to accounts. A share is derived when its holder fetches it, and only after
+//! the state has recorded the fetch.
 
 use cluster::keys::paper_key::{make_check, paper_key, shares_of};
 use ops_api::{
@@ -18,7 +19,7 @@ use crate::{
 impl Handler for DealToAccounts {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
-        // Two officers who spell a name differently still ask for the same.
+        // Use each account's stored spelling, so that two officers who type a name differently approve the same act.
         let holders = service.centre.read(|state| {
             let spelled = |name: &String| Ok(state.account(name)?.profile.name.clone());
             let names = self.body.holders.iter().map(spelled);
@@ -87,7 +88,8 @@ impl Handler for FetchShare {
     }
 }
 
-/// A named token may have a person's name, and must not pass for them.
+/// Returns the name of the caller's account, if they are signed in. A named token may have a person's name, and must
+/// not be mistaken for that person.
 fn account_name(caller: &Caller) -> Option<&str> {
     match caller {
         Caller::Person(profile) => Some(&profile.name),

@@ -1,4 +1,5 @@
-//! The tags of a sealed paper's questions. They lie beside the paper, wrapped like its key, and only a draw reads them.
+//! The tags of a sealed paper's questions. They are stored beside the paper, wrapped like its key, and only a draw
+//! reads them.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +13,11 @@ use state::{Command, State, SubjectCommand, banks::BankCommand};
 
 use crate::{Caller, Service, ServiceError};
 
-/// Each tag with its questions, which is much shorter than the other way round.
+/// Each tag with its questions. This is much smaller than listing each question's tags.
 type Stored = Vec<((String, String), Vec<ItemNo>)>;
 
-/// Comes before the paper with these sealed bytes is published. Until the upgrade from 0.6.0 is finished, tags are not kept.
+/// Stores the tags of the paper with this `blob`. Call it before the paper is published. Until the upgrade from 0.6.0
+/// is finished, tags are discarded.
 pub(super) async fn store(
     service: &Service,
     caller: &Caller,

@@ -1,5 +1,6 @@
-//! A sealed paper read again by the people who made it: to keep it, to print it, to prove that it is the file that a second setter
-//! read. **Nobody reads a paper here before it is released, nor its answer key before its last sitting is over.**
+//! Lets a paper's authors read it back: to keep it, to print it, or to prove that it matches the file that a second
+//! setter checked. **Nobody can read a paper here before it is released, nor its answer key before its last sitting is
+//! over.**
 
 use import::exported_paper::ExportedPaper;
 use ops_api::{
@@ -21,10 +22,10 @@ use crate::{
     lookup::{paper_ref, unknown_paper},
 };
 
-/// The version of a key that came with its paper.
+/// The version of the answer key that was imported with the paper.
 const FIRST_KEY: KeyVersion = KeyVersion(1);
 
-/// What a preview says of a correction before that.
+/// Returns the placeholder that a key correction's preview shows while the key is still sealed.
 pub(crate) fn not_yet() -> KeyChange {
     KeyChange {
         what: "the answer key".to_owned(),
@@ -34,7 +35,8 @@ pub(crate) fn not_yet() -> KeyChange {
     }
 }
 
-/// The paper with its corrected key, as a file that can be imported again.
+/// Exports a released paper as a file that can be imported again. Its latest answer key is included once that may be
+/// read.
 impl Handler for ExportPaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
@@ -71,7 +73,8 @@ impl Handler for ExportPaper {
     }
 }
 
-/// Compares the sealed paper, as it was published, with a file. Says which questions differ, and nothing of what they say.
+/// Compares the sealed paper, as it was published, with a file. It reports which questions differ, but none of their
+/// content.
 impl Handler for ComparePaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
@@ -97,7 +100,7 @@ impl Handler for ComparePaper {
                 ServiceError::bad_request("the file has more than 1,000 questions, so it is no single paper")
             })?
             .imported;
-        // The verdict on the key confirms a guess, so it is audited and rate-limited.
+        // The comparison could confirm a guess at the answer key, so it is audited and rate-limited.
         if service.centre.read(State::has_exams) {
             service
                 .propose(

@@ -1,7 +1,8 @@
-//! Keeps all that depends on an answer key from everybody until that key is open: one candidate's verdicts would give it away.
+//! Withholds everything that depends on an answer key until that key is unsealed ("open"). Even one candidate's
+//! verdicts would reveal it.
 //!
-//! In an exam, only its closing opens a key. Outside one, the operators' token is trusted once the paper has left the centre, and roles
-//! wait until nobody can answer it any more.
+//! In an exam, only the closing unseals a key. Outside an exam, the operators' token is trusted once the paper has left
+//! the centre, and callers with roles must wait until nobody can answer the paper any more.
 
 use std::collections::BTreeSet;
 
@@ -15,10 +16,11 @@ use state::{Command, State, SubjectCommand, Terms, keys::KeyCommand};
 
 use crate::{Caller, Service, ServiceError, blocking, exam_day::attempt_scan, query::CANDIDATES_AT_ONCE};
 
-/// No attempt runs for longer after its sitting has closed.
+/// The longest that an attempt can continue after its sitting has closed.
 const OVERRUN_MS: i64 = 24 * 3_600_000;
 
-/// Refuses a role while anybody can answer the paper of one of these sittings, and everybody while its exam is open.
+/// Refuses everybody while the exam of one of `sittings` is not closed. Also refuses callers with roles while anybody
+/// can still answer one of their papers.
 pub(crate) async fn require_open(
     service: &Service,
     caller: &Caller,
@@ -30,7 +32,7 @@ pub(crate) async fn require_open(
     }
 }
 
-/// The same where the operators' token waits too.
+/// Like [`require_open`], but the operators' token must also wait until nobody can answer.
 pub(crate) async fn require_exam_over(
     service: &Service,
     sittings: BTreeSet<SittingId>,
@@ -40,7 +42,8 @@ pub(crate) async fn require_exam_over(
         .map_or(Ok(()), |why| Err(ServiceError::forbidden(why)))
 }
 
-/// Refuses what shows a key even if nobody sat its paper.
+/// Fails if nobody has sat the paper. Call it from operations that would reveal the key even without any attempt. The
+/// operators' token is exempt once the paper is released, or if there are no officers.
 pub(crate) fn require_was_sat(
     service: &Service,
     caller: &Caller,
@@ -60,7 +63,7 @@ pub(crate) fn require_was_sat(
     )))
 }
 
-/// Whether a reply to the caller may depend on a paper's key.
+/// Returns whether a reply to this caller may depend on the paper's answer key.
 pub(crate) async fn is_open(
     service: &Service,
     caller: &Caller,
@@ -83,7 +86,9 @@ pub(crate) async fn is_open(
         .is_none())
 }
 
-/// Records it when a key outside any exam is found open for the first time.
+/// Returns why the keys of `sittings` are still sealed, or `None` if they are not. `must_wait` is whether the caller
+/// has to wait until nobody can answer. The first time that a key outside any exam is found unsealed, this records it
+/// in the state.
 async fn why_sealed(
     service: &Service,
     must_wait: bool,
@@ -91,7 +96,8 @@ async fn why_sealed(
 ) -> Result<Option<String>, ServiceError> {
     let now = service.now();
     let (by_exam, unrecorded) = service.centre.read(|state| {
-        // A closed sitting waits for no other. If its paper was not used, it has no verdicts, and its key cannot be opened.
+        // A closed sitting need not wait for any other. If its paper was not used, it has no verdicts, and its key
+        // cannot be unsealed.
         sittings.retain(|id| !state.is_closed(*id));
         let all = || sittings.iter().filter_map(|id| state.sitting(*id));
         let by_exam = all().find_map(|one| state.sealed_by_exam(one.paper));
@@ -131,8 +137,9 @@ async fn why_sealed(
     Ok(None)
 }
 
-/// Whether the caller may read a key that [`is_open`]. Somebody who may read its results need not wait for extra time, or for the rest of a late
-/// start, that nobody is left to use. They do wait for the close: until then, one officer could empty the roster and fill it again.
+/// Returns whether the caller may read the key itself, given that it [`is_open`]. Somebody who may read its results
+/// need not wait out extra time, or the rest of a late start, that nobody is left to use. They must wait for the
+/// sitting's close, because until then one officer could empty the roster and fill it again.
 pub(crate) fn may_see_key(service: &Service, caller: &Caller, paper: PaperRef) -> bool {
     let now = service.now();
     let closed = service.centre.read(|state| {
@@ -154,7 +161,8 @@ pub(crate) fn may_see_key(service: &Service, caller: &Caller, paper: PaperRef) -
         || closed.is_some_and(|id| caller.profile().is_some() && still_sat(service, &[id].into()).is_none())
 }
 
-/// Whether nobody can sit a paper any more: from then on its answer key may be read. A paper that nobody ever sat is not over.
+/// Returns whether nobody can sit the paper any more, so that its answer key may be read. A paper that nobody ever sat
+/// is not over.
 pub(crate) fn is_over(service: &Service, paper: PaperRef) -> bool {
     let now = service.now();
     let in_exam = |state: &State| {
@@ -168,7 +176,8 @@ pub(crate) fn is_over(service: &Service, paper: PaperRef) -> bool {
     let sittings: Vec<_> = service
         .centre
         .read(|state| state.sittings_on(paper).cloned().collect());
-    // After the close those sit who have extra time, at most as much again; and those who were given more, or whose exam was opened again.
+    // After the close, candidates with extra time may sit for up to one more duration. Those who were granted more
+    // time, or whose attempt was reopened, are checked below.
     let has_ended = service.centre.read(|state| {
         // An unused reserve, or the paper of a cancelled sitting, may be wanted for another day.
         let was_sat = |one: &Sitting| {
@@ -195,12 +204,12 @@ pub(crate) fn is_over(service: &Service, paper: PaperRef) -> bool {
     has_ended && tokio::task::block_in_place(|| sittings.iter().all(|one| nobody_sits(one.id)))
 }
 
-/// A sitting in which somebody can still answer the paper of one of these. Blocks.
+/// Returns a sitting in which somebody can still answer the paper of one of `sittings`. Blocks the thread.
 pub(crate) fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Option<Sitting> {
     all_still_sat(service, sittings).next()
 }
 
-/// Like [`still_sat`], but goes on after the first.
+/// Like [`still_sat`], but returns all such sittings.
 pub(crate) fn all_still_sat(
     service: &Service,
     sittings: &BTreeSet<SittingId>,
@@ -219,7 +228,8 @@ pub(crate) fn all_still_sat(
     });
     recent.into_iter().filter(move |sitting| {
         let candidates = service.centre.read(|state| state.candidates_of([sitting.id]));
-        // One officer can empty a sitting and fill it again.
+        // An open sitting that is empty or may be refilled still counts, because one officer can empty a sitting and
+        // fill it again.
         let may_be_filled = |state: &State| {
             state
                 .all_terms(sitting)
@@ -240,9 +250,11 @@ pub(crate) fn all_still_sat(
     })
 }
 
-/// Until when a candidate can answer, unless they have handed in or have no part in the sitting.
+/// Returns the time until which a candidate can answer, or `None` if they have handed in or have no part in the
+/// sitting.
 ///
-/// Somebody who has not begun as far as the centre knows may sit in a district without a line, and there on a paper that was replaced.
+/// A candidate who has not begun as far as the centre knows may still be sitting in an offline district, even on a
+/// paper that was replaced.
 pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: CandidateId) -> Option<Instant> {
     let own = state.milestones(AttemptKey {
         sitting: sitting.id,
@@ -255,7 +267,8 @@ pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: Candida
     let terms = state.terms_for(sitting, candidate, person.district);
     match own.deadline {
         _ if terms.is_cancelled() => None,
-        // The node may have given the board's time by a telephone code.
+        // The node may have applied the board's extension from a telephone code, which the stored deadline does not
+        // show yet.
         Some(deadline) => Some(deadline.max(terms.ends())),
         None => {
             let may_sit = terms.includes(candidate, person.group)
@@ -271,7 +284,7 @@ pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: Candida
     }
 }
 
-/// Refuses what would tell a setter whether a drawn paper has their question.
+/// Fails for a drawn paper that is not released yet, so that a setter cannot learn whether it contains their question.
 pub(crate) fn require_known_hand(service: &Service, paper: PaperRef) -> Result<(), ServiceError> {
     if service.centre.read(|state| state.is_hand_secret(paper)) {
         return Err(ServiceError::forbidden(format!(

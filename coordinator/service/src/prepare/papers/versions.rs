@@ -1,5 +1,5 @@
-//! Versions of a paper that have the same questions, as a test and its make-up do. Each has a key of its own, so a correction of one
-//! must be offered for the others.
+//! Versions of a paper that have the same questions, such as a class test and its make-up. Each has its own answer key,
+//! so a correction to one must be offered for the others.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,8 @@ use protocol::{
 use super::{answer_key, publish};
 use crate::{Service, ServiceError};
 
-/// Each of the exam's open keys that differs from that of the version which was corrected last, with what it would become. Blocks.
+/// Returns each of the exam's unsealed papers whose key differs from that of its most recently corrected version, with
+/// the key that it would get. Blocks the thread.
 pub(crate) fn older_keys(
     service: &Service,
     exam: ExamId,

@@ -24,7 +24,8 @@ use crate::{
 };
 
 impl CandidateExport {
-    /// Also gives the sitting's entry for the candidate's record, which is whole only while the sitting is loaded.
+    /// Returns the sitting's entry for the candidate's record, and their data in that sitting. The entry is built here
+    /// because it is complete only while the sitting is loaded.
     pub(super) async fn sitting(
         &mut self,
         sitting: SittingId,
@@ -104,7 +105,8 @@ impl CandidateExport {
     }
 
     fn without_others(&self, mut case: Case) -> Case {
-        // Unless the whole case was dismissed, its decision is what happened to its first candidate.
+        // Unless the whole case was dismissed, its decision describes what happened to its first candidate, so hide it
+        // from the others.
         let is_first = case.candidates.first() == Some(&self.id);
         case.decision
             .take_if(|one| !is_first && !matches!(one.outcome, CaseOutcome::Dismissed));
@@ -128,7 +130,8 @@ fn scores(state: &State, key: AttemptKey) -> Vec<StoredScore> {
     own.collect()
 }
 
-/// The scripts' ids are not shown, because they would tell a marker whose script it is.
+/// Lists the manual marks and review decisions for one item. The scripts' ids are omitted, because they would let a
+/// marker identify the candidate.
 fn judgements(state: &State, key: AttemptKey, item: ItemNo, scripts: BTreeSet<ScriptId>) -> Vec<Judgement> {
     let mut all = Vec::new();
     let mut add = |what, by: &str, at| {

@@ -1,4 +1,4 @@
-//! Reads from the state what one exam brings to a draw.
+//! Reads one exam's inputs to a seat draw from the state.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -31,27 +31,28 @@ use crate::{
     prepare::venues::names,
 };
 
-/// A [`Request`] while it is gathered.
+/// A [`Request`] under construction.
 struct Gathering {
     exam: ExamId,
     timetable: Timetable,
-    /// The days of the sittings that seats are drawn in.
+    /// The days of the sittings for which seats are drawn.
     days: Stay,
     request: Request,
-    /// The place of each venue in the request, by district and key.
+    /// The index of each venue in `request.venues`, by district and venue key.
     places: HashMap<(DistrictId, u64), usize>,
     fill: Fill,
     kept: u64,
 }
 
-/// How an exam stood before the draw.
+/// An exam's seating before the draw.
 pub(super) struct Before {
     pub(super) fill: Fill,
     pub(super) kept: u64,
     pub(super) with_cards: BTreeSet<CandidateId>,
 }
 
-/// Reads what one exam brings to a draw. Every exam of `all` gets the same venues and taken seats.
+/// Reads one exam's inputs to a draw. `all` are the exams that are drawn together, and each gets the same venues and
+/// taken seats.
 pub(super) fn gather(
     service: &Service,
     exam: &Exam,
@@ -96,7 +97,7 @@ pub(super) fn gather(
     ))
 }
 
-/// Whether somebody may have begun it, also in a district without a line.
+/// Returns whether the candidate may have begun their sitting, even in a district that is offline.
 pub(super) fn has_opened(state: &State, one: &Registration, slot: Slot, now: Instant) -> bool {
     let opened = slot.shift().filter(|shift| shift.opens <= now);
     let paper = opened.and_then(|shift| {
@@ -110,7 +111,8 @@ pub(super) fn has_opened(state: &State, one: &Registration, slot: Slot, now: Ins
     paper.is_some_and(|paper| state.is_released(paper) || state.authorised(paper).is_some())
 }
 
-/// The only venues that a draw uses: those that it names, or else its exams' own. An empty set stands for all.
+/// Returns the venues to which a draw is restricted: those that it names, or else those already chosen for its exams.
+/// An empty set means all venues.
 pub(super) fn chosen_venues(
     state: &State,
     exams: &[Exam],
@@ -184,7 +186,7 @@ impl Gathering {
                 .filter(|(_, shift)| shift.district == venue.district);
             !own.any(|(exam, shift)| timetable.is_stopped_at(*exam, venue.site(), shift.sitting))
         });
-        // By names, so that another system with the same files draws the same seats.
+        // Sort by district name rather than id, so that another installation with the same files draws the same seats.
         venues.sort_by_cached_key(|venue| exams::fold(&district_name(state, Some(venue.district))));
         if venues.is_empty() {
             return Err(ServiceError::conflict(
@@ -268,7 +270,7 @@ impl Gathering {
             );
             return self.add_taken(self.exam, one);
         }
-        // Somebody who may have begun gets a seat where they are, or none if it is over.
+        // A candidate who may have begun gets a seat in the same district and sitting, or none if that sitting is over.
         let begun = slot.shift().filter(|_| has_opened(state, one, slot, now));
         if begun.is_some_and(|shift| shift.ends <= now) {
             return;

@@ -1,5 +1,6 @@
-//! Draws new seats for the candidates of a resit. They are written as ordinary changes of the registrations, so cards, feeds and the
-//! closing's list follow them as they follow a move by hand. Everybody stays in their district, because the resit is held only there.
+//! Draws new seats for the candidates of a resit. The seats are written as ordinary changes to the registrations, so
+//! cards, feeds and the closing's list of differences treat them like manual moves. Everybody stays in their district,
+//! because the resit is held only there.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -40,16 +41,16 @@ use crate::{
     },
 };
 
-/// A [`Request`] for a resit while it is gathered.
+/// A resit's [`Request`] under construction.
 struct ResitGathering {
     exam: ExamId,
     timetable: Timetable,
     request: Request,
-    /// The place of each venue in the request.
+    /// The index of each venue in `request.venues`.
     places: HashMap<Site, usize>,
     /// The exams that may need seats at these venues during the resit, including its own.
     exams: BTreeSet<ExamId>,
-    /// Whether the caller named the venues. Otherwise everybody stays at theirs.
+    /// Whether the caller named the venues. Otherwise every candidate stays at their current venue.
     has_named_venues: bool,
     /// The seats that the applicants have now.
     held: Vec<(CandidateId, Taken)>,
@@ -102,7 +103,8 @@ impl Handler for AllotResitSeats {
     }
 }
 
-/// Draws without writing, and gives the changes as [`ResitGathering::entries`] does. Blocks.
+/// Draws the seats without storing them. Returns the report, and the changes from [`ResitGathering::entries`]. Blocks
+/// the thread.
 fn draw(
     service: &Service,
     exam: &Exam,
@@ -144,7 +146,7 @@ fn draw(
     Ok((allotment, gathering.entries(&drawn)))
 }
 
-/// The resit and its candidates. Refuses them while anybody could begin at both the old seat and the new one.
+/// Returns the resit and its candidates. Fails while anybody could begin at both their old seat and their new one.
 fn movable<'a>(
     state: &'a State,
     exam: &Exam,
@@ -206,7 +208,7 @@ impl ResitGathering {
             named.clone()
         };
         venues.retain(|one| is_held(one) && (allowed.is_empty() || allowed.contains(&one.site())));
-        // By names, so that another system with the same files draws the same seats.
+        // Sort by district name rather than id, so that another installation with the same files draws the same seats.
         venues.sort_by_cached_key(|one| fold(&district_name(state, Some(one.district))));
         let during = |venue: &&Venue| {
             let longest = state.selected(resit, venue.site()).shift().stay(1000);
@@ -247,7 +249,7 @@ impl ResitGathering {
             .or_else(|| self.timetable.stay(key.0, one))
     }
 
-    /// A registration's seat, if it is at one of the request's venues.
+    /// Returns a registration's seat, if it is at one of the request's venues.
     fn seat_of(&self, state: &State, key: (ExamId, CandidateId), one: &Registration) -> Option<Taken> {
         let venue = self.venue_of(one).filter(|_| one.is_seated())?;
         let name = fold(&one.seat.hall.name);
@@ -263,7 +265,8 @@ impl ResitGathering {
         })
     }
 
-    /// Returns false for somebody who keeps their seat, because none of the request's venues is for them.
+    /// Adds a candidate to the draw. Returns `false` if they keep their seat instead, because none of the request's
+    /// venues applies to them.
     fn add_applicant(&mut self, state: &State, id: CandidateId, one: &Registration) -> bool {
         let venue = self.venue_of(one).filter(|_| !self.has_named_venues);
         let is_drawn = if self.has_named_venues {
@@ -277,7 +280,8 @@ impl ResitGathering {
         if !is_drawn {
             return false;
         }
-        // Another paper of the day binds them only to a venue of this draw, so that two resits can leave a venue one after the other.
+        // Another exam on the same day binds the candidate only to a venue of this draw, so that two resits can be
+        // moved out of a venue one after the other.
         let others = state
             .exams_of(id)
             .iter()
@@ -309,8 +313,8 @@ impl ResitGathering {
         true
     }
 
-    /// The changes that vacate seats, and those that give the new ones. Candidates can swap seats only within one command, so a seat
-    /// that an earlier command gives away must be vacated first.
+    /// Returns the changes that vacate seats, and those that assign the new ones. Candidates can swap seats only within
+    /// one command, so a seat that an earlier command assigns must be vacated first.
     fn entries(&self, drawn: &allot::Allotment) -> [Vec<Entry>; 2] {
         let entry = |id, patch| Entry {
             id,

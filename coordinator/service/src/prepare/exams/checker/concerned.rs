@@ -1,4 +1,4 @@
-//! What a changed registration means for a sitting that has opened, and which moves are refused then.
+//! Works out how a changed registration affects a sitting that has opened, and which moves must then be refused.
 
 use exams::Registration;
 use ops_api::{Concerned, OnExam};
@@ -10,7 +10,8 @@ const LEAVES_SITTING: &str = "had not begun this sitting, which is open, and can
 const LEAVES_SITE: &str = "had not begun this sitting as far as the main server has heard; if the exam centre that they leave has no line, they can still begin there too";
 
 impl Checker<'_> {
-    /// Whether other nodes would serve them. Those know nothing of an attempt, so that is refused while it could go on or be begun anew.
+    /// Returns whether the change moves the candidate to other nodes. Those nodes would not know of an existing
+    /// attempt, so the move is refused while that attempt could continue or be begun again.
     fn check_change_of_site(
         &self,
         id: CandidateId,
@@ -51,7 +52,8 @@ impl Checker<'_> {
         Ok(true)
     }
 
-    /// By what the centre has heard. Somebody who has begun keeps their district and sitting, because elsewhere they could begin anew.
+    /// Returns the effects of a change on the candidate's open sitting, as far as the centre knows. A candidate who has
+    /// begun must keep their district and sitting, because elsewhere they could begin again.
     pub(super) fn concerned(
         &self,
         id: CandidateId,
@@ -81,7 +83,7 @@ impl Checker<'_> {
         let is_moved =
             state.sitting_of(self.exam, new).zip(new.district) != Some((shift.sitting, shift.district));
         let has_begun = state.begun_on_any_paper(shift.sitting, id).is_some();
-        // The attempts of an older sitting may be evicted.
+        // If the sitting's attempts are evicted, assume that the candidate has begun.
         if is_moved && (has_begun || state.attempts_of(shift.sitting).is_none()) {
             return Err((
                 "",

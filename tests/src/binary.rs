@@ -1,4 +1,4 @@
-//! The programs under test: built by cargo in the profile of the running test, so that `cargo test -p pariksha-tests` alone is enough.
+//! The programs under test: built by cargo in the profile of the running test, so that a plain `cargo test` is enough.
 
 use std::{
     collections::BTreeMap,

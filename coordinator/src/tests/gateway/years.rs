@@ -1,5 +1,5 @@
 //! What exams that are over cost a coordinator. It takes minutes and some gigabytes of disk; run it by name:
-//! `PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS=1000 cargo test --profile ci -p pariksha-coordinator --lib -- --ignored --nocapture years`.
+//! `PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS=1000 PARIKSHA_FULL=1 PARIKSHA_TESTS_VERBOSE=1 tests/run unit coordinator years`.
 
 use std::{path::Path, process::Command as Program, time::Duration};
 

@@ -1,5 +1,5 @@
 //! The reference load: 40,000 candidates. It takes minutes unoptimised; run it by name:
-//! `cargo test --profile ci -p pariksha-coordinator --lib -- --ignored --nocapture forty_thousand`.
+//! `PARIKSHA_FULL=1 PARIKSHA_TESTS_VERBOSE=1 tests/run unit coordinator forty_thousand`.
 
 use bytes::Bytes;
 use ops_api::tables::EXPORTED;

@@ -1,5 +1,5 @@
-//! Tests that the files under docs/reference which are made from this crate's route declarations are up to date. With
-//! `PARIKSHA_UPDATE_DOCS=1` they rewrite the files instead.
+//! Tests that the files in docs/reference that are generated from this crate's route declarations are up to date. With
+//! `PARIKSHA_UPDATE_DOCS=1`, the tests rewrite the files instead.
 
 use std::path::PathBuf;
 

@@ -1,6 +1,6 @@
-//! What the node is to candidates' devices: HTTPS (and plain HTTP on loopback, where a browser trusts it) under `/api/v1`, and
-//! the page itself. Parses, limits, asks [`crate::attempts`] and the feed's catalogue, and words the answers. It decides
-//! nothing about an exam, and no request ever waits for the WAN.
+//! The HTTP server for candidates' devices: the API under `/api/v1` and the exam page. It serves HTTPS, and plain HTTP
+//! on loopback, where browsers trust it. It parses and rate-limits requests, calls [`crate::attempts`] and the feed's
+//! catalogue, and builds the responses. It decides nothing about an exam, and no exam request waits for the WAN.
 
 pub mod admission;
 pub mod api;
@@ -39,10 +39,10 @@ use serde::{Deserialize, Serialize};
 pub use backend::Backend;
 pub use listener::{BindError, HttpServer};
 
-/// The font that comes with the package, so that it needs no network.
+/// The path of the Devanagari font in the node's package, which needs no network to install.
 const PACKAGED_FONT: &str = "/usr/share/pariksha-node/NotoSansDevanagari-Regular.ttf";
 
-/// The same where fonts-noto-core puts it.
+/// The path of the same font in Debian's fonts-noto-core.
 const DEBIANS_FONT: &str = "/usr/share/fonts/truetype/noto/NotoSansDevanagari-Regular.ttf";
 
 /// The `[http]` part of the configuration.
@@ -51,42 +51,48 @@ const DEBIANS_FONT: &str = "/usr/share/fonts/truetype/noto/NotoSansDevanagari-Re
 pub struct Settings {
     /// Where HTTPS is served to candidates.
     pub https_address: SocketAddr,
-    /// A chain of certificates that browsers trust, PEM, in the place of the one that the centre sends. Read again when it changes.
+    /// A PEM file with a publicly trusted certificate chain, to use instead of the one that the centre sends. It is
+    /// reloaded when it changes.
     pub certificate_file: Option<PathBuf>,
-    /// Its key, PEM.
+    /// The PEM file with the private key for `certificate_file`.
     pub key_file: Option<PathBuf>,
-    /// Where plain HTTP is served, for this machine only; refused for any other address than loopback.
+    /// The address for plain HTTP, which must be a loopback address.
     pub plain_address: Option<SocketAddr>,
-    /// A further address, usually port 80, at which plain HTTP leads to HTTPS. The HTTPS port always does that.
+    /// An extra address, usually port 80, at which plain HTTP requests are directed to HTTPS. The HTTPS port always
+    /// does that too.
     pub landing_address: Option<SocketAddr>,
-    /// Connections at once; the first request of a further one is answered with 503 and told where else to go.
+    /// The maximum number of concurrent connections. A further connection's first request gets a 503 that names other
+    /// nodes.
     pub connections_max: usize,
-    /// Requests that are worked on at once; further ones are answered with 503 and told where else to go.
+    /// The maximum number of requests that are handled concurrently. Further requests get a 503 that names other nodes.
     pub requests_max: usize,
-    /// A request's body at most.
+    /// The maximum size of a request's body.
     pub body_bytes_max: usize,
-    /// How long a body may take, in seconds.
+    /// The timeout for reading a request's body, in seconds.
     pub body_seconds: u64,
-    /// How long a connection may stand without a request, and a request's head may take, in seconds.
+    /// The timeout for an idle connection and for reading a request's head, in seconds.
     pub idle_seconds: u64,
-    /// How long a connection may stand without a request before its buffers are given back, in seconds (it happens within
-    /// twice this time); the next request on it takes some 50 µs of CPU more.
+    /// How long a connection may be idle before its buffers are freed, in seconds. That happens within twice this time,
+    /// and the connection's next request then costs about 50 µs more CPU.
     pub rest_seconds: u64,
-    /// TLS handshakes at once; further clients wait for a place without taking memory for one.
+    /// The maximum number of concurrent TLS handshakes. Further clients wait, without the memory that a handshake
+    /// needs.
     pub handshakes_max: usize,
-    /// How long a TLS handshake may take, in seconds, the wait for a place included; a place is held for a third of it.
+    /// The timeout for a TLS handshake including the wait for a free slot, in seconds. A handshake may occupy its slot
+    /// for a third of this time.
     pub handshake_seconds: u64,
-    /// How long requests may go on after a stop was asked for, in seconds.
+    /// How long requests may continue after shutdown has begun, in seconds.
     pub drain_seconds: u64,
-    /// How long a sign-in lasts, in hours.
+    /// The lifetime of a token, in hours. For an attempt's token it counts from the attempt's deadline.
     pub token_hours: u32,
-    /// A font file (TTF or WOFF2) for devices that cannot show Devanagari; none is served where it is not there.
+    /// A font file (TTF or WOFF2) for devices that cannot show Devanagari. If the file is missing, no font is served.
     pub devanagari_font: PathBuf,
-    /// A portal on this machine, to which `/marks/` is forwarded. The pages then speak of slips. `pariksha serve` sets it.
+    /// The address of a portal on this machine, to which `/marks/` is proxied. If it is set, the pages use a class's
+    /// wording, such as "slip". `pariksha serve` sets it.
     pub portal_address: Option<SocketAddr>,
-    /// The name at the top of the exam page, if that is not to be Pariksha's. `pariksha serve` sets it.
+    /// The name at the top of the exam page. If it is empty, the page shows Pariksha's name. `pariksha serve` sets it.
     pub institution: String,
-    /// How many requests of each kind.
+    /// The rate limits for each kind of request.
     pub rates: limiter::Settings,
 }
 
@@ -121,7 +127,7 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// What replaces a board's words on the pages, as JSON, if this node serves a class.
+    /// Returns the JSON of the texts that replace a board's wording on the pages, if this node serves a class.
     fn class_words(&self) -> Option<&'static str> {
         self.portal_address.map(|_| ::page::CLASS_WORDS)
     }

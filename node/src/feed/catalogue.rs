@@ -1,5 +1,5 @@
-//! The catalogue: what the feed's documents say, folded into the form in which a request looks things up. Pure.
-//! Built by [`super::Feed`] when documents arrive, read by everybody; it is never changed in place.
+//! The catalogue: the feed's documents, indexed for the look-ups that requests make. [`super::Feed`] builds a new one
+//! when documents arrive, and a published catalogue is never changed. Pure.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -24,90 +24,95 @@ use protocol::{
 
 use super::{document_file::Documents, paged::Paged, stored::Stored};
 
-/// All that this node knows from the centre, at one revision.
+/// A snapshot of everything that this node knows from the centre.
 #[derive(Debug, Clone, Default)]
 pub struct Catalogue {
-    /// The district and its keys; `None` until the first feed came.
+    /// The district and its keys. `None` until the first feed arrives, and after this node was removed.
     pub district: Option<District>,
     /// The site that this node serves; `None` until the centre's upgrade to 0.5 is finished.
     pub site: Option<SiteInfo>,
-    /// The keys under which candidates' tokens were sealed before. Secrets: never logged.
+    /// The earlier keys under which candidates' tokens are still accepted. Secret: never log them.
     pub former_keys: Vec<FormerTokenKey>,
-    /// Whether the centre has removed this node; then it knows no district.
+    /// Whether the centre has removed this node. If so, `district` is `None`.
     pub has_left: bool,
-    /// Nodes and coordinators.
+    /// The list of nodes and coordinators, with their addresses.
     pub directory: Directory,
-    /// The district's candidates for sittings by batch. Shared between revisions, because it is large and changes seldom.
+    /// The roster: the district's candidates for sittings by batch. It is shared between catalogues, because it is
+    /// large and seldom changes.
     pub candidates: Arc<Paged<Candidate>>,
-    /// The district's candidates in each exam. [`Self::listing`] reads either.
+    /// The district's candidates in each exam. [`Self::listing`] reads both this and `candidates`.
     pub entrants: BTreeMap<ExamId, Arc<Paged<Entrant>>>,
-    /// What candidates see each exam called.
+    /// Each exam's title as candidates see it.
     pub exam_titles: HashMap<ExamId, String>,
-    /// Of the exams that need a lock, or have needed one.
+    /// The lock settings of the exams that require a locked computer, or did earlier.
     pub locks: HashMap<ExamId, ExamLock>,
-    /// Who stood in the roster or in an exam before, and is in none now, see [`crate::attempts::eligibility`].
+    /// The candidates who were on the roster or in an exam, and are now on no list. See
+    /// [`crate::attempts::eligibility`].
     pub former_candidates: Arc<HashMap<CandidateId, Candidate>>,
-    /// Needs beside extra time, of those who have any. Personal: never logged.
+    /// The needs other than extra time, for roster candidates who have any. Personal data: never log it.
     pub needs: Arc<Paged<Needs>>,
-    /// Of those who have a hall or a seat.
+    /// The seats of the roster candidates who have a hall or a seat.
     pub seats: Arc<Paged<Seat>>,
-    /// Who leaves a list during an exam stays in their hall, until this node restarts.
+    /// The last seats of candidates who have left a list, so that they stay in their hall during an exam. They are lost
+    /// when this node restarts.
     pub former_seats: Arc<HashMap<(Option<ExamId>, CandidateId), Seat>>,
-    /// Of those who chose a medium or electives.
+    /// The choices of the roster candidates who chose a medium or electives.
     pub choices: Arc<Paged<Choices>>,
-    /// Read by [`Self::halls`], which fills it.
+    /// The index of halls, which [`Self::halls`] builds on first use.
     pub hall_index: Arc<OnceLock<Halls>>,
-    /// The district's sittings, with the windows that they have after the board's changes.
+    /// The district's sittings, with the board's amendments applied to their windows.
     pub sittings: BTreeMap<SittingId, Sitting>,
-    /// Those changes, for the sittings that have any. A reserve has its original's.
+    /// The board's amendments, for the sittings that have any. A reserve has the amendment of its original.
     pub amendments: BTreeMap<SittingId, Amendment>,
-    /// Which of the sittings are reserves or resits.
+    /// The sittings that are reserves or resits.
     pub replacements: BTreeMap<SittingId, Replacement>,
-    /// Checks the board's telephone codes. A secret: never logged.
+    /// The key that verifies the board's telephone codes. Secret: never log it.
     pub telephone_key: Option<Hash>,
-    /// The hall codes that the centre says are replaced. The log may know of later ones.
+    /// The hall codes that the centre reports as replaced. The log may have later replacements.
     pub hall_codes: HallCodes,
-    /// Sealed papers that will be needed.
+    /// The notices of the sealed papers that this node needs.
     pub papers: HashMap<PaperRef, PaperNotice>,
-    /// Of the papers that have any.
+    /// The elective items of the papers that have any.
     pub electives: HashMap<PaperRef, ElectiveItems>,
-    /// The codes of the languages of each paper that was sealed by 0.6.0 or later.
+    /// The language codes of each paper that was sealed by 0.6.0 or later.
     pub languages: HashMap<PaperRef, Vec<String>>,
-    /// Keys of released papers. Secrets: never logged.
+    /// The keys of released papers. Secret: never log them.
     pub releases: HashMap<PaperRef, [u8; 32]>,
-    /// What this node must hold for each sitting, where the centre has said it.
+    /// Each sitting's gate, which lists what this node must have to serve the sitting, if the centre has sent one.
     pub gates: BTreeMap<SittingId, SittingGate>,
-    /// By what papers' keys are recognised.
+    /// Each paper's check value, a commitment by which its key is verified.
     pub checks: HashMap<PaperRef, Hash>,
-    /// Papers that must not be sat any more, and why. Their keys are not among `releases`.
+    /// The withdrawn papers, each with the reason. Their keys are not in `releases`.
     pub withdrawn: HashMap<PaperRef, String>,
-    /// Sittings that the centre has no more, see [`crate::attempts::eligibility`].
+    /// The sittings that the centre has lost in a restore. See [`crate::attempts::eligibility`].
     pub lapsed: BTreeSet<SittingId>,
     /// The sittings of closed exams, each with its order secret. Read by [`Self::is_closed`].
     pub closed: BTreeSet<(SittingId, Hash)>,
-    /// Whom members trust, PEM, once the cluster's CA was replaced.
+    /// The trusted CA certificates in PEM, once the cluster's CA has been replaced.
     pub authorities: Option<String>,
-    /// Exams that the centre wants opened again.
+    /// The centre's orders to reopen attempts.
     pub reopenings: Vec<Reopening>,
-    /// For the district's nodes, chains of certificates that browsers trust, PEM.
+    /// The publicly trusted HTTPS certificate chain of each of the district's nodes, in PEM.
     pub web: BTreeMap<NodeId, String>,
     /// The simulated candidates of a drill, while there is one.
     pub drilled: BTreeMap<CandidateId, Candidate>,
-    /// How far in the feed this is.
+    /// The revision of the newest document.
     pub revision: Revision,
-    /// Changes when the same revision says something else: after the centre was restored, or a telephone code was entered.
+    /// A value that changes when the catalogue changes without a new revision: after the centre was restored, or a
+    /// telephone code was entered.
     pub world: u64,
-    /// Of all documents. It also grows when an older one arrives late, as after an upgrade from a program that could not read it.
+    /// The sum of all documents' revisions. Unlike `revision`, it also changes when an older document arrives late, for
+    /// example after an upgrade from a version that could not read it.
     pub revisions_sum: u64,
 }
 
-/// Each hall with the candidates of each list, in ascending order.
+/// Each hall with its candidates from each list, in ascending order. The list `None` is the roster.
 pub(super) type Halls = BTreeMap<HallId, (Hall, HashMap<Option<ExamId>, Vec<CandidateId>>)>;
 
 pub(super) type CacheKey = (Revision, u64, u64);
 
 impl Catalogue {
-    /// The catalogue of these documents. It shares with `before` each kind of page that has not changed.
+    /// Builds the catalogue from `documents`. Each kind of page that has not changed is shared with `before`.
     pub(super) fn of(documents: &Documents, before: &Self, revision: Revision) -> Self {
         let mut catalogue = Self {
             candidates: before.candidates.updated(documents, DocumentKey::Roster),
@@ -192,39 +197,40 @@ impl Catalogue {
         all
     }
 
-    /// Changes whenever the documents do, so it can key a cache.
+    /// Returns a value that changes whenever the documents do, for use as a cache key.
     pub fn cache_key(&self) -> CacheKey {
         (self.revision, self.world, self.revisions_sum)
     }
 
-    /// The title of the exam that this is a sitting of.
+    /// Returns the title of the exam that `sitting` belongs to.
     pub fn exam_title(&self, sitting: &Sitting) -> Option<&str> {
         self.exam_titles.get(&sitting.exam()?).map(String::as_str)
     }
 
-    /// The lock of the exam that this is a sitting of, also if it is no longer required.
+    /// Returns the lock settings of the exam that `sitting` belongs to, even if a lock is no longer required.
     pub fn lock(&self, sitting: &Sitting) -> Option<&ExamLock> {
         self.locks.get(&sitting.exam()?)
     }
 
-    /// Whether this sitting can be begun only at a locked computer.
+    /// Returns whether `sitting` can be begun only on a locked computer.
     pub fn needs_lock(&self, sitting: &Sitting) -> bool {
         self.lock(sitting).is_some_and(|lock| lock.is_required)
     }
 
-    /// Whether the board has closed this sitting's exam. Its attempts then get no more time, but answers are still kept.
+    /// Returns whether the board has closed the sitting's exam. Its attempts then get no more time, but answers are
+    /// still stored.
     pub fn is_closed(&self, sitting: SittingId) -> bool {
         self.sittings
             .get(&sitting)
             .is_some_and(|one| self.closed.contains(&(sitting, one.order_secret)))
     }
 
-    /// What the board has changed of a sitting.
+    /// Returns the board's amendment of `sitting`, which is empty if there is none.
     pub fn amendment(&self, sitting: SittingId) -> &Amendment {
         self.amendments.get(&sitting).unwrap_or(Amendment::NONE)
     }
 
-    /// The sitting that this is a reserve of, or else itself.
+    /// Returns the original sitting if `sitting` is a reserve, and otherwise `sitting` itself.
     pub fn original_of(&self, sitting: SittingId) -> SittingId {
         self.replacements
             .get(&sitting)
@@ -232,13 +238,14 @@ impl Catalogue {
             .unwrap_or(sitting)
     }
 
-    /// Whether this is the sitting that candidates begin, among an original and its reserves.
+    /// Returns whether `sitting` is the one that candidates begin, among an original and its reserves.
     pub fn is_selected(&self, sitting: SittingId) -> bool {
         self.amendment(sitting)
             .selects(self.original_of(sitting), sitting)
     }
 
-    /// Why a sitting must not be sat: it was cancelled, or its paper was withdrawn. Never empty, because pages take that for no reason.
+    /// Returns the reason why `sitting` must not be sat, if it was cancelled or its paper was withdrawn. A cancellation
+    /// without a reason gets a default text, because pages treat an empty reason as none.
     pub fn stopped(&self, sitting: &Sitting) -> Option<&str> {
         match self.amendment(sitting.id).cancelled.as_deref() {
             Some("") => Some("cancelled by the examination board"),
@@ -246,13 +253,13 @@ impl Catalogue {
         }
     }
 
-    /// The name of the exam centre whose own node this is.
+    /// Returns the name of the venue that this node belongs to, or `None` if it serves the district.
     pub fn venue(&self) -> Option<&str> {
         let info = self.site.as_ref()?;
         info.site.venue.map(|_| info.venue.as_str())
     }
 
-    /// What this node serves, as the centre writes it: `Pune`, or `Modern College (Pune)`.
+    /// Returns the site's name as the centre writes it: `Pune`, or `Modern College (Pune)`.
     pub fn site_name(&self) -> Option<String> {
         let district = &self.district.as_ref()?.name;
         Some(
@@ -261,12 +268,11 @@ impl Catalogue {
         )
     }
 
-    /// A node's entry in the directory.
     pub fn node(&self, id: NodeId) -> Option<&NodeEntry> {
         self.directory.nodes.iter().find(|entry| entry.id == id)
     }
 
-    /// The other nodes of this node's site.
+    /// Returns the other nodes of this node's site.
     pub fn peers_of(&self, own: NodeId) -> Vec<&NodeEntry> {
         let Some(district) = &self.district else {
             return Vec::new();

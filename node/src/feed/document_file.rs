@@ -1,5 +1,5 @@
-//! The feed's documents on disk: one file that is appended to, replayed at start and written anew when most of it is
-//! outdated. Used by [`super::Feed`] alone; it never publishes anything that is not on disk.
+//! The feed's documents on disk: one append-only file, which is replayed at start-up and compacted when most of it is
+//! outdated. Only [`super::Feed`] uses it, and publishes nothing that is not on disk.
 //!
 //! ```text
 //! 8  magic and format version, then for each document:
@@ -7,8 +7,8 @@
 //! 32 BLAKE3 of the payload
 //! n  payload: a `FeedEntry` in the protocol's codec
 //! ```
-//! Documents stand in the order of their revisions, so any intact beginning of the file is a state that the feed can go
-//! on from: what is behind a torn or damaged place is cut off and comes again from the centre.
+//! Documents are stored in revision order, so any intact prefix of the file is a state from which the feed can
+//! continue. Everything from a torn or corrupt entry onwards is truncated, and fetched again from the centre.
 
 use std::{
     collections::BTreeMap,
@@ -31,17 +31,17 @@ use super::stored::Stored;
 const MAGIC: [u8; 8] = *b"PKFEED\x00\x01";
 const PREFIX_BYTES: usize = 4 + 32;
 
-/// A file larger than this is not ours: it is refused instead of read. A million candidates take up to 1 GB, with
+/// The size above which the file is refused as not being a feed. A million candidates take up to 1 GB, including
 /// outdated pages.
 const FILE_BYTES_MAX: u64 = 16 * 1024 * 1024 * 1024;
 
-/// Outdated bytes below this are not worth writing the file anew.
+/// The number of outdated bytes that is tolerated in addition before the file is compacted.
 const SLACK_BYTES: u64 = 1024 * 1024;
 
-/// The documents by what they replace.
+/// The latest document for each key.
 pub(super) type Documents = BTreeMap<DocumentKey, Stored>;
 
-/// The open file.
+/// The documents' file, open for appending.
 #[derive(Debug)]
 pub(super) struct DocumentFile {
     path: PathBuf,
@@ -49,15 +49,15 @@ pub(super) struct DocumentFile {
     bytes: u64,
 }
 
-/// What a replay found.
+/// The result of a replay.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Replayed {
     pub(super) documents: Documents,
-    /// Length of the intact beginning.
+    /// The length of the file's intact prefix.
     pub(super) good_bytes: usize,
 }
 
-/// Replays a file up to the first place that is not intact.
+/// Reads documents from `file` up to the first entry that is not intact.
 pub(super) fn replay(file: impl Read) -> io::Result<Replayed> {
     let mut file = BufReader::new(file);
     let (mut documents, mut good_bytes) = (Documents::new(), 0);
@@ -74,7 +74,8 @@ pub(super) fn replay(file: impl Read) -> io::Result<Replayed> {
     })
 }
 
-/// Puts a document in the place of an older one. Says whether it was newer.
+/// Inserts `entry` unless a document with its key and the same or a higher revision exists. Returns whether it was
+/// inserted.
 pub(super) fn keep_newer(documents: &mut Documents, entry: Stored) -> bool {
     let key = entry.key();
     let newer = documents
@@ -86,7 +87,8 @@ pub(super) fn keep_newer(documents: &mut Documents, entry: Stored) -> bool {
     newer
 }
 
-/// The next document and the bytes that it took, if it is intact.
+/// Reads the next document and its length in the file. Returns `None` at the end of the file or at an entry that is not
+/// intact.
 fn next(file: &mut impl Read) -> io::Result<Option<(FeedEntry, usize)>> {
     let prefix = read_up_to(file, PREFIX_BYTES)?;
     let Some((length, hash)) = prefix.split_first_chunk() else {
@@ -116,7 +118,7 @@ fn append_encoded(out: &mut Vec<u8>, entry: &Stored) {
 }
 
 impl DocumentFile {
-    /// Opens or creates the file in `directory` and replays it.
+    /// Opens or creates the file in `directory`, replays it, and truncates any corrupt tail.
     pub(super) fn open(directory: &Path) -> io::Result<(Self, Documents)> {
         make_directory(directory)?;
         let path = directory.join("documents");
@@ -150,7 +152,8 @@ impl DocumentFile {
         ))
     }
 
-    /// Appends documents and makes them durable. `all` are the documents that count afterwards.
+    /// Appends `entries` and fsyncs them. `all` must be the current documents including `entries`, and is used if the
+    /// file needs compacting.
     pub(super) fn append(&mut self, entries: &[Stored], all: &Documents) -> io::Result<()> {
         let mut out = Vec::new();
         for entry in entries {
@@ -165,12 +168,13 @@ impl DocumentFile {
         Ok(())
     }
 
-    /// Whether somebody deleted it.
+    /// Returns whether somebody has deleted the file.
     pub(super) fn is_gone(&self) -> bool {
         !self.path.exists()
     }
 
-    /// Writes the file anew with these alone: what is later in it need not be newer.
+    /// Atomically rewrites the file with only `all`. Use this when a document replaces one of the same or a higher
+    /// revision, because a replay would ignore it if it were appended.
     pub(super) fn write_anew(&mut self, all: &Documents) -> io::Result<()> {
         if let Some(directory) = self.path.parent() {
             make_directory(directory)?;
@@ -181,7 +185,7 @@ impl DocumentFile {
     }
 }
 
-/// Readable by the node's user alone.
+/// Creates `directory` and its parents, accessible only to the node's user.
 pub(super) fn make_directory(directory: &Path) -> io::Result<()> {
     fs::DirBuilder::new()
         .recursive(true)
@@ -195,7 +199,7 @@ fn live_bytes(all: &Documents) -> u64 {
         .sum()
 }
 
-/// Writes the file anew with what counts; says its length.
+/// Atomically replaces the file with `all` in revision order, and returns its length.
 fn write_whole(path: &Path, all: &Documents) -> io::Result<u64> {
     let mut entries: Vec<&Stored> = all.values().collect();
     entries.sort_by_key(|entry| entry.revision());

@@ -1,5 +1,5 @@
-//! A drill as the catalogue has it: a sitting, a paper without text and some candidates, all made of the drill's few numbers. So both nodes
-//! have the same, and nothing of it stands in a roster or a list of the centre. Pure.
+//! Adds a drill to the catalogue: a sitting, a paper without text and some candidates, all derived from the drill's few
+//! parameters. So every node derives the same data, and none of it appears in a roster or a list at the centre. Pure.
 
 use protocol::{
     feed::PaperNotice,
@@ -13,16 +13,16 @@ use protocol::{
 
 use super::Catalogue;
 
-/// After so long a drill is over, whatever became of who began it.
+/// The maximum duration of a drill. It ends then even if the command that began it has died.
 pub const LASTS_MS: u32 = 10 * 60_000;
 
-/// The items of its paper.
+/// The number of items in a drill's paper.
 pub const ITEMS: u16 = 15;
 
-/// How each is answered.
+/// The response kind of every item in a drill's paper.
 pub const KIND: ResponseKind = ResponseKind::Choice { options: 4 };
 
-/// Stands for its sealed paper, which has no bytes.
+/// The placeholder hash of a drill's sealed paper, which is empty.
 pub(super) const BLOB: Hash = Hash::ZERO;
 
 const CANDIDATES: u32 = 20;
@@ -32,7 +32,7 @@ const PAPER: PaperRef = PaperRef {
     version: PaperVersion(1),
 };
 
-/// Its candidates, each with the access code.
+/// Returns the drill's simulated candidates, each with their access code.
 pub fn sign_ins(drill: &Drill) -> impl Iterator<Item = (CandidateId, String)> {
     (1..=CANDIDATES).map(|place| {
         let mut random = [0; 10];

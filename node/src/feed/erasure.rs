@@ -1,4 +1,4 @@
-//! Erases former candidates from the feed's files. The caller says who is still needed.
+//! Erases former candidates from the feed's files. The caller decides which of them are still needed.
 
 use std::{collections::BTreeSet, io};
 
@@ -7,8 +7,8 @@ use protocol::{feed::DocumentKey, ids::CandidateId, roster::Candidate};
 use super::{Catalogue, Cause, Documents, Feed, Stored};
 
 impl Feed {
-    /// Erases those who were removed or moved and are not needed, and says how many. `erase_photo` runs first, so that a crash leaves
-    /// them listed for the next call. Blocks on the disk.
+    /// Erases the candidates whom the board removed or moved and who are not needed, and returns how many.
+    /// `erase_photo` runs first, so that after a crash the next call still finds them. Blocks on the disk.
     pub fn erase_former_candidates(
         &self,
         is_needed: impl Fn(&Catalogue, &Candidate) -> bool,
@@ -16,12 +16,12 @@ impl Feed {
     ) -> io::Result<usize> {
         let disk = &mut *self.disk();
         let catalogue = self.catalogue();
-        // After a crash between two writes, somebody can be both listed and on the roster.
+        // After a crash between two writes, somebody can be both a former candidate and on a list.
         let is_done = |one: &&Candidate| !catalogue.knows(one.id) && !is_needed(&catalogue, one);
         let ids: BTreeSet<CandidateId> = disk.former.erasable().filter(is_done).map(|one| one.id).collect();
         if !ids.is_empty() {
             ids.iter().copied().try_for_each(erase_photo)?;
-            // The file is appended to, so its outdated pages still have their names.
+            // Rewrite the append-only file, because its outdated pages still contain their names.
             disk.file.write_anew(&disk.documents)?;
             disk.former.erase(&ids)?;
             self.publish(disk.catalogue(&catalogue));
@@ -30,7 +30,8 @@ impl Feed {
     }
 }
 
-/// Only a restored centre drops a document, or replaces one by another that is not newer.
+/// Returns whether a change of documents comes from a restore of the centre. Only a restored centre drops a document,
+/// or replaces one with another that is not newer.
 pub(super) fn cause_of(held: &Documents, instead: &[Stored], gone: &[DocumentKey]) -> Cause {
     let goes_back = |entry: &Stored| {
         held.get(&entry.key())

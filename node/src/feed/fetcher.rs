@@ -1,5 +1,5 @@
-//! The fetcher: the task that brings every announced blob onto this disk as soon as it is announced, because a start
-//! must not wait for the WAN. It goes on where it was cut off and checks the hash at the end.
+//! The fetcher: the task that downloads every blob as soon as it is announced, because the start of an exam must not
+//! wait for the WAN. It resumes interrupted downloads, and verifies the hash at the end.
 
 use std::time::Duration;
 
@@ -15,16 +15,18 @@ use tokio::time::{Instant, sleep, timeout};
 use super::{Feed, blobs::BlobError, peer_papers::PeerPapers};
 use crate::disk_work::disk_work;
 
-/// When the link moves nothing for so long, the stream is dead.
+/// The timeout after which a stream counts as dead if the link makes no progress.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 
-/// Looked for again after so long even when nothing was announced: a blob may be found damaged when it is read.
+/// How often to check for missing blobs without a new announcement, because a blob may turn out to be corrupt when it
+/// is read.
 const LOOK_AGAIN: Duration = Duration::from_secs(30);
 
-/// How often the peers are asked while a paper is missing.
+/// How often the peers are polled while a paper is missing.
 const ASK_PEERS_EVERY: Duration = Duration::from_millis(250);
 
-/// A peer that says that it fetches, and has nothing new for so long, is not waited for. At 16 kbit/s a piece takes 2 s.
+/// How long to wait without progress for a peer that claims to be fetching the paper. At 16 kbit/s, one chunk takes 2
+/// s.
 const PATIENCE: Duration = Duration::from_secs(15);
 
 #[derive(Debug, thiserror::Error)]
@@ -45,14 +47,14 @@ enum FetchError {
     Blob(#[from] BlobError),
 }
 
-/// Fetches what is missing, unless a peer has it or is fetching it.
+/// Copies missing blobs from the peers, and fetches them from the centre if no peer has them or is fetching them.
 pub(super) async fn fetch_loop(papers: PeerPapers, retry: Duration) {
     let (feed, mut changes) = (&papers.feed, papers.feed.changes());
     let mut moved = Instant::now();
     loop {
         changes.borrow_and_update();
         if feed.missing_blobs().is_empty() {
-            // Either a new announcement or the time to look again.
+            // Wait for a new announcement, or until it is time to check again.
             let _ = timeout(LOOK_AGAIN, changes.changed()).await;
             moved = Instant::now();
             continue;
@@ -66,7 +68,8 @@ pub(super) async fn fetch_loop(papers: PeerPapers, retry: Duration) {
             sleep(ASK_PEERS_EVERY).await;
             continue;
         }
-        // The peers' answers are stale by the time that a line comes back.
+        // Without a line, wait briefly and then query the peers again, because their answers would be stale by the time
+        // the line returns.
         let Some(connection) = papers.uplink.linked() else {
             let _ = timeout(ASK_PEERS_EVERY, papers.uplink.connection()).await;
             continue;
@@ -79,7 +82,8 @@ pub(super) async fn fetch_loop(papers: PeerPapers, retry: Duration) {
     }
 }
 
-/// Says whether nothing failed.
+/// Fetches the missing blobs from the centre, stopping early if a new peer connects. Returns `false` if any download
+/// failed.
 async fn fetch_missing(
     papers: &PeerPapers,
     connection: &Connection,
@@ -120,7 +124,7 @@ async fn fetch(
             Some(BlobAnswer::Chunk(chunk)) if chunk.len() > BLOB_CHUNK_BYTES => {
                 return Err(FetchError::ChunkTooLong(chunk.len()));
             }
-            // A bundle has brought it meanwhile.
+            // A bundle has delivered the blob in the meantime.
             Some(_) if feed.has_blob(hash) => {
                 feed.shared.blobs.discard(hash);
                 return Ok(());

@@ -1,5 +1,6 @@
-//! The follower: the task that keeps the feed up with the centre. It asks for what is newer than what is on disk, makes
-//! each batch durable, then publishes it. When the link ends it waits for the next; the feed goes on serving.
+//! The follower: the task that keeps the feed up to date with the centre. It requests what differs from the stored
+//! documents, makes each batch durable, and then publishes it. When the connection ends it waits for the next, and the
+//! stored feed stays in use.
 
 use std::{mem::take, time::Duration};
 
@@ -16,17 +17,18 @@ use serde::{Deserialize, Serialize};
 use super::{Feed, FeedError, fetcher, peer_papers::PeerPapers};
 use crate::{disk_work::disk_work, uplink::Uplink};
 
-/// Documents that are made durable together.
+/// The maximum number of new documents that are made durable in one write.
 const BATCH_MAX: usize = 64;
 
-/// The coordinator says every two seconds that it is up to date; when the link moves nothing for so long, the stream is dead.
+/// The timeout after which the stream counts as dead if the link makes no progress. The coordinator sends `UpToDate`
+/// every two seconds.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// The `[feed]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// How long to wait before asking again after a refusal, in milliseconds.
+    /// The delay before retrying after the feed's stream or a download has failed, in milliseconds.
     pub retry_ms: u64,
 }
 
@@ -36,7 +38,7 @@ impl Default for Settings {
     }
 }
 
-/// Why following stopped; it begins anew.
+/// The reason why following stopped. The follower retries after every error except `Disk`.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum FollowError {
     #[error(transparent)]
@@ -66,7 +68,8 @@ pub fn start(settings: &Settings, papers: PeerPapers, tasks: &Tasks) {
     });
 }
 
-/// Follows until the disk fails; a feed that cannot be stored stops the node, because the next start checks the disk.
+/// Follows the feed until a disk error occurs, and returns that error. It stops the node, so that the next start checks
+/// the disk.
 async fn follow_loop(feed: Feed, uplink: Uplink, retry: Duration) -> FeedError {
     loop {
         let connection = uplink.connection().await;
@@ -93,7 +96,8 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
         })
         .await
     };
-    // What still comes on the link on which this node was dismissed does not make it a member again.
+    // Read this before following: messages that still arrive on the connection on which this node was removed must not
+    // make it a member again.
     let had_left = feed.catalogue().has_left;
     let mut batch = Batch::beside(&held, imports);
     let open = if connection.protocol_version() >= HELD_SINCE {
@@ -103,7 +107,7 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
         Open::Feed { after }
     };
     stream.send_message(&open).await?;
-    // Where a bundle told of their loss, the centre has not seen them yet.
+    // Report the lapsed sittings, which the centre has not seen if this node learnt of their loss from a bundle.
     let lapsed: Vec<_> = feed
         .catalogue()
         .lapsed
@@ -114,7 +118,7 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
     show_lost(feed, connection, &lapsed).await?;
     let ended = receive(feed, connection, &mut stream, &mut batch, (sends_gates, had_left)).await;
     if batch.instead.is_empty() {
-        // What came before the line broke off need not come again.
+        // Store what arrived before the stream ended, so that it need not be sent again.
         store(feed, &mut batch, None).await?;
     }
     ended
@@ -174,7 +178,7 @@ async fn receive(
     }
 }
 
-/// The centre was put back from an older copy: it is shown the sittings that it has no more, so that nobody else gets their numbers.
+/// Sends the centre the sittings among `gone`, which it lost in a restore, so that it does not reuse their numbers.
 async fn show_lost(feed: &Feed, connection: &Connection, gone: &[DocumentKey]) -> Result<(), StreamError> {
     if connection.protocol_version() < FORMER_KEYS_SINCE {
         return Ok(());
@@ -189,7 +193,8 @@ async fn show_lost(feed: &Feed, connection: &Connection, gone: &[DocumentKey]) -
     Ok(())
 }
 
-/// Shows a restored centre the changes that it lacks. Says whether it has dealt with all of them.
+/// Sends a restored centre the amendments and replacement sittings that it lacks. Returns whether it has acknowledged
+/// all of them.
 async fn show_lost_changes(feed: &Feed, connection: &Connection) -> Result<bool, FollowError> {
     if connection.protocol_version() < AMENDMENTS_SINCE {
         return Ok(true);
@@ -232,17 +237,17 @@ async fn mark(feed: &Feed) -> Result<(), FeedError> {
     .await
 }
 
-/// What is made durable together.
+/// The received documents that have not been stored yet.
 #[derive(Debug)]
 struct Batch {
     newer: Vec<FeedEntry>,
-    /// What the centre holds otherwise than this node. It goes in one piece, however long it is: half of it would mix what was with
-    /// what is.
+    /// The documents that differ at the centre from this node's. They are stored in one write however many there are,
+    /// because a partial write would mix the old history with the new.
     instead: Vec<FeedEntry>,
     gone: Vec<DocumentKey>,
-    /// The newest that this node held when it asked.
+    /// The highest revision that this node had when it opened the stream.
     known: Revision,
-    /// [`Feed::imports`] when it asked.
+    /// The value of [`Feed::imports`] when the stream was opened.
     imports: u64,
 }
 
@@ -257,8 +262,8 @@ impl Batch {
         }
     }
 
-    /// The centre names what differs in the order of revisions: where the first is newer than all that is held, all are, as for a
-    /// node that is new.
+    /// Adds a document that differs at the centre. They arrive in revision order, so if the first is newer than
+    /// everything stored, as on a new node, all of them are, and they can be stored in batches.
     fn differs(&mut self, entry: FeedEntry) {
         if self.instead.is_empty() && entry.revision > self.known {
             self.newer.push(entry);
@@ -268,13 +273,15 @@ impl Batch {
     }
 }
 
-/// `as_of` is the centre's time, where it has said that this is all.
+/// Stores `batch` durably and empties it. `as_of` is the centre's time, if the centre has reported that the feed is
+/// complete.
 async fn store(feed: &Feed, batch: &mut Batch, as_of: Option<Instant>) -> Result<(), FollowError> {
     let (newer, instead) = (take(&mut batch.newer), take(&mut batch.instead));
     let (gone, asked_at) = (take(&mut batch.gone), batch.imports);
     let feed = feed.clone();
     disk_work(move || {
-        // On a slow line, what the centre sent minutes ago may be older than a bundle that came since.
+        // On a slow line, documents that the centre sent minutes ago may be older than a bundle that was imported
+        // since.
         let imports = feed.imports();
         if *imports != asked_at {
             return Err(FollowError::Overtaken);
@@ -318,7 +325,7 @@ mod tests {
         assert!(matches!(stored, Err(FollowError::Overtaken)));
         assert_eq!(name(), "Aasha");
 
-        // What the centre says after the import counts, and outdates the bundle.
+        // A stream that was opened after the import is accepted, and makes the bundle outdated.
         let mut next = Batch::beside(&feed.held(), *feed.imports());
         next.instead = roster(2, "Asha");
         store(&feed, &mut next, Some(Instant(30_000))).await.unwrap();

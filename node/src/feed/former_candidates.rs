@@ -1,6 +1,6 @@
-//! Candidates who left this district's roster and exams, as they last stood there: who sits an exam then must be known here until it is
-//! over, also after a restart with the WAN cut. Kept beside the feed's documents. Used by [`super::Feed`]; who of them may still
-//! do something is [`crate::attempts::eligibility`]'s to say.
+//! Stores the last known rows of candidates who have left this district's roster and exams. A candidate who is sitting
+//! an exam at that moment must stay known until it is over, even after a restart without the WAN. Used by
+//! [`super::Feed`]. [`crate::attempts::eligibility`] decides what they may still do.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -15,31 +15,34 @@ use store::whole_file;
 
 use super::Catalogue;
 
-/// More than sit in a district on one day; of more the greatest numbers are forgotten.
+/// The maximum number of former candidates, which is more than sit in a district on one day. Beyond it, those with the
+/// highest numbers are dropped.
 const LEFT_MAX: usize = 100_000;
 
 const LOST_FILE: &str = "left-by-restore";
 
-/// They, and the file that they stand in.
+/// The former candidates, and the path of their file.
 #[derive(Debug)]
 pub(super) struct FormerCandidates {
     path: PathBuf,
     candidates: Arc<HashMap<CandidateId, Candidate>>,
-    /// Those who left by a [`Cause::Restore`]. In a file of its own, because older versions read the other.
+    /// The candidates who left through a [`Cause::Restore`]. They are stored in a separate file, because older versions
+    /// must be able to read the main one.
     lost: BTreeSet<CandidateId>,
 }
 
-/// Why a roster lacks people that it had.
+/// The reason why candidates have disappeared from a list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Cause {
     /// The board removed or moved them.
     Change,
-    /// The centre was restored from an older backup. The board will import them again, and only this node has their photos.
+    /// The centre was restored from an older backup. The board will import these candidates again, and only this node
+    /// has their photos.
     Restore,
 }
 
 impl FormerCandidates {
-    /// Reads what is there. A file that cannot be read is said and begun anew.
+    /// Loads the files. A file that cannot be decoded is logged and treated as empty.
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let path = directory.join("left");
         let candidates: Vec<Candidate> = read(&path)?;
@@ -51,7 +54,8 @@ impl FormerCandidates {
         })
     }
 
-    /// Makes durable who stood in the roster before and does not now.
+    /// Records the candidates who are in `before` and not in `now`, and drops those who are listed again. Durable on
+    /// return.
     pub(super) fn note(&mut self, before: &Catalogue, now: &Catalogue, cause: Cause) -> io::Result<()> {
         if before.shares_lists(now) {
             return Ok(());
@@ -76,14 +80,14 @@ impl FormerCandidates {
         self.write()
     }
 
-    /// Those whom the board removed or moved.
+    /// Returns the former candidates whom the board removed or moved, as opposed to those lost in a restore.
     pub(super) fn erasable(&self) -> impl Iterator<Item = &Candidate> {
         self.candidates
             .values()
             .filter(|one| !self.lost.contains(&one.id))
     }
 
-    /// Keeps them if the write fails, so that it is tried again.
+    /// Erases `ids` durably. If the write fails they stay in memory, so that the next call retries.
     pub(super) fn erase(&mut self, ids: &BTreeSet<CandidateId>) -> io::Result<()> {
         let before = Arc::clone(&self.candidates);
         Arc::make_mut(&mut self.candidates).retain(|id, _| !ids.contains(id));
@@ -100,7 +104,7 @@ impl FormerCandidates {
         whole_file::replace(&self.path, &bytes)
     }
 
-    /// Puts them beside the roster.
+    /// Adds the former candidates to `catalogue`.
     pub(super) fn join(&self, catalogue: &mut Catalogue) {
         catalogue.former_candidates = Arc::clone(&self.candidates);
     }

@@ -1,4 +1,5 @@
-//! Who sits in which hall. Each list seats its people by itself, so one person may be in one hall for each of their exams.
+//! The assignment of candidates to halls. Each list seats its candidates independently, so one person may have a
+//! different hall for each of their exams.
 
 use std::{collections::HashMap, sync::Arc};
 
@@ -12,7 +13,8 @@ use protocol::{
 use super::{Catalogue, catalogue::Halls};
 
 impl Catalogue {
-    /// Takes over what no document says from the catalogue that this one replaces. May take a second.
+    /// Carries over from `before`, the previous catalogue, what no document contains: the former seats and the hall
+    /// index. Rebuilding the index may take a second.
     pub(super) fn inherit(&mut self, before: &Self) {
         if self.shares_lists(before)
             && Arc::ptr_eq(&self.former_candidates, &before.former_candidates)
@@ -42,12 +44,12 @@ impl Catalogue {
         };
         self.former_seats = Arc::new(earlier.chain(left).filter(|(key, _)| is_gone(key)).collect());
         if before.hall_index.get().is_some() {
-            // Halls are in use: their next request must not build the index on a thread that serves candidates.
+            // The hall index is in use, so rebuild it now and not on a thread that serves candidates.
             self.halls();
         }
     }
 
-    /// Whoever has no seat is in the default hall.
+    /// Returns the index of halls, building it on first use. Candidates without a seat are in the default hall.
     pub fn halls(&self) -> &Halls {
         self.hall_index.get_or_init(|| {
             let mut halls = HashMap::<Hall, HashMap<Option<ExamId>, Vec<CandidateId>>>::new();
@@ -69,7 +71,8 @@ impl Catalogue {
             for ((exam, id), seat) in self.former_seats.iter() {
                 add(*exam, *id, &seat.hall);
             }
-            // After a restart, nobody knows which list they left.
+            // After a restart it is unknown which list a former candidate left, so add them to the default hall of
+            // every list.
             for id in self.former_candidates.keys().filter(|id| !self.knows(**id)) {
                 if self
                     .lists()
@@ -88,14 +91,15 @@ impl Catalogue {
         })
     }
 
-    /// The candidates that a sitting's list puts into a hall, for whichever of its sittings.
+    /// Returns the candidates that the list of `sitting` puts into `hall`, including those of the list's other
+    /// sittings.
     pub fn members(&self, hall: HallId, sitting: SittingId) -> &[CandidateId] {
         let exam = self.sittings.get(&sitting).and_then(Sitting::exam);
         let members = self.halls().get(&hall).and_then(|(_, lists)| lists.get(&exam));
         members.map_or(&[], Vec::as_slice)
     }
 
-    /// Whether any list puts the candidate into this hall, so that its invigilators may see them.
+    /// Returns whether any list puts the candidate into this hall, which allows its invigilators to see them.
     pub fn is_in_hall(&self, hall: HallId, candidate: CandidateId) -> bool {
         let mut lists = self
             .halls()

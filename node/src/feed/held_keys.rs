@@ -1,5 +1,5 @@
-//! Token keys that this node has used and the centre does not name: it was restored from a backup that is older than a change of keys.
-//! Whoever sits has a token under one of them, and so do their answers files. Kept beside the feed's documents.
+//! Stores the token keys that this node has used and the centre no longer lists, because it was restored from a backup
+//! that is older than a key change. Candidates in an exam, and their answers files, have tokens under those keys.
 
 use std::{
     io,
@@ -11,21 +11,21 @@ use store::whole_file;
 
 use super::Catalogue;
 
-/// The oldest yields. A token that no key opens is tried under each.
+/// The maximum number of stored keys, beyond which the oldest is dropped. An invalid token is tried under every key.
 const KEYS_MAX: usize = 16;
 
-/// No exam runs for longer after its sitting has closed.
+/// How long after the last sitting has closed a replaced key is still accepted. No exam is expected to run for longer.
 const AFTER_CLOSE_MS: i64 = 24 * 3_600_000;
 
 #[derive(Debug)]
 pub(super) struct HeldKeys {
     path: PathBuf,
-    /// The oldest first.
+    /// The keys, the oldest first.
     keys: Vec<FormerTokenKey>,
 }
 
 impl HeldKeys {
-    /// A file that cannot be decoded is said and begun anew.
+    /// Loads the keys. A file that cannot be decoded is logged and treated as empty.
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let path = directory.join("token-keys");
         let keys = match std::fs::read(&path) {
@@ -39,7 +39,8 @@ impl HeldKeys {
         Ok(Self { path, keys })
     }
 
-    /// Keeps the keys of `before` where `now` has another without naming the one that it replaces. Durable when it returns.
+    /// Stores the token keys of `before` if `now` has a different key and does not list the old one as a former key.
+    /// Durable on return.
     pub(super) fn note(&mut self, before: &Catalogue, now: &Catalogue) -> io::Result<()> {
         let Some((old, new)) = before.district.as_ref().zip(now.district.as_ref()) else {
             return Ok(());
@@ -53,7 +54,7 @@ impl HeldKeys {
             key: old.token_key,
             until: last_close.unwrap_or(Instant(0)).plus_ms(AFTER_CLOSE_MS),
         };
-        // Those that were held before are among the former ones.
+        // `before.former_keys` already includes the keys that were stored here earlier.
         let all = before.former_keys.iter().copied().chain([replaced]);
         self.keys = all.filter(|former| former.key != new.token_key).collect();
         self.keys.drain(..self.keys.len().saturating_sub(KEYS_MAX));
@@ -65,7 +66,8 @@ impl HeldKeys {
         whole_file::replace(&self.path, &codec::encode(&self.keys).map_err(io::Error::other)?)
     }
 
-    /// Adds them to the former keys. Where the centre names one itself, its word counts.
+    /// Adds the stored keys to the catalogue's former keys. If the centre lists the same key, its entry takes
+    /// precedence.
     pub(super) fn join(&self, catalogue: &mut Catalogue) {
         for held in &self.keys {
             if catalogue.former_keys.iter().all(|former| former.key != held.key) {

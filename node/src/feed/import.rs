@@ -1,5 +1,5 @@
-//! Takes the documents and papers of a bundle into the feed. Called by [`crate::feed::bundles`] once the whole file was verified. An older bundle
-//! must never undo something newer; `docs/decisions/0030` explains the rule.
+//! Imports a bundle's documents and papers into the feed. Called by [`crate::feed::bundles`] once the whole file has
+//! been verified. An older bundle must never undo something newer. `docs/decisions/0030` explains the rule.
 
 #[cfg(test)]
 mod tests;
@@ -14,33 +14,37 @@ use protocol::{feed::DocumentKey, hash::Hash, ids::Revision, time::Instant};
 
 use super::{Disk, Feed, FeedError, Stored, as_of::AsOf, retirement};
 
-/// Times of the centre that are closer than this have no order: coordinators' clocks differ, and each may lag a little.
+/// The difference below which two times of the centre cannot be ordered, because coordinators' clocks differ and each
+/// may lag a little.
 const CLOSE_MS: i64 = 5_000;
 
-/// A time that is further ahead of this node's comes from a wrong clock, here or there. Believed, it would bar all later bundles.
+/// How far a time of the centre may be ahead of this node's before it is ignored as coming from a wrong clock. Trusting
+/// such a time would block all later bundles.
 const AHEAD_MAX_MS: i64 = 3_600_000;
 
-/// Where a bundle stands in the centre's history.
+/// A bundle's position in the centre's history.
 #[derive(Debug, Clone, Copy)]
 pub struct Origin {
-    /// When it was made, by the centre's clock.
+    /// When the bundle was made, by the centre's clock.
     pub made: Instant,
-    /// The centre's revision then.
+    /// The centre's revision when the bundle was made.
     pub revision: Revision,
 }
 
-/// How a bundle compares with what the node holds.
+/// How a bundle compares with the node's feed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Age {
-    /// The node has had the whole feed since. No document is taken.
+    /// The node has had a complete feed since the bundle was made. No document is imported.
     Outdated,
-    /// The node has some newer documents, but perhaps not all older ones. A document is taken where its revision is higher.
+    /// The node has some newer documents, but perhaps not all older ones. A document is imported only if it is missing
+    /// or its revision is higher.
     Overlapping,
-    /// It is the centre's latest word. It replaces the feed, as the centre does on the line.
+    /// The bundle is the centre's latest known state. It replaces the feed, as the centre would over the line.
     Latest,
 }
 
-/// `held` is the revision of the node's newest document.
+/// Compares a bundle with the feed, by the centre's time where that is decisive and otherwise by revision. `held` is
+/// the revision of the node's newest document.
 fn age(bundle: Origin, held: Revision, as_of: Option<AsOf>, now: Instant) -> Age {
     let timed = as_of.filter(|as_of| as_of.at.max(bundle.made).since_ms(now) <= AHEAD_MAX_MS);
     match timed {
@@ -52,13 +56,14 @@ fn age(bundle: Origin, held: Revision, as_of: Option<AsOf>, now: Instant) -> Age
 }
 
 impl Feed {
-    /// How a bundle compares with the feed just now. May wait for the disk.
+    /// Compares a bundle with the current feed. May block while the feed is written.
     pub fn age_of(&self, bundle: Origin, now: Instant) -> Age {
         let disk = self.disk();
         age(bundle, self.catalogue().revision, disk.as_of.get(), now)
     }
 
-    /// Takes what is newer among a bundle's documents, all of it or none. Gives how many documents changed. Blocks on the disk.
+    /// Imports those of a bundle's documents that its [`Age`] allows, in one atomic rewrite. Returns the age and the
+    /// number of changed documents. Blocks on the disk.
     pub fn import(
         &self,
         bundle: Origin,
@@ -93,7 +98,7 @@ impl Feed {
         Ok((age, changed))
     }
 
-    /// Makes a sealed paper durable, unless it is here. Says whether it was new. Blocks on the disk.
+    /// Stores a sealed paper durably unless it is already here, and returns whether it was new. Blocks on the disk.
     pub fn import_paper(&self, sealed: &Bytes) -> Result<bool, FeedError> {
         let hash = Hash::blake3(sealed);
         if self.has_blob(hash) {
@@ -106,12 +111,13 @@ impl Feed {
             .map_err(|source| FeedError::File { path, source })
     }
 
-    /// How many imports have changed documents. Taken before the disk's lock; while it is held, no import begins.
+    /// Locks and returns the number of imports that have changed documents. No import can begin while the guard is
+    /// held. Lock order: take this before the disk's lock.
     pub(super) fn imports(&self) -> MutexGuard<'_, u64> {
         self.shared.imports.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What is held now was the whole feed at this time of the centre.
+    /// Records that the current documents were the complete feed at the centre's time `at`.
     pub(super) fn note_as_of(&self, disk: &mut Disk, at: Instant) {
         let revision = self.catalogue().revision;
         disk.as_of.set(AsOf { at, revision });
@@ -119,7 +125,8 @@ impl Feed {
 }
 
 impl Disk {
-    /// The held documents that these lack, but for those that have lapsed before or are retired.
+    /// Returns the keys of the stored documents that `entries` lacks, except those that have already lapsed or are
+    /// retired.
     fn missing_from(&self, entries: &[Stored]) -> Vec<DocumentKey> {
         let listed: BTreeSet<DocumentKey> = entries.iter().map(Stored::key).collect();
         let held = self.documents.keys().copied();

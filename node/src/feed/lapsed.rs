@@ -1,5 +1,6 @@
-//! Documents that the centre has no more, because it was put back from an older copy. Who sits such an exam must be able to end it, so
-//! what that needs stays; nobody begins with it. Kept beside the feed's documents. Used by [`super::Feed`].
+//! Tracks lapsed documents: those that the centre no longer has because it was restored from an older backup. A
+//! candidate who is sitting such an exam must be able to finish it, so the documents needed for that are kept, but
+//! nobody can begin it. Used by [`super::Feed`].
 
 use std::{
     collections::BTreeSet,
@@ -20,7 +21,7 @@ use store::whole_file;
 
 use super::Catalogue;
 
-/// They, and the file that they stand in.
+/// The keys of the lapsed documents, and the path of their file.
 #[derive(Debug)]
 pub(super) struct Lapsed {
     path: PathBuf,
@@ -30,13 +31,15 @@ pub(super) struct Lapsed {
 /// What is stored in the file of lapsed documents.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Stored {
-    /// Another number each time that the centre was found to be put back: the same revision says something else then.
+    /// A random value that changes whenever the feed is rewritten, as after a restore of the centre, when the same
+    /// revision can have different contents.
     world: u64,
     documents: BTreeSet<DocumentKey>,
 }
 
 impl Lapsed {
-    /// Reads what is there. A file that cannot be read is said and begun anew: the centre says it again.
+    /// Loads the file. If it cannot be decoded, that is logged and it is treated as empty, because the centre reports
+    /// the losses again.
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let path = directory.join("lapsed");
         let held = match std::fs::read(&path) {
@@ -50,12 +53,13 @@ impl Lapsed {
         Ok(Self { path, held })
     }
 
-    /// Whether the centre has no such document any more.
+    /// Returns whether the document `key` has lapsed.
     pub(super) fn contains(&self, key: &DocumentKey) -> bool {
         self.held.documents.contains(key)
     }
 
-    /// The centre has these, and lacks those; of what it lacks, gives what is not needed by anybody. Durable when it returns.
+    /// Unmarks the documents that the centre `has`, and marks as lapsed those that it `lacks` and a running exam may
+    /// need. Returns the rest of `lacks`, which the caller deletes. Durable on return.
     pub(super) fn settle(
         &mut self,
         has: impl Iterator<Item = DocumentKey>,
@@ -79,7 +83,7 @@ impl Lapsed {
         whole_file::replace(&self.path, &bytes)
     }
 
-    /// Marks the sittings that nobody begins.
+    /// Sets the catalogue's `world` and its lapsed sittings, which nobody can begin.
     pub(super) fn join(&self, catalogue: &mut Catalogue) {
         catalogue.world = self.held.world;
         let documents = self.held.documents.iter();
@@ -92,7 +96,8 @@ impl Lapsed {
     }
 }
 
-/// Whether somebody who sits may need it. An edition is needed too: a closed exam stays closed, and the centre must hear of it.
+/// Returns whether a candidate in a running exam may need the document. An edition is needed too, because a closed exam
+/// must stay closed and the centre must learn of it.
 fn is_needed(key: &DocumentKey) -> bool {
     match key {
         District

@@ -1,5 +1,6 @@
-//! One view of a candidate for both kinds of list: the roster, whose people sit by batch, and an exam's entrants. Whoever needs a
-//! candidate's name, time, seat or choices for a sitting asks here, with [`Sitting::exam`].
+//! One view of a candidate for both kinds of list: the roster, whose candidates sit by batch, and an exam's entrants.
+//! Code that needs a candidate's name, extra time, seat or choices for a sitting looks them up here, passing
+//! [`Sitting::exam`].
 
 use std::sync::Arc;
 
@@ -16,20 +17,20 @@ use protocol::{
 
 use super::Catalogue;
 
-/// A candidate as one list has them.
+/// A candidate's data in one list.
 #[derive(Debug, Clone, Copy)]
 pub struct Listing<'a> {
-    /// With this list's name and extra time.
+    /// The candidate, with the name and extra time from this list.
     pub candidate: &'a Candidate,
     /// `None` for somebody who has neither a hall nor a seat.
     pub seat: Option<&'a Seat>,
-    /// As they are now; an attempt keeps the electives that it began with.
+    /// The current choices. An attempt keeps the electives that it began with.
     pub choices: &'a Choices,
     needs: Option<&'a Needs>,
 }
 
 impl Listing<'_> {
-    /// All their needs, extra time too.
+    /// Returns all of the candidate's needs, including extra time.
     pub fn needs(&self) -> Needs {
         let mut needs = self.needs.cloned().unwrap_or_default();
         needs.extend((self.candidate.extra_permille > 0).then_some(Need::Time));
@@ -42,7 +43,7 @@ impl Catalogue {
         self.entrants.get(&exam)?.get(&id)
     }
 
-    /// A candidate in an exam or, without one, in the roster.
+    /// Looks up a candidate in `exam`, or in the roster if `exam` is `None`.
     pub fn listed(&self, exam: Option<ExamId>, id: CandidateId) -> Option<Listing<'_>> {
         let Some(exam) = exam else {
             return Some(Listing {
@@ -62,7 +63,7 @@ impl Catalogue {
         })
     }
 
-    /// The same, or what is still known of somebody who has left that list.
+    /// Like [`Self::listed`], but falls back to what is still known of a candidate who has left that list.
     pub fn listing<'a>(&'a self, exam: Option<ExamId>, candidate: &'a Candidate) -> Listing<'a> {
         self.listed(exam, candidate.id).unwrap_or_else(|| Listing {
             candidate,
@@ -72,12 +73,12 @@ impl Catalogue {
         })
     }
 
-    /// The roster, and then each exam.
+    /// Returns every list: `None` for the roster, and then each exam.
     pub fn lists(&self) -> impl Iterator<Item = Option<ExamId>> {
         std::iter::once(None).chain(self.entrants.keys().copied().map(Some))
     }
 
-    /// Whether a list has the candidate. Decodes nothing.
+    /// Returns whether the list of `exam` contains the candidate. Decodes no page.
     pub fn is_listed(&self, exam: Option<ExamId>, id: CandidateId) -> bool {
         match exam {
             Some(exam) => self
@@ -88,19 +89,19 @@ impl Catalogue {
         }
     }
 
-    /// Whether any list has them.
+    /// Returns whether any list contains the candidate.
     pub fn knows(&self, id: CandidateId) -> bool {
         self.lists().any(|exam| self.is_listed(exam, id))
     }
 
-    /// Somebody of any list. All lists have the same access code for them.
+    /// Looks up a candidate in any list. Their access code is the same in all lists.
     pub fn person(&self, id: CandidateId) -> Option<&Candidate> {
         self.candidates
             .get(&id)
             .or_else(|| Some(&self.entrants.values().find_map(|all| all.get(&id))?.candidate))
     }
 
-    /// How many people the lists have together.
+    /// Returns the number of distinct people in all lists.
     pub fn people_count(&self) -> usize {
         let in_exams = self.entrants.values().flat_map(|entrants| entrants.ids());
         let mut others: Vec<CandidateId> = in_exams.filter(|id| !self.candidates.contains_key(id)).collect();
@@ -109,13 +110,13 @@ impl Catalogue {
         self.candidates.len() + others.len()
     }
 
-    /// Whether the lists are the very same as in `other`.
+    /// Returns whether `other` shares the same lists, by pointer equality.
     pub(super) fn shares_lists(&self, other: &Self) -> bool {
         let pages = |catalogue: &Self| catalogue.entrants.values().map(Arc::as_ptr).collect::<Vec<_>>();
         Arc::ptr_eq(&self.candidates, &other.candidates) && pages(self) == pages(other)
     }
 
-    /// Those whom a list has here and lacks in `later`.
+    /// Returns each pair of list and candidate that exists here and not in `later`.
     pub(super) fn missing_from(&self, later: &Self) -> Vec<(Option<ExamId>, CandidateId)> {
         let mut all: Vec<_> = self
             .candidates
@@ -129,7 +130,8 @@ impl Catalogue {
         all
     }
 
-    /// Whether the lists give a candidate this sitting, but for the names of a resit. The centre's `Terms::admits` says the same.
+    /// Returns whether the lists assign `sitting` to the candidate, without checking whether a resit names them. It
+    /// must agree with the centre's `Terms::admits`.
     pub fn admits(&self, sitting: &Sitting, id: CandidateId) -> bool {
         let Some(exam) = sitting.exam() else {
             return self
@@ -148,7 +150,7 @@ impl Catalogue {
         })
     }
 
-    /// Everybody whom it [admits](Self::admits).
+    /// Returns every candidate whom `sitting` [admits](Self::admits).
     pub fn admitted<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = &'a Candidate> {
         let exam = sitting.exam();
         let entrants = exam.and_then(|exam| self.entrants.get(&exam)).into_iter();
@@ -159,7 +161,7 @@ impl Catalogue {
             .filter(|one| self.admits(sitting, one.id))
     }
 
-    /// That of the exam which this is a sitting of.
+    /// Returns the default sitting of the exam that `of` belongs to, for entrants who have no assigned sitting.
     fn default_sitting(&self, of: &Sitting) -> Option<SittingId> {
         let own = self.sittings.values().filter(|one| {
             one.batch == of.batch

@@ -1,4 +1,4 @@
-//! One line in the node's log file for each document that changed. It names no candidate and no key.
+//! Writes one tracing line for each document that changed. It never logs a candidate's data or a key.
 
 use protocol::feed::Document;
 

@@ -15,9 +15,9 @@ use protocol::{
 
 use super::{document_file::Documents, stored::Stored};
 
-/// What one kind of page says of a candidate.
+/// The data that one kind of page has for a candidate.
 pub trait Row: 'static {
-    /// One row of such a page.
+    /// Returns the row with index `row`, or `None` if `page` is of another kind or shorter.
     fn at(page: &Document, row: usize) -> Option<&Self>;
 }
 
@@ -25,7 +25,7 @@ pub trait Row: 'static {
 #[derive(Debug)]
 pub struct Paged<T> {
     pages: Vec<Stored>,
-    /// Sorted by candidate. For somebody who stands on two pages, the later page counts.
+    /// The rows' positions, sorted by candidate. If a candidate is on two pages, the later page wins.
     index: Vec<Position>,
     rows: PhantomData<T>,
 }
@@ -48,7 +48,8 @@ impl<T> Default for Paged<T> {
 }
 
 impl<T: Row> Paged<T> {
-    /// The pages among these documents, whose keys `key` makes from their numbers: `self` again if none has changed.
+    /// Builds the map from the pages in `documents`, where `key` maps a page number to its document key. Returns `self`
+    /// if no page has changed.
     pub(super) fn updated(
         self: &Arc<Self>,
         documents: &Documents,
@@ -74,27 +75,25 @@ impl<T: Row> Paged<T> {
         })
     }
 
-    /// The candidate's row. Its page stays decoded.
+    /// Returns the candidate's row. Its page stays decoded afterwards.
     pub fn get(&self, id: &CandidateId) -> Option<&T> {
         self.row(self.position(*id)?)
     }
 
-    /// Whether the candidate has a row. Decodes nothing.
+    /// Returns whether the candidate has a row. Decodes no page.
     pub fn contains_key(&self, id: &CandidateId) -> bool {
         self.position(*id).is_some()
     }
 
-    /// How many candidates have a row.
     pub fn len(&self) -> usize {
         self.index.len()
     }
 
-    /// Whether nobody has one.
     pub fn is_empty(&self) -> bool {
         self.index.is_empty()
     }
 
-    /// Visits every row, and keeps no page decoded. Too slow for each request or tick.
+    /// Visits every row without leaving pages decoded. It is too slow to call on every request or timer tick.
     pub fn scan(&self, mut visit: impl FnMut(CandidateId, &T)) {
         for (number, page) in (0..).zip(&self.pages) {
             let entry = page.peek();
@@ -106,12 +105,12 @@ impl<T: Row> Paged<T> {
         }
     }
 
-    /// Everybody who has a row, in ascending order.
+    /// Returns the candidates who have a row, in ascending order.
     pub fn ids(&self) -> impl Iterator<Item = CandidateId> {
         self.index.iter().map(|at| at.id)
     }
 
-    /// Those who have a row here and none in `later`. Only pages that differ are looked at.
+    /// Returns the candidates who have a row here and none in `later`. Only pages that differ are examined.
     pub(super) fn missing_from(&self, later: &Self) -> impl Iterator<Item = CandidateId> {
         let pages = self.pages.iter().enumerate();
         let changed = pages.filter(|(number, page)| later.pages.get(*number) != Some(*page));
@@ -136,7 +135,7 @@ impl<T: Row> Paged<T> {
 }
 
 impl Paged<Candidate> {
-    /// The candidates of a sitting's batch; everybody for the empty one.
+    /// Returns the candidates of `batch`, or all candidates if `batch` is empty.
     pub fn of_batch(&self, batch: &str) -> impl Iterator<Item = &Candidate> {
         (0..)
             .zip(&self.pages)
@@ -147,7 +146,8 @@ impl Paged<Candidate> {
             .filter(move |one| batch.is_empty() || one.batch == batch)
     }
 
-    /// False only for those who are not among [`Self::of_batch`]. Decodes nothing.
+    /// Pre-filters for [`Self::of_batch`]: `false` means that the candidate is certainly not in `batch`. Decodes no
+    /// page.
     pub fn may_be_of_batch(&self, id: CandidateId, batch: &str) -> bool {
         self.position(id)
             .is_some_and(|at| self.pages[at.page as usize].has_batch(batch))

@@ -1,5 +1,6 @@
-//! The nodes of a site share one line, so one of them fetches a sealed paper and the others copy it on the LAN, piece by piece as it
-//! comes. That one is whoever is fetching already, or else the node with the lowest number that has a line.
+//! The nodes of a site share one line, so one of them fetches a sealed paper and the others copy it over the LAN, chunk
+//! by chunk as it arrives. The fetching node is the one that has already started, or else the one with the lowest
+//! number that has a line.
 
 use std::{
     sync::{
@@ -24,19 +25,20 @@ use tokio::{sync::Semaphore, time::timeout};
 use super::Feed;
 use crate::{disk_work::disk_work, uplink::Uplink};
 
-/// A peer that takes longer over one message counts as down.
+/// The timeout for each message to or from a peer.
 const MESSAGE_WITHIN: Duration = Duration::from_secs(5);
 
-/// Requests that are answered at once: one from each node that a site may have. A further one is dropped.
+/// The maximum number of requests that are served concurrently: one for each node that a site may have. Further
+/// requests are dropped.
 const REQUESTS_MAX: usize = 16;
 
-/// Below the copies of frames, which candidates wait for.
+/// The stream's priority. It is lower than that of replicated frames, which candidates wait for.
 const PRIORITY: i32 = -1;
 
-/// Gives the peers on whose links this node can open streams now.
+/// Returns the peers' connections on which this node can currently open streams.
 pub type LinkedPeers = Arc<dyn Fn() -> Vec<(NodeId, Connection)> + Send + Sync>;
 
-/// This node's part in sharing papers. Clones are the same.
+/// The handle for sharing papers with peers. Clones share their state.
 #[derive(Clone)]
 pub struct PeerPapers {
     own: NodeId,
@@ -48,7 +50,7 @@ pub struct PeerPapers {
 }
 
 impl PeerPapers {
-    /// Does nothing by itself: the fetcher asks through it, and the peers' requests are handed to it.
+    /// Creates the handle. It starts no task: the fetcher calls it, and peers' requests are passed to [`Self::answer`].
     pub fn new(own: NodeId, feed: Feed, uplink: Uplink, linked: LinkedPeers) -> Self {
         Self {
             own,
@@ -60,7 +62,7 @@ impl PeerPapers {
         }
     }
 
-    /// The linked peers that can share papers.
+    /// Returns the connected peers whose protocol version can share papers.
     pub(super) fn peers(&self) -> Vec<(NodeId, Connection)> {
         let mut peers = (self.linked)();
         peers.retain(|(_, link)| link.protocol_version() >= EXAMS_SINCE);
@@ -71,7 +73,7 @@ impl PeerPapers {
         self.is_fetching.store(is_fetching, Ordering::Relaxed);
     }
 
-    /// Copies what the peers have of the missing papers. Says whether one of them fetches the rest.
+    /// Copies what `peers` have of the missing papers. Returns whether one of them is fetching the rest.
     pub(super) async fn copy_from(&self, peers: &[(NodeId, Connection)]) -> bool {
         let mut is_coming = false;
         for (peer, link) in peers {
@@ -89,7 +91,8 @@ impl PeerPapers {
         is_coming
     }
 
-    /// Gives the peer's last answer. After [`PaperAnswer::End`], the paper is here and has its hash.
+    /// Copies the available part of one blob from a peer, and returns the peer's last message. After
+    /// [`PaperAnswer::End`], the blob is stored and its hash verified.
     async fn copy(&self, link: &Connection, hash: Hash) -> Result<PaperAnswer> {
         let mut stream = timeout(MESSAGE_WITHIN, link.open()).await??;
         let offset = self.feed.shared.blobs.fetched_bytes(hash);
@@ -114,7 +117,7 @@ impl PeerPapers {
         }
     }
 
-    /// Answers a peer's request, in a task of its own.
+    /// Serves a peer's request for a blob from an offset, in a new task.
     pub fn answer(&self, peer: NodeId, (hash, offset): (Hash, u64), stream: FramedStream, tasks: &Tasks) {
         let Ok(place) = Arc::clone(&self.places).try_acquire_owned() else {
             return;

@@ -1,5 +1,5 @@
-//! Whether this node holds what each sitting's gate asks for. Pure but for the blobs that it looks for; asked by the
-//! operator port and told to the centre.
+//! Checks whether this node has everything that each sitting's gate requires. The operator port shows the result, and
+//! it is reported to the centre.
 
 use std::sync::PoisonError;
 
@@ -14,10 +14,10 @@ use protocol::{
 use super::{Catalogue, Feed, catalogue::CacheKey};
 use crate::reason::ReasonKind;
 
-/// What is wrong with sittings at one revision: worked out once, for candidates are gone through.
+/// The cached findings for one catalogue. They are cached because computing them iterates over all candidates.
 #[derive(Debug, Default)]
 pub(super) struct Readiness {
-    /// The catalogue, and how many sittings were not over.
+    /// The cache key: the catalogue's key, and the number of sittings that had not closed.
     made_for: Option<(CacheKey, usize)>,
     findings: Findings,
 }
@@ -29,12 +29,14 @@ struct Findings {
 }
 
 impl Feed {
-    /// Why sittings that are not over cannot be served by this program with what is here.
+    /// Returns the reasons why this node cannot serve sittings that have not closed yet. `program` is this program's
+    /// version.
     pub fn not_ready(&self, program: &str, now: Instant) -> Vec<(ReasonKind, String)> {
         self.findings(program, now).wrong
     }
 
-    /// Those sittings whose candidates are here, as [`protocol::wire::preparation::Preparation::rosters`] names them.
+    /// Returns the unclosed sittings whose candidates and extra times match their gate, in the form of
+    /// [`protocol::wire::preparation::Preparation::rosters`].
     pub fn rosters(&self, program: &str, now: Instant) -> Vec<(SittingId, Hash)> {
         self.findings(program, now).rosters
     }

@@ -1,4 +1,5 @@
-//! Deletes the sittings and papers that the centre has [retired](Retired). The caller says which sittings the logs still have.
+//! Deletes the sittings and papers that the centre has [retired](Retired), except sittings that still have records in
+//! the logs.
 
 use std::{collections::BTreeSet, io};
 
@@ -10,7 +11,8 @@ use protocol::{
 use super::{Feed, Stored};
 
 impl Feed {
-    /// Says how many documents went. A paper stays as long as any of its sittings. Blocks on the disk.
+    /// Deletes retired documents and their blobs, and returns the number of documents. A sitting for which `is_logged`
+    /// is true is kept, and a paper is kept as long as any of its sittings. Blocks on the disk.
     pub fn forget_retired(&self, is_logged: impl Fn(&Sitting) -> bool) -> io::Result<usize> {
         let disk = &mut *self.disk();
         let (before, list) = (
@@ -20,7 +22,7 @@ impl Feed {
         let Some((list, mut done)) = list.as_ref().zip(among(&list).cloned()) else {
             return Ok(0);
         };
-        // One that is newer than the list has come back, and the next list is on its way.
+        // A document that is newer than the retirement list has been reinstated, and the next list will show that.
         let is_older = |key: &DocumentKey| {
             disk.documents
                 .get(key)
@@ -39,7 +41,7 @@ impl Feed {
         if gone.is_empty() {
             return Ok(0);
         }
-        // The documents go last, so that a crash leaves them for the next call.
+        // Delete the documents after their amendments and keys, so that the next call still finds them after a crash.
         disk.amendments.forget(&done.sittings)?;
         disk.unlocked.forget(&done.papers)?;
         let mut documents = disk.documents.clone();
@@ -57,7 +59,7 @@ impl Feed {
     }
 }
 
-/// The list among documents.
+/// Returns the retirement list among `entries`, if there is one.
 pub(super) fn among<'a>(entries: impl IntoIterator<Item = &'a Stored>) -> Option<&'a Retired> {
     entries
         .into_iter()

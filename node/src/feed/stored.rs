@@ -1,5 +1,5 @@
-//! A document as the node keeps it in memory: encoded, and decoded when somebody first reads it. A roster grows for years, and
-//! its pages take four times the memory once decoded, while an exam day reads few of them.
+//! A document as the node keeps it in memory: encoded, and decoded on first use. A roster grows for years, its pages
+//! take four times the memory once decoded, and an exam day reads few of them.
 
 use std::{
     borrow::Cow,
@@ -21,9 +21,9 @@ struct Inner {
     held: HeldDocument,
     encoded: Box<[u8]>,
     decoded: OnceLock<FeedEntry>,
-    /// Whom each row is about, if this is a page.
+    /// The candidate of each row, if the document is a page of candidates.
     ids: Option<Box<[CandidateId]>>,
-    /// The batches on a page of the roster.
+    /// The batches that occur on this page, if it is a page of the roster.
     batches: BTreeSet<String>,
 }
 
@@ -45,7 +45,8 @@ impl From<FeedEntry> for Stored {
             codec::encode_large(&entry).expect("a document was decoded from a message, so it encodes");
         Self(Arc::new(Inner {
             held: HeldDocument::of(&entry),
-            // Copied: shrinking the buffer would leave a hole behind each page.
+            // Copy into an exact allocation. Shrinking the buffer in place would leave a hole in the heap after each
+            // page.
             encoded: encoded.as_slice().into(),
             decoded: OnceLock::new(),
             ids,
@@ -75,12 +76,12 @@ impl Stored {
         &self.0.encoded
     }
 
-    /// The document, which stays decoded from now on.
+    /// Returns the decoded document, and caches it.
     pub(super) fn entry(&self) -> &FeedEntry {
         self.0.decoded.get_or_init(|| self.decode())
     }
 
-    /// The document, without keeping it decoded.
+    /// Returns the decoded document without caching it.
     pub(super) fn peek(&self) -> Cow<'_, FeedEntry> {
         self.0
             .decoded
@@ -88,7 +89,8 @@ impl Stored {
             .map_or_else(|| Cow::Owned(self.decode()), Cow::Borrowed)
     }
 
-    /// For walks over all documents, which must not decode the pages.
+    /// Returns the decoded document, or `None` if it is a page of candidates. Use it when iterating over all documents,
+    /// to avoid decoding the pages.
     pub(super) fn unless_page(&self) -> Option<&FeedEntry> {
         self.0.ids.is_none().then(|| self.entry())
     }
@@ -97,7 +99,7 @@ impl Stored {
         self.0.ids.as_deref().unwrap_or_default()
     }
 
-    /// The empty batch is everybody, as in a sitting.
+    /// Returns whether `batch` occurs on this page. As in a sitting, the empty batch matches everybody.
     pub(super) fn has_batch(&self, batch: &str) -> bool {
         batch.is_empty() || self.0.batches.contains(batch)
     }
@@ -120,7 +122,7 @@ impl PartialEq for Stored {
 
 impl Eq for Stored {}
 
-/// Without the bytes, which may hold a key.
+/// Omits the encoded bytes, which may contain a key.
 impl std::fmt::Debug for Stored {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         self.0.held.fmt(f)

@@ -1,6 +1,6 @@
-//! Keys that officers' shares opened at this node: kept beside the feed's documents, readable by the node's user alone, so
-//! that a restart with the WAN cut changes nothing. A key counts only where it fits the centre's
-//! check value.
+//! Stores the papers' keys that were reconstructed from officers' shares at this node, so that they survive a restart
+//! without the WAN. The file is in the feed's directory, which only the node's user may read. A key is used only if it
+//! matches the centre's check value.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,26 +20,26 @@ use super::{Catalogue, Feed};
 /// The outcome of [`Feed::unlock`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unlocking {
-    /// The paper is open now.
+    /// This call has released the paper.
     Done,
-    /// It was open before.
+    /// The paper was already released.
     Already,
 }
 
-/// Why shares did not open a paper; gives nothing of any key away.
+/// The reason why shares did not release a paper. It reveals nothing about any key.
 #[derive(Debug, thiserror::Error)]
 pub enum UnlockError {
-    /// No sitting of this district has it.
+    /// The paper is not in this node's feed.
     #[error(
         "this exam server has no paper {0}; is it the right number, and is it sat here? Without a line, import a bundle first: pariksha-node feed import FILE"
     )]
     Unknown(PaperRef),
-    /// Nothing to compare the key with.
+    /// The centre has not sent the check value with which the key is verified.
     #[error(
         "the main server has not sent the check value of paper {0}: these shares cannot be tried here; use another exam server"
     )]
     NoCheck(PaperRef),
-    /// It must not be sat any more.
+    /// The board has withdrawn the paper.
     #[error("paper {0} was withdrawn by the board; it is not released")]
     Withdrawn(PaperRef),
     /// The shares do not yield the paper's key.
@@ -51,8 +51,8 @@ pub enum UnlockError {
 }
 
 impl Feed {
-    /// Opens a paper with officers' shares, checked against the centre's check value, and remembers its key. Blocks on the
-    /// disk.
+    /// Reconstructs a paper's key from officers' shares, verifies it against the centre's check value, and stores it
+    /// durably. Blocks on the disk.
     pub fn unlock(&self, paper: PaperRef, shares: &[Share]) -> Result<Unlocking, UnlockError> {
         let mut disk = self.disk();
         let mut catalogue = Catalogue::clone(&self.catalogue());
@@ -74,7 +74,7 @@ impl Feed {
     }
 }
 
-/// The keys, and the file that they stand in.
+/// The reconstructed keys, and the path of their file.
 pub(super) struct Unlocked {
     path: PathBuf,
     keys: BTreeMap<PaperRef, [u8; 32]>,
@@ -87,7 +87,8 @@ impl std::fmt::Debug for Unlocked {
 }
 
 impl Unlocked {
-    /// Reads what is there. A file that cannot be read as keys is said and left: the shares open the paper again.
+    /// Loads the keys. A file that cannot be decoded is logged and treated as empty, because the shares can release the
+    /// paper again.
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let path = directory.join("unlocked");
         let keys = match std::fs::read(&path) {
@@ -101,7 +102,7 @@ impl Unlocked {
         Ok(Self { path, keys })
     }
 
-    /// Makes a key durable.
+    /// Stores `key` durably.
     pub(super) fn keep(&mut self, paper: PaperRef, key: [u8; 32]) -> io::Result<()> {
         let mut keys = self.keys.clone();
         keys.insert(paper, key);
@@ -110,18 +111,18 @@ impl Unlocked {
         Ok(())
     }
 
-    /// Deletes these papers' keys from the disk.
+    /// Deletes the keys of `papers` from memory and disk.
     pub(super) fn forget(&mut self, papers: &BTreeSet<PaperRef>) -> io::Result<()> {
         self.keys.retain(|paper, _| !papers.contains(paper));
         self.write()
     }
 
-    /// Makes all keys durable again.
+    /// Replaces the file with the keys in memory.
     pub(super) fn write(&self) -> io::Result<()> {
         write(&self.path, &self.keys)
     }
 
-    /// Puts the keys that fit among the released ones.
+    /// Adds the keys that match their check values to the catalogue's released keys, except those of withdrawn papers.
     pub(super) fn join(&self, catalogue: &mut Catalogue) {
         for (paper, key) in &self.keys {
             let fits = catalogue

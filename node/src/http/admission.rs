@@ -1,12 +1,12 @@
-//! Admission: how many requests are worked on at once. Asked before a request's body is read. A node that is over its
-//! limit says so at once, so that those it has taken are served as fast as ever, and leaves the last quarter of its
-//! places to saves, which candidates wait for.
+//! Admission control: limits how many requests are handled concurrently. It is checked before a request's body is read.
+//! An overloaded node rejects further requests at once, so that the admitted ones stay fast. The last quarter of the
+//! slots is reserved for saves, which candidates wait for.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use daemon::metrics::Counter;
 
-/// The places for requests.
+/// Counts the requests in progress against the limit.
 #[derive(Debug)]
 pub struct Admission {
     taken: AtomicUsize,
@@ -14,21 +14,21 @@ pub struct Admission {
     turned_away: Counter,
 }
 
-/// What a request is for.
+/// A request's priority for admission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Priority {
-    /// Saving a response: may take the last place.
+    /// A request that saves responses, which may use any free slot.
     Exam,
-    /// Everything else: only while a quarter of the places is free.
+    /// Any other request, which is admitted only while more than a quarter of the slots is free.
     Other,
 }
 
-/// A place that is taken until this is dropped.
+/// An occupied slot, which is released on drop.
 #[derive(Debug)]
 pub struct AdmissionPermit<'a>(&'a Admission);
 
 impl Admission {
-    /// As many places as requests may be worked on at once.
+    /// Creates the limiter for at most `places` concurrent requests.
     pub fn new(places: usize, metrics: &daemon::Metrics) -> Self {
         Self {
             taken: AtomicUsize::new(0),
@@ -37,13 +37,13 @@ impl Admission {
         }
     }
 
-    /// Takes a place; `None` when there is none for a request of this kind.
+    /// Takes a slot, or returns `None` if none is available for this priority.
     pub fn enter(&self, priority: Priority) -> Option<AdmissionPermit<'_>> {
         let limit = match priority {
             Priority::Exam => self.places,
             Priority::Other => self.places - self.places / 4,
         };
-        // Counted first and given back if it was one too many: never more than the limit are let in.
+        // Increment first and undo it on rejection, so that concurrent callers never exceed the limit.
         if self.taken.fetch_add(1, Ordering::Relaxed) < limit {
             return Some(AdmissionPermit(self));
         }
@@ -52,7 +52,7 @@ impl Admission {
         None
     }
 
-    /// Requests that are worked on now.
+    /// Returns the number of requests in progress.
     pub fn taken(&self) -> usize {
         self.taken.load(Ordering::Relaxed)
     }

@@ -1,5 +1,6 @@
 //! The routes of the candidates' API, each declared once. The router, `/api/openapi.json` and the table in
-//! docs/reference/permissions.md are made from them; after a change, run this crate's tests with `PARIKSHA_UPDATE_DOCS=1`.
+//! docs/reference/permissions.md are generated from them. After a change, run this crate's tests with
+//! `PARIKSHA_UPDATE_DOCS=1`.
 
 use protocol::{
     ids::{PaperId, PaperVersion, SittingId},
@@ -20,7 +21,7 @@ use super::{
     route::Route,
 };
 
-/// What stands before each route's path.
+/// The prefix of every route's path.
 pub const BASE_PATH: &str = "/api/v1";
 
 const WITHDRAWN: &str =
@@ -150,7 +151,7 @@ fn during_the_exam() -> [Route; 5] {
     ]
 }
 
-/// The OpenAPI document that clients are written from.
+/// Returns the OpenAPI document of the candidates' API.
 pub fn document() -> String {
     let api = Api {
         title: "Pariksha candidate API",

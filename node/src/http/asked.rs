@@ -1,16 +1,17 @@
-//! Tells a page that an answer is to its own request. Filters between the PCs and a node keep answers that say `no-store`, and
-//! give them to the next candidate who asks at the same address. So a page asks at an address that nobody had before, and takes
-//! only an answer that names it.
+//! Lets a page verify that a response belongs to its own request. Some web filters between the PCs and a node cache
+//! responses despite `no-store`, and serve them to the next candidate who requests the same URL. So a page adds a
+//! random `ask` value to each URL, and accepts only a response that echoes it.
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 
-/// What names the request in an answer.
+/// The response header that echoes the request's `ask` value.
 const ASKED: HeaderName = HeaderName::from_static("asked");
 
-/// Letters and digits that a page may draw for a request.
+/// The maximum length of an `ask` value.
 const ASK_CHARS_MAX: usize = 32;
 
-/// What the page drew for this request (`?ask=…`); `None` where it drew nothing, or nothing that belongs into a header.
+/// Returns the request's `ask` query value. `None` if it is missing, too long, or not only lower-case letters and
+/// digits.
 pub(super) fn of(uri: &Uri) -> Option<HeaderValue> {
     let drawn = uri
         .query()?
@@ -25,7 +26,7 @@ pub(super) fn of(uri: &Uri) -> Option<HeaderValue> {
     HeaderValue::from_str(drawn).ok()
 }
 
-/// Names the request.
+/// Adds the `Asked` header to a response, if the request had an `ask` value.
 pub(super) fn name(headers: &mut HeaderMap, asked: Option<HeaderValue>) {
     if let Some(asked) = asked {
         headers.insert(ASKED, asked);

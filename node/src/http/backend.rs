@@ -1,4 +1,4 @@
-//! What every handler is given: the parts of the node that a request may ask.
+//! The state that every handler of the candidates' API receives.
 
 use std::{fmt, sync::Arc};
 
@@ -30,7 +30,7 @@ use crate::{
     uplink::Uplink,
 };
 
-/// The parts of the node behind the handlers. Clones are the same.
+/// The handlers' access to the node's components. Clones share their state.
 #[derive(Clone)]
 pub struct Backend {
     deps: Arc<Deps>,
@@ -55,7 +55,6 @@ struct Deps {
 }
 
 impl Backend {
-    /// Puts the parts together.
     pub fn new(
         attempts: Attempts,
         feed: Feed,
@@ -86,7 +85,7 @@ impl Backend {
         }
     }
 
-    /// The same with the cluster's word for this node, which goes out with every receipt.
+    /// Adds this node's endorsement by the cluster, which is sent with every receipt.
     #[must_use]
     pub fn endorsed(self, endorsement: SignedEndorsement) -> Self {
         Self {
@@ -95,7 +94,6 @@ impl Backend {
         }
     }
 
-    /// The same with candidates' photos.
     #[must_use]
     pub fn with_photos(self, photos: Photos) -> Self {
         Self {
@@ -104,7 +102,7 @@ impl Backend {
         }
     }
 
-    /// The same with the hall page.
+    /// Enables the hall page, whose requests `service` handles.
     #[must_use]
     pub fn with_hall(self, service: Service) -> Self {
         Self {
@@ -113,7 +111,7 @@ impl Backend {
         }
     }
 
-    /// The same with a way to ask the centre where somebody is seated.
+    /// Enables asking the centre where a candidate who is unknown here is seated.
     #[must_use]
     pub fn with_uplink(self, uplink: Uplink) -> Self {
         Self {
@@ -122,7 +120,7 @@ impl Backend {
         }
     }
 
-    /// The same at a node that may be newer than its peers.
+    /// Adds the record of the older peers with which this node has not caught up yet.
     #[must_use]
     pub fn with_contacts(self, contacts: FirstContacts) -> Self {
         Self { contacts, ..self }
@@ -136,49 +134,44 @@ impl Backend {
         self.seat_finder.as_deref()
     }
 
-    /// Only the router needs it, and each request clones what is left.
+    /// Removes and returns the hall service. Only the router needs it, and each request clones the rest of the backend.
     pub(super) fn take_hall(&mut self) -> Option<Service> {
         self.hall.take()
     }
 
-    /// Notes that another computer has connected.
+    /// Notes that another computer has connected from `address`.
     pub(super) fn note_visitor(&self, address: std::net::IpAddr) {
         if let Some(service) = &self.hall {
             service.note_visitor(address);
         }
     }
 
-    /// Candidates' photos, where there may be any.
     pub(super) fn photos(&self) -> Option<&Photos> {
         self.photos.as_ref()
     }
 
-    /// The cluster's word for this node.
+    /// Returns this node's endorsement by the cluster, if it has one.
     pub fn endorsement(&self) -> Option<&SignedEndorsement> {
         self.endorsement.as_deref()
     }
 
-    /// The handle through which handlers read and change attempts.
     pub fn attempts(&self) -> &Attempts {
         &self.deps.attempts
     }
 
-    /// What the node knows from the centre: roster, sittings and papers.
     pub fn feed(&self) -> &Feed {
         &self.deps.feed
     }
 
-    /// The token buckets.
     pub fn limiter(&self) -> &Arc<Limiter> {
         &self.deps.limiter
     }
 
-    /// The places for requests.
     pub(super) fn admission(&self) -> &Admission {
         &self.deps.admission
     }
 
-    /// Opens candidates' tokens.
+    /// Returns the cache that validates candidates' tokens.
     pub(super) fn tokens(&self) -> &Verified {
         &self.deps.tokens
     }
@@ -187,33 +180,33 @@ impl Backend {
         &self.deps.metrics
     }
 
-    /// The `[http]` part of the configuration.
     pub fn settings(&self) -> &Settings {
         &self.deps.settings
     }
 
-    /// Now, in district time.
+    /// Returns the current district time.
     pub fn when(&self) -> When {
         self.deps.attempts.when()
     }
 
-    /// Whether the centre has a record; a log that left this disk was delivered whole.
+    /// Returns whether the centre has the record at `sequence` of `log`. A log that was removed from this disk had been
+    /// delivered completely.
     pub fn is_delivered(&self, log: &LogId, sequence: Sequence) -> bool {
         let gone = || self.deps.on_disk.copies.removed().get(log);
         self.deps.ship.delivered(log, sequence) || gone().is_some_and(|gone| sequence <= gone.head.sequence)
     }
 
-    /// Knows how the other nodes of the district fare.
     pub(super) fn gossip(&self) -> &Gossip {
         &self.deps.gossip
     }
 
-    /// Seals claims into a token.
+    /// Seals `claims` into a token under the district's key.
     pub fn token(&self, district: &District, claims: &Claims) -> Result<String, Problem> {
         tokens::seal(&district.token_key, claims).map_err(Problem::from)
     }
 
-    /// When a token that is made now expires: never before the deadline of its attempt and the time to send what is left.
+    /// Returns the expiry for a token issued at `now`: `token_hours` after the later of `now` and the attempt's
+    /// `deadline`, which leaves time to send the remaining answers.
     pub fn token_expires(&self, now: Instant, deadline: Option<Instant>) -> Instant {
         let hours_ms = i64::from(self.deps.settings.token_hours) * 3_600_000;
         deadline
@@ -228,7 +221,7 @@ impl fmt::Debug for Backend {
     }
 }
 
-/// The keys under which candidates' tokens are good.
+/// Returns the keys under which candidates' tokens are accepted.
 pub fn token_keys(catalogue: &Catalogue) -> Result<Keys<'_>, Problem> {
     Ok(Keys {
         own: &district(catalogue)?.token_key,
@@ -236,12 +229,12 @@ pub fn token_keys(catalogue: &Catalogue) -> Result<Keys<'_>, Problem> {
     })
 }
 
-/// The district, once the feed has brought it.
+/// Returns the district, or a "not ready" problem if the feed has not delivered it yet.
 pub(super) fn district(catalogue: &Catalogue) -> Result<&District, Problem> {
     catalogue.district.as_ref().ok_or_else(Problem::not_ready)
 }
 
-/// A sitting that the candidate of a token may see.
+/// Returns the sitting `id` if the token is for an attempt in it, or if the candidate is eligible for it.
 pub(super) fn sitting_of<'a>(
     backend: &Backend,
     catalogue: &'a Catalogue,
@@ -262,13 +255,14 @@ pub(super) fn sitting_of<'a>(
     theirs.ok_or_else(|| Problem::no_such_sitting(id))
 }
 
-/// The sitting of an attempt: its token proves that there is one, so that a node without it has only not heard of it yet.
+/// Returns the sitting of an attempt. The attempt's token proves that the sitting exists, so if it is missing, the
+/// problem says that this node has not received it yet.
 pub(super) fn sitting_sat(catalogue: &Catalogue, id: SittingId) -> Result<&Sitting, Problem> {
     let sitting = catalogue.sittings.get(&id);
     sitting.ok_or_else(|| Problem::no_sitting_yet(id))
 }
 
-/// The candidate of a token, as this district knows them.
+/// Returns the candidate that `claims` names, or a "not registered" problem if this node does not know them.
 pub(super) fn candidate<'a>(
     backend: &Backend,
     catalogue: &'a Catalogue,
@@ -278,8 +272,8 @@ pub(super) fn candidate<'a>(
     candidate.ok_or_else(Problem::not_registered)
 }
 
-/// Refuses an attempt that is sat in another district, unless this node was told of its candidate: what is saved here would
-/// not be heard of there.
+/// Refuses a token from another district, unless this node's lists contain its candidate. Answers saved here would
+/// never reach the other district's nodes.
 pub(super) fn of_this_district(catalogue: &Catalogue, claims: &Claims) -> Result<(), Problem> {
     let is_ours = district(catalogue)?.id == claims.district;
     if is_ours || catalogue.knows(claims.candidate) {
@@ -297,7 +291,7 @@ pub(super) fn not_withdrawn(catalogue: &Catalogue, paper: PaperRef) -> Result<()
     }
 }
 
-/// What is known of a sitting's paper.
+/// Returns the notice of the sitting's paper, or a "no paper" problem.
 pub(super) fn notice<'a>(catalogue: &'a Catalogue, sitting: &Sitting) -> Result<&'a PaperNotice, Problem> {
     let notice = catalogue.papers.get(&sitting.paper);
     notice.ok_or_else(|| Problem::no_paper(sitting.paper))

@@ -1,9 +1,10 @@
-//! The life of one connection: its handshake, its requests, and the time between them. One owned task each, spawned by the listener.
+//! The life cycle of one connection: its TLS handshake, its requests and the idle time between them. The listener
+//! spawns one task for each.
 //!
-//! A connection that is idle is parked: hyper, whose two buffers take 16 KB for as long as it lives, is taken away, and
-//! the stream waits by itself until the client sends something; then hyper is built anew around what came. A candidate
-//! thinks for half a minute between two answers, so most of 12,000 connections are parked at any moment. Nothing that was read
-//! is lost on the way, and the time that a connection may stand goes on while it is parked.
+//! An idle connection is parked: the hyper connection, whose two buffers take 16 KB, is dropped, and the bare stream
+//! waits until the client sends something. Then a new hyper connection is built. A candidate thinks for half a minute
+//! between answers, so most of 12,000 connections are parked at any moment. Parking loses no bytes that were already
+//! read, and the idle timeout keeps running.
 
 use std::{convert::Infallible, io, mem::MaybeUninit, net::SocketAddr, pin::Pin, sync::Arc, time::Duration};
 
@@ -28,41 +29,42 @@ use super::{
     stream::{Activity, Watched},
 };
 
-/// A request's head: method, path, headers. A token takes 500 bytes of it.
+/// The maximum size of a request's head: method, path and headers. A token takes 500 bytes of it.
 const HEAD_BYTES_MAX: usize = 16 * 1024;
 
-/// What is read of a parked connection when it wakes: most requests are smaller, and of others the rest waits.
+/// The size of the first read when a parked connection wakes. Most requests are smaller, and hyper reads the rest of a
+/// larger one.
 const WAKING_BYTES: usize = 4096;
 
-/// Who has begun a handshake may hold a place for this part of the time that is given to it, so that who waits behind
-/// others that never end theirs gets one in its own time.
+/// A handshake may occupy its slot for the handshake timeout divided by this. So a client that queues behind stalled
+/// handshakes still gets a slot before its own timeout.
 const PLACE_PART: u32 = 3;
 
-/// How long the last words to a client may take.
+/// The timeout for shutting a connection down, or for taking its stream back from hyper.
 const GOODBYE: Duration = Duration::from_secs(1);
 
-/// Idle checks fall on multiples of this, so that one wake-up of the runtime serves many connections.
+/// Idle checks are aligned to multiples of this interval, so that one wake-up of the runtime serves many connections.
 const CHECK_TICK_MS: u64 = 250;
 
-/// Who has connected.
+/// The client of a connection.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Peer {
     /// The remote address of the TCP connection.
     pub(super) address: SocketAddr,
-    /// How it is met.
+    /// Whether the connection is within the connection limit.
     pub(super) capacity: Capacity,
 }
 
-/// Whether there is room for a connection.
+/// Whether a connection is within the connection limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Capacity {
     /// The connection is within the limit and is served as usual.
     Available,
-    /// There is none: its first request is told so, and it is closed.
+    /// The connection is over the limit. Its first request gets a 503, and it is then closed.
     Exhausted,
 }
 
-/// What every connection needs.
+/// The state that all connections share.
 pub(super) struct ConnectionContext {
     routes: Routes,
     backend: Backend,
@@ -75,21 +77,22 @@ pub(super) struct ConnectionContext {
 /// A connection between two requests.
 struct Parked<S> {
     stream: S,
-    /// What was read of the next request.
+    /// The bytes of the next request that have already been read.
     read: Bytes,
-    /// Until when it may stand without a whole request.
+    /// The time at which the connection is closed unless a complete request arrives.
     until: Instant,
 }
 
-/// How a connection is watched while it is served.
+/// The idle state of a connection while hyper serves it.
 struct Watch {
-    /// Until when it may stand without a whole request.
+    /// The time at which the connection is closed unless a complete request arrives.
     until: Instant,
-    /// Not before a whole request was there: half of one would only be carried to and fro.
+    /// Whether the connection may be parked. It is `false` while a request that woke the connection is incomplete,
+    /// because parking would wake it again at once.
     may_park: bool,
 }
 
-/// What a periodic check decides about a connection.
+/// The result of a periodic idle check.
 enum IdleAction {
     Continue,
     Park,
@@ -116,7 +119,6 @@ impl Watch {
 // === impl ConnectionContext ===
 
 impl ConnectionContext {
-    /// What connections to these parts of a node need, until `shutdown`.
     pub(super) fn new(backend: Backend, settings: Settings, shutdown: CancellationToken) -> Self {
         Self {
             routes: Routes::new(backend.clone()),
@@ -141,14 +143,14 @@ impl ConnectionContext {
         if stream.local_addr().is_ok_and(|own| own.ip() != peer.address.ip()) {
             self.backend.note_visitor(peer.address.ip());
         }
-        // Boxed: what a handshake needs is given back when it is over.
+        // Box the future, so that its memory is freed when the handshake is over.
         if let Some(stream) = Box::pin(self.handshake(stream, peer, acceptor)).await {
             self.requests(stream, peer).await;
         }
     }
 
-    /// A client that says nothing takes a socket and this task; a place and the state of a handshake are only for who has
-    /// begun one.
+    /// Performs the TLS handshake, or serves the landing page to a plain HTTP client. A silent client costs only a
+    /// socket and this task: the handshake slot and the TLS state are allocated after its first byte.
     async fn handshake(
         &self,
         stream: TcpStream,
@@ -166,7 +168,7 @@ impl ConnectionContext {
             }
             let _place = self.handshakes.acquire().await.map_err(io::Error::other)?;
             let _counted = self.backend.metrics().handshake();
-            // Boxed once more, so that who waits for a place does not take the space.
+            // Box this future too, so that clients waiting for a slot do not hold its memory.
             let accepted = Box::pin(acceptor.accept(stream));
             tokio::time::timeout(limit / PLACE_PART, accepted)
                 .await?
@@ -184,7 +186,7 @@ impl ConnectionContext {
         None
     }
 
-    /// Serves and parks the connection in turn.
+    /// Alternates between serving and parking the connection until it ends.
     async fn requests<S>(&self, stream: S, peer: Peer)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
@@ -194,7 +196,7 @@ impl ConnectionContext {
             read: Bytes::new(),
             until: self.idle_until(),
         };
-        // Boxed: what serving needs is given back when the connection is parked.
+        // Box the future, so that its memory is freed while the connection is parked.
         while let Some(idle) = Box::pin(self.serve(parked, peer)).await {
             match self.park(idle).await {
                 Some(woken) => parked = woken,
@@ -203,7 +205,7 @@ impl ConnectionContext {
         }
     }
 
-    /// Serves requests until the connection ends, or has had none for a while.
+    /// Serves requests until the connection is idle, and returns it for parking. Returns `None` if it has ended.
     async fn serve<S>(&self, parked: Parked<S>, peer: Peer) -> Option<Parked<S>>
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
@@ -227,10 +229,10 @@ impl ConnectionContext {
         let stream = Watched::new(parked.stream, parked.read, Arc::clone(&activity));
         let mut connection = http1::Builder::new()
             .keep_alive(capacity == Capacity::Available)
-            // What was asked is done to its end, also for who hung up; and nobody looks for that, which would take a read and
-            // a buffer more for each request.
+            // Finish a request even if the client has hung up. Detecting that would cost an extra read and buffer for
+            // each request.
             .half_close(true)
-            // The look below watches over this time, without a timer for each request.
+            // The idle check below enforces this timeout, without a timer for each request.
             .header_read_timeout(None)
             .max_buf_size(HEAD_BYTES_MAX.max(8192))
             .serve_connection(TokioIo::new(stream), service);
@@ -260,7 +262,7 @@ impl ConnectionContext {
                 }
             }
         }
-        // Nothing is asked, worked on or on its way out: hyper ends at once and gives the stream back.
+        // No request is in progress and nothing is being written, so hyper shuts down at once and returns the stream.
         Pin::new(&mut connection).graceful_shutdown();
         let parts = tokio::time::timeout(GOODBYE, connection.without_shutdown())
             .await
@@ -279,13 +281,14 @@ impl ConnectionContext {
         })
     }
 
-    /// Waits for the next request without holding a buffer.
+    /// Waits for the next request without holding a buffer. Returns `None` if the client closes, the connection times
+    /// out or the node shuts down.
     async fn park<S>(&self, mut parked: Parked<S>) -> Option<Parked<S>>
     where
         S: AsyncRead + AsyncWrite + Unpin,
     {
         if !parked.read.is_empty() {
-            // Half a request is there: hyper waits for the other half.
+            // Part of a request has already been read, so let hyper wait for the rest.
             return Some(parked);
         }
         let _counted = self.backend.metrics().parked();
@@ -312,10 +315,10 @@ impl ConnectionContext {
     }
 }
 
-/// The next bytes; none when the client has closed.
+/// Reads the next bytes from `stream`. The result is empty if the client has closed.
 async fn wake<S: AsyncRead + Unpin>(stream: &mut S) -> io::Result<Bytes> {
     std::future::poll_fn(|cx| {
-        // On the stack, and only while this is polled.
+        // The buffer is on the stack, and exists only during the poll.
         let mut space = [const { MaybeUninit::uninit() }; WAKING_BYTES];
         let mut buffer = ReadBuf::uninit(&mut space);
         let polled = Pin::new(&mut *stream).poll_read(cx, &mut buffer);

@@ -1,7 +1,9 @@
-//! Which pages at other addresses may call this node, so that a page that was loaded from one node can go on at another.
+//! CORS: which pages from other origins may call this node, so that a page loaded from one node can fail over to
+//! another.
 //!
-//! A hall may open a node under a name that the directory does not have. So paths that need a token are open to any page: tokens
-//! are no cookies, and a stranger's page has none. What works without a token is for the district's other nodes alone.
+//! A hall may open a node under a name that the directory does not have. So paths that need a token are open to any
+//! origin: tokens are not cookies, and a foreign page has none. Paths that need no token are open only to the origins
+//! of the district's other nodes.
 
 use axum::{
     body::Body,
@@ -12,10 +14,10 @@ use axum::{
 use super::backend::Backend;
 use crate::feed::Catalogue;
 
-/// How long a browser may remember the answer, in seconds.
+/// How long a browser may cache a preflight response, in seconds.
 const PREFLIGHT_SECONDS: &str = "600";
 
-/// Everything under these needs a token.
+/// The path prefixes under which every route needs a token.
 const WITH_TOKEN: [&str; 5] = [
     "/hall/api/",
     "/api/v1/attempt",
@@ -24,7 +26,7 @@ const WITH_TOKEN: [&str; 5] = [
     "/api/v1/photo",
 ];
 
-/// The origin that a request comes from, if it is another one and may read the answer.
+/// Returns the request's `Origin` if the request is cross-origin and that origin may read the response.
 pub(super) fn allowed<B>(backend: &Backend, request: &Request<B>) -> Option<HeaderValue> {
     let origin = request.headers().get(header::ORIGIN)?;
     let site = request.headers().get("sec-fetch-site");
@@ -44,7 +46,6 @@ pub(super) fn allowed<B>(backend: &Backend, request: &Request<B>) -> Option<Head
     is_allowed.then(|| origin.clone())
 }
 
-/// Whether a browser only asks what it may send.
 pub(super) fn is_preflight<B>(request: &Request<B>) -> bool {
     request.method() == Method::OPTIONS
         && request
@@ -52,7 +53,7 @@ pub(super) fn is_preflight<B>(request: &Request<B>) -> bool {
             .contains_key(header::ACCESS_CONTROL_REQUEST_METHOD)
 }
 
-/// The answer to a preflight.
+/// Builds the response to a preflight request. It permits nothing if `origin` is `None`.
 pub(super) fn preflight(origin: Option<HeaderValue>) -> Response {
     let mut response = Response::new(Body::empty());
     *response.status_mut() = StatusCode::NO_CONTENT;
@@ -69,7 +70,7 @@ pub(super) fn preflight(origin: Option<HeaderValue>) -> Response {
     response
 }
 
-/// Adds the headers by which a browser lets the page read an answer.
+/// Adds the CORS headers that let `origin`, if given, read the response.
 pub(super) fn mark(response: &mut Response, origin: Option<HeaderValue>) {
     let (headers, value) = (response.headers_mut(), HeaderValue::from_static);
     headers.append(header::VARY, value("Origin"));
@@ -87,7 +88,8 @@ fn is_peer(catalogue: &Catalogue, own: protocol::ids::NodeId, origin: &HeaderVal
     peers.any(|peer| origin_of(&peer.candidate_url).is_some_and(|url| url.as_bytes() == origin.as_bytes()))
 }
 
-/// The origin of an address: scheme, host and port, as a browser sends it.
+/// Returns the origin of an HTTP or HTTPS `url` (scheme, host and port), or `None` if it is malformed or unsafe to put
+/// into a header.
 pub fn origin_of(url: &str) -> Option<&str> {
     let (scheme, rest) = url.split_once("://")?;
     let host = rest.split(['/', '?', '#']).next()?;

@@ -1,4 +1,4 @@
-//! What handlers take from a request: a bounded JSON body, the claims of its token, and the address it came from.
+//! The handlers' extractors: a size-limited JSON body, the claims of the request's token, and the client's address.
 
 use std::{net::IpAddr, pin::pin, task::Poll, time::Duration};
 
@@ -24,24 +24,24 @@ use super::{
 };
 use crate::{attempts::tokens::WRITE_GRACE_MS, feed::Catalogue};
 
-/// Where a connection came from; the listener puts it into each request.
+/// The client's IP address, which is stored in each request's extensions.
 #[derive(Debug, Clone, Copy)]
 pub struct PeerAddress(pub IpAddr);
 
-/// A JSON body within the limits of size and time.
+/// A JSON body that was read within the size limit and the timeout.
 #[derive(Debug)]
 pub struct JsonBody<T>(pub T);
 
-/// A caller of whom no token is asked, and their address for rate limits.
+/// A caller who needs no token, with their IP address for rate limiting.
 #[derive(Debug)]
 pub struct Anyone(pub IpAddr);
 
-/// What a request's connection and headers say about its computer.
+/// What a request's connection and headers reveal about the client's computer.
 #[derive(Debug)]
 pub struct Client {
-    /// As this node sees it.
+    /// The client's IP address as this node sees it.
     pub address: IpAddr,
-    /// The exam stick, if the browser names one.
+    /// The exam stick, if the `User-Agent` names one.
     pub stick: Option<Lock>,
 }
 
@@ -52,23 +52,23 @@ pub struct SignedIn(pub Claims);
 /// The claims of an attempt's token.
 #[derive(Debug)]
 pub struct OnAttempt {
-    /// Everything that the verified token asserts.
     pub claims: Claims,
-    /// Those about the attempt.
+    /// The part of `claims` that is about the attempt.
     pub attempt: AttemptClaim,
 }
 
-/// The same of who gives answers or hands in, and nothing else: see [`WRITE_GRACE_MS`].
+/// Like [`OnAttempt`], but also accepts a token that expired within [`WRITE_GRACE_MS`]. Use it only for saving answers
+/// and submitting.
 #[derive(Debug)]
 pub struct WriteAccess(pub OnAttempt);
 
 impl OnAttempt {
-    /// From a request's headers.
+    /// Validates the attempt token in `headers`.
     pub(super) fn of(headers: &HeaderMap, backend: &Backend, now: Instant) -> Result<Self, Problem> {
         Self::under(&backend.feed().catalogue(), headers, backend, now)
     }
 
-    /// The same for who has the catalogue at hand.
+    /// Like [`Self::of`], for a caller that already has the catalogue.
     pub(super) fn under(
         catalogue: &Catalogue,
         headers: &HeaderMap,
@@ -81,7 +81,7 @@ impl OnAttempt {
         Ok(Self { claims, attempt })
     }
 
-    /// The same for who only gives answers, see [`WRITE_GRACE_MS`].
+    /// Like [`Self::under`], but also accepts a token that expired within [`WRITE_GRACE_MS`].
     pub(super) fn for_writing(
         catalogue: &Catalogue,
         headers: &HeaderMap,
@@ -96,15 +96,14 @@ impl OnAttempt {
         }
     }
 
-    /// The stay of the device that asks. A start that only shows a receipt names the stay of whoever handed in: nothing is given
-    /// under that from here.
+    /// Returns the requesting device's own epoch. Fails for a token that only shows a receipt: it names the submitting
+    /// device's epoch, under which this device may not write.
     pub fn stay(&self) -> Result<Epoch, Problem> {
         let epoch = self.attempt.epoch;
         let is_own = epoch.device == self.claims.device;
         is_own.then_some(epoch).ok_or_else(Problem::not_started)
     }
 
-    /// The sitting and the candidate that the token was issued for.
     pub fn key(&self) -> AttemptKey {
         AttemptKey {
             sitting: self.attempt.sitting,
@@ -121,7 +120,7 @@ impl<T: DeserializeOwned> FromRequest<Backend> for JsonBody<T> {
     }
 }
 
-/// Reads a JSON body within the limits of size and time.
+/// Reads and parses a JSON body, enforcing the size limit and the timeout.
 pub(super) async fn json_of<T, B>(body: B, backend: &Backend) -> Result<T, Problem>
 where
     T: DeserializeOwned,
@@ -130,7 +129,7 @@ where
     let bytes_max = backend.settings().body_bytes_max;
     let mut reading = pin!(whole(body, bytes_max));
     let bytes = match futures::poll!(reading.as_mut()) {
-        // Most come with their heads, and need no timer.
+        // Most bodies arrive together with the head, and need no timer.
         Poll::Ready(read) => read?,
         Poll::Pending => {
             let limit = Duration::from_secs(backend.settings().body_seconds);
@@ -138,12 +137,12 @@ where
             read.map_err(|_| Problem::too_slow())??
         }
     };
-    // No body is an empty object: every member may be optional.
+    // Treat an empty body as `{}`, because all of a form's fields may be optional.
     let json: &[u8] = if bytes.is_empty() { b"{}" } else { &bytes };
     serde_json::from_slice(json).map_err(Problem::bad_request)
 }
 
-/// A body up to its end. Most come in one piece, which is not copied.
+/// Reads a body of at most `bytes_max` bytes. Most bodies arrive in one chunk, which is not copied.
 async fn whole<B>(mut body: B, bytes_max: usize) -> Result<Bytes, Problem>
 where
     B: HttpBody<Data = Bytes> + Unpin,

@@ -1,4 +1,5 @@
-//! The JSON of the candidates' API, in and out. The doc comments here are the descriptions in its OpenAPI document.
+//! The JSON requests and responses of the candidates' API. The doc comments here become the descriptions in its OpenAPI
+//! document.
 
 mod board;
 mod receipt;
@@ -37,19 +38,19 @@ use crate::{
 pub struct SignInForm {
     /// The number on the admit card.
     pub candidate: CandidateId,
-    /// As printed; dashes, spaces and case do not matter.
+    /// The access code as printed. Dashes, spaces and case do not matter.
     pub access_code: String,
 }
 
 /// The reply to `POST sign-in`.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct SignInReply {
-    /// For `Authorization: Bearer`; good at every node of the state.
+    /// The token for `Authorization: Bearer`. It is valid at every node of the state.
     pub token: String,
-    /// A tag drawn for this sign-in. A start under its token is made by the device of this tag, unless `proof` or `begin`
-    /// says otherwise.
+    /// A random device tag for this sign-in. A start under this token counts as made by that device, unless its `proof`
+    /// or `begin` identifies another.
     pub device: DeviceTag,
-    /// Who signed in.
+    /// The candidate who signed in.
     pub candidate: CandidateForm,
     /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
@@ -57,8 +58,8 @@ pub struct SignInReply {
     pub nodes: Vec<NodeForm>,
     /// The candidate's sittings.
     pub sittings: Vec<SittingForm>,
-    /// When to look at the sittings again: seldom while nothing is near, at least every 15 seconds from two minutes before
-    /// a sitting opens.
+    /// The milliseconds until the page should list the sittings again. It is long while no sitting is near, and at most
+    /// 15 seconds from two minutes before a sitting opens.
     pub look_again_ms: u32,
 }
 
@@ -75,7 +76,7 @@ pub struct CandidateForm {
     pub district: DistrictId,
     /// Whether `GET photo` has a photo.
     pub photo: bool,
-    /// What the roster grants them; left out if there is nothing.
+    /// The needs that the roster lists for the candidate. Left out if there are none.
     #[serde(skip_serializing_if = "Needs::is_empty")]
     pub needs: Needs,
     /// The code of the language that their questions open in; left out if the roster names none.
@@ -86,7 +87,7 @@ pub struct CandidateForm {
     pub electives: Electives,
 }
 
-/// A node that a page may go to.
+/// A node that the page may use.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct NodeForm {
     /// The node's name in the directory.
@@ -98,27 +99,29 @@ pub struct NodeForm {
 /// The reply to `GET nodes`.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct NodesReply {
-    /// This node first.
+    /// The district's nodes, this one first.
     pub nodes: Vec<NodeForm>,
 }
 
 /// The body of `POST sittings/{id}/start`.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 pub struct StartForm {
-    /// Take the attempt over from another device, once the invigilator has unlocked it at the node.
+    /// Whether to take the attempt over from another device. The invigilator must first unlock it at the node.
     #[serde(default, rename = "move")]
     pub moves: bool,
-    /// The attempt's last token, where it has expired and the request is made under a sign-in's: it still proves the device.
+    /// The attempt's last token, if it has expired and the request uses a sign-in token. It still proves that this
+    /// device holds the attempt.
     pub proof: Option<String>,
-    /// Drawn at random for this start, and sent again until it is answered: the same value is the same device. Whoever has a
-    /// copy of the sign-in's token without it is another device.
+    /// A random value for this start, to be sent again with each retry. The same value identifies the same device. A
+    /// client that has a copy of the sign-in token but not this value counts as another device.
     #[schemars(with = "Option<String>", pattern("^[0-9a-fA-F]{32}$"))]
     pub begin: Option<StartSecret>,
-    /// What Safe Exam Browser tells the page, if it runs in one. The exam stick names itself in `User-Agent` instead.
+    /// The values that Safe Exam Browser gives the page, if it runs in that browser. The exam stick identifies itself
+    /// in `User-Agent` instead.
     pub seb: Option<SebForm>,
 }
 
-/// By what a node knows Safe Exam Browser with the exam's file.
+/// The values by which a node recognises Safe Exam Browser with the exam's configuration file.
 #[derive(Debug, Deserialize, JsonSchema)]
 pub struct SebForm {
     /// The page's address as it was first loaded, which may be another node's.
@@ -130,9 +133,10 @@ pub struct SebForm {
 /// The reply to `POST sittings/{id}/start`.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct StartReply {
-    /// For the attempt's requests.
+    /// The token for the requests of this attempt.
     pub token: String,
-    /// The device's stay.
+    /// The device's epoch: the period for which it holds the attempt. Each move to another device or node begins a new
+    /// epoch.
     pub epoch: Epoch,
     /// When the attempt was started, in district time.
     pub started: Instant,
@@ -146,8 +150,8 @@ pub struct StartReply {
     /// a candidate without a medium.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub medium: String,
-    /// The paper's AES-256-GCM key, base64. Empty where the attempt was handed in and this device never had it: then there is
-    /// the receipt alone, `file_key` is null, and `order` and `responses` are empty.
+    /// The paper's AES-256-GCM key, in base64. It is empty if the attempt was submitted and this device may see only
+    /// the receipt. Then `file_key` is null, and `order` and `responses` are empty.
     pub key: String,
     /// The AES-256-GCM key of this attempt's answers file, base64: a device seals its answers with it when no node can be
     /// reached, for an invigilator to import (docs/reference/protocol.md).
@@ -160,12 +164,13 @@ pub struct StartReply {
     pub next_seq: ResponseSeq,
     /// The submission, once there is one.
     pub submitted: Option<SubmittedForm>,
-    /// When a person opened the attempt again last: a submission up to then is undone. Absent where nobody did. A page
-    /// that holds a receipt keeps it until this says otherwise, for a node may not have heard of the submission yet.
+    /// When a person last reopened the attempt, which undoes every submission up to then. Absent if it was never
+    /// reopened. A page that has a receipt keeps it until this field shows that it was undone, because a node may not
+    /// know of the submission yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reopened_at: Option<Instant>,
-    /// When the last answer came. After a move, the device before may hold answers that were given since. Absent where none
-    /// came, and where only the receipt is given.
+    /// When the last answer arrived. After a move, the previous device may hold answers that were given since. Absent
+    /// if no answer has arrived, or if only the receipt is returned.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_answer: Option<Instant>,
     /// What the examination board has changed; absent if nothing.
@@ -176,21 +181,22 @@ pub struct StartReply {
 /// A response that the node holds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct HeldResponse {
-    /// To which item.
+    /// The number of the item.
     pub item: ItemNo,
-    /// With which seq.
+    /// The `seq` with which the response was sent.
     pub seq: ResponseSeq,
     /// The candidate's answer; null if they cleared it.
     pub response: Option<Response>,
-    /// Whether marked for review.
+    /// Whether the item is marked for review.
     pub marked: bool,
-    /// In which stay it was given: a page that was told it sends it to a node that lacks it under this stay, not its own.
+    /// The epoch in which the response was given. A page that resends this response to a node that lacks it uses this
+    /// epoch, not its own.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub epoch: Option<Epoch>,
-    /// Whether the centre has it, as far as the node has heard.
+    /// Whether the centre has the response, as far as the node knows.
     pub delivered: bool,
-    /// Whether it came after the deadline. Where there is time again, the same response sent once more, with the same epoch
-    /// and seq, counts as in time.
+    /// Whether the response arrived after the deadline. If the attempt later gets more time, sending it again with the
+    /// same `epoch` and `seq` makes it count as in time.
     pub late: bool,
 }
 
@@ -202,37 +208,39 @@ pub struct ResponsesForm {
     pub responses: Vec<ResponseForm>,
 }
 
-/// Responses in one request.
+/// The maximum number of responses in one request.
 pub const RESPONSES_MAX: usize = 200;
 
 /// A change to one item's answer or to its mark for review.
 #[derive(Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 pub struct ResponseForm {
-    /// To which item.
+    /// The number of the item.
     pub item: ItemNo,
-    /// Its place among the device's responses; each change gets a greater one.
+    /// The response's sequence number on this device. Each change gets a greater one.
     #[schemars(range(min = 1))]
     pub seq: ResponseSeq,
     /// The candidate's answer; `null` clears.
     pub response: Option<Response>,
-    /// Whether marked for review.
+    /// Whether the item is marked for review.
     #[serde(default)]
     pub marked: bool,
-    /// The stay in which it was given, as a node told it, where that is not the token's own; never a later one. So a device
-    /// brings a response to a node that lacks it, and the response keeps its place.
+    /// The epoch in which the response was given, as a node reported it, if that is not the token's own. It must not be
+    /// a later epoch. With it, a device can resend a response to a node that lacks it, and the response keeps its rank.
     pub epoch: Option<Epoch>,
-    /// When it was given, by district time as the device knew it. Where it comes late, the node notes this for the board.
+    /// When the response was given, in district time as the device knew it. If the response arrives late, the node
+    /// records this time for the board.
     pub given: Option<Instant>,
 }
 
 /// The reply to `POST attempt/responses`.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct ResponsesReply<'a> {
-    /// On how many disks all of it is.
+    /// Whether all the acknowledged responses are also on another node's disk (`district`), or some may be only on this
+    /// node's (`node`).
     pub durability: Durability,
-    /// What is safe.
+    /// The responses that are stored or superseded, and need not be sent again.
     pub acknowledged: Vec<AcknowledgedForm<'a>>,
-    /// What was not taken.
+    /// The responses that were refused.
     pub refused: Vec<RefusedForm>,
     /// The attempt's deadline.
     pub deadline: Instant,
@@ -245,49 +253,49 @@ pub struct ResponsesReply<'a> {
     pub withdrawn: Option<&'a str>,
 }
 
-/// A response that is safe.
+/// A response that need not be sent again.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct AcknowledgedForm<'a> {
-    /// To which item.
+    /// The number of the item.
     pub item: ItemNo,
-    /// With which seq.
+    /// The `seq` with which the response was sent.
     pub seq: ResponseSeq,
-    /// The log that holds it; empty for a superseded response.
+    /// The id of the log that stores the response. Empty for a superseded response.
     pub log: Cow<'a, str>,
-    /// Its place there; 0 for a superseded response.
+    /// The response's sequence number in that log. 0 for a superseded response.
     pub sequence: Sequence,
-    /// Whether it came after the deadline: it is kept, and policy decides at scoring.
+    /// Whether the response arrived after the deadline. It is kept, and the scoring policy decides whether it counts.
     pub late: bool,
-    /// What became of it.
+    /// Whether the response was saved now, saved earlier or superseded.
     pub state: AcknowledgedState,
 }
 
-/// What became of a response.
+/// The outcome for an acknowledged response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum AcknowledgedState {
-    /// It was written.
+    /// This request stored the response.
     Saved,
-    /// It had been written before.
+    /// The same response had already been stored.
     AlreadySaved,
-    /// A later one is held.
+    /// A later response to the item is stored, so this one is not needed.
     Superseded,
 }
 
-/// A response that was not taken.
+/// A response that was refused.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct RefusedForm {
-    /// To which item.
+    /// The number of the item.
     pub item: ItemNo,
-    /// With which seq.
+    /// The `seq` with which the response was sent.
     pub seq: ResponseSeq,
     /// The kind of refusal, which programs can match on.
     pub problem: RefusalKind,
-    /// What to do.
+    /// A sentence that explains the refusal and what to do.
     pub detail: String,
 }
 
-/// Why a response was not taken.
+/// The reason why a response was refused.
 #[derive(Debug, Clone, Copy, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[allow(
@@ -323,7 +331,7 @@ impl From<&AnswerRefusal> for RefusalKind {
 pub struct AttemptReply {
     /// The sitting that the attempt belongs to.
     pub sitting: SittingId,
-    /// Which device holds it.
+    /// The attempt's current epoch, which names the device that holds it.
     pub epoch: Epoch,
     /// When the attempt was started, in district time.
     pub started: Instant,
@@ -350,7 +358,7 @@ pub struct AttemptReply {
 /// The body of `POST attempt/submit`.
 #[derive(Debug, Deserialize, JsonSchema)]
 pub struct SubmitForm {
-    /// Minted when the review opens; the same for each repeat.
+    /// A random id that the page generates when the review opens, and sends again with each retry.
     #[serde(with = "hex::serde")]
     #[schemars(with = "String", pattern("^[0-9a-fA-F]{32}$"))]
     pub submission: [u8; 16],
@@ -359,9 +367,9 @@ pub struct SubmitForm {
     pub digest: Hash,
 }
 
-/// What a node holds of an attempt, as the page shows it. Where devices disagree the first content is shown; a person
-/// decides what counts. `is_delivered` says whether the centre has the record at a place; one whose place is not known is
-/// not said to be there.
+/// Returns the attempt's latest responses in the form that the page shows. If two devices gave different answers at the
+/// same rank, the first is shown, and a person decides later which counts. `is_delivered` returns whether the centre
+/// has the record at a position. A response whose position is unknown is reported as undelivered.
 pub fn held_responses(
     state: &AttemptState,
     is_delivered: impl Fn(&RecordPosition) -> bool,

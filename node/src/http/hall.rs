@@ -1,7 +1,8 @@
-//! The hall page's adapter over [`crate::service`]. These routes belong to the page in `node/hall`, and are no API for other programs.
+//! The hall page's adapter over [`crate::service`]. These routes are private to the page in `node/hall`, and are not an
+//! API for other programs.
 //!
-//! A request carries its token as a bearer, and no cookie, so the page can call any node of the district. Its query has an `id`, which
-//! stays the same when the page sends it again.
+//! A request carries a bearer token and no cookie, so the page can call any node of the district. Its query has an `id`
+//! that stays the same when the page retries.
 
 mod assets;
 mod reply;
@@ -40,12 +41,12 @@ use crate::service::{
     hall::{PIXELS_MAX, SignInForm},
 };
 
-/// Of a body that is no file: 2,000 candidates' numbers fit, and so does the longest report.
+/// The size limit for a body that is not a file. It fits 2,000 candidate numbers, and the longest report.
 const BODY_BYTES_MAX: usize = 128 * 1024;
-/// A stick may be slow. One that gives nothing for so long must not keep other imports waiting.
+/// The idle timeout of a request's body. A USB drive may be slow, but a stalled one must not block other imports.
 const SILENCE_MAX: Duration = Duration::from_mins(1);
 
-/// The query of any request.
+/// The query parameters of all hall routes. Each route uses only some of them.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Parameters {
@@ -56,14 +57,14 @@ struct Parameters {
     width: usize,
 }
 
-/// An authenticated request. Handlers get the service only through one, so none can forget the check.
+/// An authenticated request. Handlers can reach the service only through it, so none can forget the check.
 struct Call {
     service: Service,
     who: Invigilator,
     query: Parameters,
 }
 
-/// The same for the one route that works while the clock is unconfirmed.
+/// Like [`Call`], for the routes that also work while the clock is unconfirmed: confirming it, and signing out.
 struct ClockCall(Call);
 
 pub(super) fn router(backend: &Backend, service: Service) -> Router<Backend> {
@@ -156,7 +157,7 @@ async fn photo(call: Call, Path(candidate): Path<CandidateId>) -> Result<Respons
     })
 }
 
-/// Saves come before the hall page, as they come before every other request.
+/// Middleware for CORS and admission control. Hall requests have a lower priority than saves, like all other requests.
 async fn admit(State(backend): State<Backend>, request: Request, next: Next) -> Response {
     let origin = cors::allowed(&backend, &request);
     if cors::is_preflight(&request) {

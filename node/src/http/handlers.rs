@@ -1,4 +1,4 @@
-//! The handlers, one file each: what a request asks, whom they ask, what they answer.
+//! The handlers of the candidates' API, one file for each subject.
 
 pub mod attempt;
 pub mod heartbeat;

@@ -1,32 +1,32 @@
-//! The headers that every answer carries, by what was asked for. Set on the way out.
+//! The default security and caching headers, which are added to every response according to the kind of request.
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 
-/// What a request asks for.
+/// The kind of a request, which decides the default headers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
-    /// To save responses.
+    /// A request that saves responses.
     Save,
-    /// Something else of the API.
+    /// Any other request to the API.
     Api,
-    /// A part of the page.
+    /// A request for one of the page's files.
     Page,
 }
 
-/// What every answer says, unless its handler said something else. A save's answer is read by the page's own code, and the
-/// page's modules are run by it; neither is ever shown as a document, so they go without what is about documents.
+/// Adds the default headers that the handler has not set. A save's reply and the page's modules are never displayed as
+/// documents, so they omit the headers that apply only to documents.
 pub(super) fn guard(headers: &mut HeaderMap, kind: Kind) {
     let is_document = match kind {
         Kind::Save => false,
         Kind::Api => true,
-        // Its modules have no policy.
+        // Among the page's files, only documents and the worker have a content security policy.
         Kind::Page => headers.contains_key(header::CONTENT_SECURITY_POLICY),
     };
     let mut if_absent = |name: HeaderName, value| {
         headers.entry(name).or_insert(value);
     };
     if kind != Kind::Page {
-        // An answer about a candidate is theirs alone; what may be cached says so itself.
+        // API responses contain personal data, so forbid caching unless the handler has allowed it.
         if_absent(
             header::CACHE_CONTROL,
             const { HeaderValue::from_static("no-store") },

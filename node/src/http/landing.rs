@@ -1,5 +1,6 @@
-//! What plain HTTP gets, at the HTTPS port and at `http.landing_address`: the way to HTTPS, and never a part of the exam. A node with a
-//! host name redirects. One with only an address explains the browser's warning first, and offers the LAN CA's certificate if it has one.
+//! The response to plain HTTP at the HTTPS port and at `http.landing_address`. It only leads to HTTPS, and never serves
+//! a part of the exam. A node with a host name redirects. A node with only an IP address first explains the browser's
+//! certificate warning, and offers the LAN CA's certificate if it has one.
 
 use std::{collections::BTreeMap, convert::Infallible, sync::LazyLock};
 
@@ -50,11 +51,12 @@ struct Landing<'a> {
     url: &'a str,
     path: &'a str,
     has_certificate: bool,
-    /// A CA of 0.6.0 has its constraints only on the root, where Chrome on Android ignores them.
+    /// Whether the chain has an intermediate CA. A CA from 0.6.0 has none, and has its constraints only on the root,
+    /// where Chrome on Android ignores them.
     has_intermediate: bool,
 }
 
-/// Answers one request, and closes the connection. The caller bounds the time, as for a TLS handshake.
+/// Serves one request and closes the connection. The caller applies the timeout, as for a TLS handshake.
 pub(super) async fn serve(backend: &Backend, stream: TcpStream) {
     let service = service_fn(|request: Request<Incoming>| {
         let (catalogue, own) = (backend.feed().catalogue(), backend.attempts().table().own());
@@ -81,11 +83,12 @@ pub(super) async fn serve(backend: &Backend, stream: TcpStream) {
         .header_read_timeout(None)
         .max_buf_size(HEAD_BYTES_MAX)
         .serve_connection(TokioIo::new(stream), service);
-    // A client that goes away concerns nobody.
+    // An error means that the client has gone away, which needs no handling.
     let _ = connection.await;
 }
 
-/// `url` is the node's registered one: nothing that the request says decides where a candidate is sent.
+/// Builds the redirect or the landing page. `url` is the node's registered URL, so nothing in the request decides which
+/// host a candidate is sent to.
 fn answer<B>(request: &Request<B>, url: &str, chain: Option<&str>) -> Response {
     let path = match request.uri().path() {
         "/hall" | "/hall/" => "/hall",
@@ -120,14 +123,16 @@ fn answer<B>(request: &Request<B>, url: &str, chain: Option<&str>) -> Response {
     Html(page.render().expect("a template of texts alone always renders")).into_response()
 }
 
-/// In the feed, only the LAN CA's chains are for an address, and they end with the CA.
+/// Returns the LAN CA's certificate if `chain` was issued for the IP address in `url`. In the feed, only the LAN CA
+/// issues chains for an address, and they end with its certificate.
 fn lan_ca_in<'a>(chain: &'a str, url: &str) -> Option<&'a str> {
     let address = crate::identity::web_certificate::address_in(url)?;
     let last = chain.rfind(PEM_BEGIN)?;
     link::web::is_for(chain, &address.to_string()).then(|| &chain[last..])
 }
 
-/// The language that the query names, such as `?mr`, or else the first of the browser's that there is.
+/// Returns the language that the query names, such as `?mr`, or else the first supported language in `Accept-Language`,
+/// or else English.
 fn language_of<B>(request: &Request<B>) -> &str {
     let accepted = request
         .headers()

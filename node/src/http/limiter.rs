@@ -1,5 +1,5 @@
-//! Token buckets: how many requests of a kind one address, candidate or session may make. A full minute's worth may come
-//! at once; then they refill evenly. Asked by the handlers before any work is done.
+//! Token-bucket rate limits for each kind of request, by address, candidate or session. A bucket allows a burst of one
+//! minute's quota, and refills evenly. The handlers check them before doing the request's work.
 
 use std::{
     hash::Hash,
@@ -20,26 +20,29 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// How often buckets that are full again are forgotten.
+/// How often buckets that have refilled completely are evicted.
 const TIDY_EVERY: Duration = Duration::from_mins(1);
 
-/// Buckets of one kind at most. At this many, a newcomer must wait until some are forgotten.
+/// The number of buckets of one kind at which idle buckets are evicted early. If that frees none, the request that did
+/// the count is refused.
 const BUCKETS_MAX: usize = 200_000;
 
-/// How many takes there are between two counts of the buckets.
+/// The number of requests between two counts of the buckets.
 const COUNTED_EVERY: u32 = 64;
 
-/// The `[http.rates]` part of the configuration: requests a minute. Zero is taken as one.
+/// The `[http.rates]` part of the configuration, in requests per minute. Zero is treated as one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// Sign-ins from one address, and as many with a wrong code: the two are counted apart, so that nobody shuts out a hall
-    /// whose address they share. A whole district's halls may stand behind one: the greatest district signs in within a
-    /// minute, and one in four tries twice. Guessing is not what this holds off (an access code is 80 random bits); it keeps
-    /// one address from taking a core's time: a sign-in costs about 0.1 ms.
+    /// Sign-ins from one address. Wrong codes have a separate bucket of the same size, so that nobody can lock out a
+    /// hall whose address they share. All halls of a district may be behind one address, so the default lets the
+    /// largest district sign in within a minute, with one in four trying twice.
+    ///
+    /// This limit is not against guessing, since an access code has 80 random bits. It keeps one address from using up
+    /// a core, at about 0.1 ms for each sign-in.
     pub sign_in_per_address: u32,
-    /// Wrong codes for one candidate number, whether there is such a candidate or not. The right code is taken all the same;
-    /// as many sign-ins with it are written into the log.
+    /// Wrong codes for one candidate number, whether or not that candidate exists. The right code is accepted
+    /// regardless. The same limit applies to how many of a candidate's successful sign-ins are logged.
     pub sign_in_per_candidate: u32,
     /// Starts of one session.
     pub start: u32,
@@ -67,15 +70,15 @@ impl Default for Settings {
     }
 }
 
-/// Too many requests; how long to wait before the next.
+/// The error when a rate limit is exceeded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("too many requests of this kind; wait a little and send it again")]
 pub struct TooMany {
-    /// Until then it would be refused again.
+    /// How long until a retry can succeed.
     pub wait: Duration,
 }
 
-/// Whose session: a candidate at a device.
+/// A session: one candidate on one device.
 type Session = (CandidateId, DeviceTag);
 
 /// The token buckets that rate-limit candidates' requests.
@@ -93,7 +96,7 @@ pub struct Limiter {
 
 struct Buckets<K: Hash + Eq + Clone> {
     limiter: DefaultKeyedRateLimiter<K>,
-    /// Takes until the buckets are counted again.
+    /// The number of requests so far, which decides when the buckets are counted.
     taken: AtomicU32,
 }
 
@@ -107,7 +110,8 @@ impl<K: Hash + Eq + Clone> Buckets<K> {
     }
 
     fn take(&self, key: &K) -> Result<(), TooMany> {
-        // Counting goes over all locks of the map, so there may be so many more than the greatest number.
+        // Counting takes every lock of the map, so it is done only on every `COUNTED_EVERY`th request. The map can
+        // therefore exceed `BUCKETS_MAX`.
         let is_counted = self
             .taken
             .fetch_add(1, Ordering::Relaxed)
@@ -125,7 +129,7 @@ impl<K: Hash + Eq + Clone> Buckets<K> {
 }
 
 impl Limiter {
-    /// Makes a limiter whose buckets are all full.
+    /// Creates a limiter whose buckets are all full.
     pub fn new(settings: &Settings) -> Self {
         Self {
             sign_in_addresses: Buckets::new(settings.sign_in_per_address),
@@ -140,18 +144,18 @@ impl Limiter {
         }
     }
 
-    /// A sign-in with the right code from an address.
+    /// Counts a sign-in with the right code against the address's limit.
     pub fn sign_in_from(&self, address: IpAddr) -> Result<(), TooMany> {
         self.sign_in_addresses.take(&neighbourhood(address))
     }
 
-    /// A sign-in with a wrong code from an address; nobody may have that number.
+    /// Counts a wrong code against the limits of the address and of the candidate number, which need not exist.
     pub fn wrong_code(&self, address: IpAddr, number: CandidateId) -> Result<(), TooMany> {
         self.wrong_code_addresses.take(&neighbourhood(address))?;
         self.wrong_code_numbers.take(&number)
     }
 
-    /// Whether one more sign-in of a candidate is written into the log.
+    /// Counts a successful sign-in, and returns whether it is within the candidate's limit of logged sign-ins.
     pub fn is_sign_in_noted(&self, candidate: CandidateId) -> bool {
         self.noted_sign_ins.take(&candidate).is_ok()
     }
@@ -176,12 +180,12 @@ impl Limiter {
         self.reads.take(&session(claims))
     }
 
-    /// A check of a receipt, which needs no sign-in.
+    /// Counts a receipt check, which needs no sign-in, against the address's limit.
     pub fn check_from(&self, address: IpAddr) -> Result<(), TooMany> {
         self.checks.take(&neighbourhood(address))
     }
 
-    /// Forgets buckets that are full again.
+    /// Evicts the buckets that have refilled completely.
     fn evict_idle(&self) {
         for addresses in [&self.sign_in_addresses, &self.wrong_code_addresses, &self.checks] {
             addresses.limiter.retain_recent();
@@ -194,7 +198,7 @@ impl Limiter {
         }
     }
 
-    /// Starts the task that tidies until shutdown.
+    /// Starts the task that periodically evicts idle buckets.
     pub fn start_eviction(self: std::sync::Arc<Self>, tasks: &Tasks) {
         let shutdown = tasks.shutdown_token();
         tasks.spawn("limits-tidy", async move {
@@ -212,7 +216,8 @@ fn session(claims: &Claims) -> Session {
     (claims.candidate, claims.device)
 }
 
-/// One subscriber has a whole IPv6 /64, so that is what is counted.
+/// Returns the address to rate-limit by: an IPv4 address itself, or the /64 of an IPv6 address, because one subscriber
+/// has a whole /64.
 pub(super) fn neighbourhood(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V4(address) => IpAddr::V4(address),

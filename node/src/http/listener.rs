@@ -1,5 +1,6 @@
-//! The listeners: TLS for candidates, and plain HTTP for this machine only. Each connection is one owned task
-//! ([`super::connection`]); their number and the time to end after a stop are bounded here.
+//! The listeners: TLS for candidates, and plain HTTP for this machine only. Each connection runs in its own task
+//! ([`super::connection`]). This module limits the number of connections, and the time that they get to finish at
+//! shutdown.
 
 use std::{
     fs, io,
@@ -26,39 +27,34 @@ use super::{
 };
 use crate::identity::join::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE};
 
-/// Connections beyond the bound that are told so at one time; still further ones are closed without a word.
+/// The maximum number of over-limit connections that are open to receive a 503. Further connections are closed without
+/// a response.
 const TURNED_AWAY_MAX: usize = 128;
 
-/// How long to wait when the system has no more file handles.
+/// The pause after `accept` fails, for example because file descriptors have run out.
 const ACCEPT_RETRY: Duration = Duration::from_millis(50);
 
-/// Why candidates cannot be served.
+/// The reason why the candidates' ports cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum BindError {
-    /// The address cannot be had.
+    /// The address cannot be bound.
     #[error(
         "TCP {address} cannot be bound: {source}; another process may use it, or the address is not this machine's"
     )]
-    Address {
-        /// The address that could not be bound.
-        address: SocketAddr,
-        /// What the operating system said.
-        source: io::Error,
-    },
-    /// Plain HTTP for others than this machine.
+    Address { address: SocketAddr, source: io::Error },
+    /// Plain HTTP was configured on an address other than loopback.
     #[error("plain HTTP is served on loopback only, not on {0}; use HTTPS there")]
     NotLoopback(SocketAddr),
-    /// The certificate or its key.
+    /// The certificate or its key cannot be read or used.
     #[error("{path}: {problem}; join the main server, or put a PEM certificate and its PKCS #8 key there")]
     Certificate {
         /// The certificate or key file that could not be used.
         path: PathBuf,
-        /// What is wrong.
         problem: String,
     },
 }
 
-/// Bound, not yet serving.
+/// The candidates' listeners, which are bound but do not serve until [`Self::start`].
 pub struct HttpServer {
     https: Option<(TcpListener, InUse)>,
     plain: Option<TcpListener>,
@@ -69,13 +65,13 @@ pub struct HttpServer {
 // === impl HttpServer ===
 
 impl HttpServer {
-    /// Binds HTTPS with the certificate in the identity's directory, and plain HTTP where it is configured.
+    /// Binds HTTPS with the certificate in the `identity` directory, and plain HTTP if it is configured.
     pub async fn bind(settings: &Settings, identity: &Path) -> Result<Self, BindError> {
         let tls = InUse::with(tls_config(identity)?);
         let address = settings.https_address;
         let https = link::socket::listen(address).map_err(|source| BindError::Address { address, source })?;
         let plain = Self::bind_plain(settings).await?;
-        // The exam does not depend on it.
+        // A failure is only a warning, because the exam does not depend on the landing port.
         let landing = settings.landing_address.and_then(|address| {
             let bound = link::socket::listen(address);
             bound
@@ -89,7 +85,7 @@ impl HttpServer {
         })
     }
 
-    /// Binds plain HTTP alone, on loopback.
+    /// Binds only plain HTTP, on loopback.
     pub async fn bind_plain(settings: &Settings) -> Result<Self, BindError> {
         let plain = match settings.plain_address {
             Some(address) if !address.ip().is_loopback() => return Err(BindError::NotLoopback(address)),
@@ -104,27 +100,27 @@ impl HttpServer {
         })
     }
 
-    /// The TLS settings of new connections, where HTTPS is served.
+    /// Returns the replaceable TLS configuration for new connections, or `None` without HTTPS.
     pub fn tls(&self) -> Option<InUse> {
         self.https.as_ref().map(|(_, tls)| tls.clone())
     }
 
-    /// Where HTTPS is served, with the real port.
+    /// Returns the bound HTTPS address, with the actual port.
     pub fn https_address(&self) -> Option<SocketAddr> {
         self.https
             .as_ref()
             .and_then(|(listener, _)| listener.local_addr().ok())
     }
 
-    /// Where plain HTTP is served, with the real port.
+    /// Returns the bound plain HTTP address, with the actual port.
     pub fn plain_address(&self) -> Option<SocketAddr> {
         self.plain
             .as_ref()
             .and_then(|listener| listener.local_addr().ok())
     }
 
-    /// Serves until shutdown, then lets requests end. `drained` is dropped when the last one has: what they need is
-    /// stopped after that.
+    /// Serves until shutdown, and then drains the running requests. `drained` is dropped when the last request has
+    /// ended, which tells the components that they use, such as the log, to stop.
     pub fn start(self, backend: &Backend, tasks: &Tasks, drained: DropGuard) {
         let drained = Arc::new(drained);
         let shutdown = tasks.shutdown_token();
@@ -183,7 +179,7 @@ fn tls_config(identity: &Path) -> Result<Arc<ServerConfig>, BindError> {
     })
 }
 
-/// Who accepts connections, and how many.
+/// Accepts connections and enforces the connection limit.
 #[derive(Clone)]
 struct Acceptor {
     terms: Arc<ConnectionContext>,
@@ -233,7 +229,7 @@ impl Acceptor {
             Ok(permit) => (permit, Capacity::Available),
             Err(_) => match Arc::clone(&self.turned_away).try_acquire_owned() {
                 Ok(permit) => (permit, Capacity::Exhausted),
-                // The client's next one may find room.
+                // Close the connection. The client's retry may find a free slot.
                 Err(_) => return tracing::debug!(%address, "far too many connections: one is closed"),
             },
         };

@@ -1,20 +1,21 @@
-//! When a page that waits should look at its sittings again: often when something is about to happen, seldom otherwise.
-//! Pure. Forty thousand pages that look every 15 seconds are the greatest load of the whole day; most of them wait for
-//! something that is half an hour away.
+//! Computes when a waiting page should poll its sittings again: often when something is about to happen, and seldom
+//! otherwise. Forty thousand pages polling every 15 seconds would be the greatest load of the day, and most of them
+//! wait for something half an hour away. Pure.
 
 use protocol::time::Instant;
 
 use super::forms::SittingState;
 
-/// From so long before a sitting opens, changes are seen soon.
+/// How long before a sitting opens the page switches to frequent polling.
 const NEAR_MS: i64 = 120_000;
-/// Then the page looks at least so often...
+/// The polling interval shortly before a sitting opens, and while an open sitting cannot be started yet.
 const NEAR_LOOK_MS: i64 = 15_000;
-/// ...and else so often.
+/// The longest polling interval, used while nothing is about to happen.
 const FAR_LOOK_MS: i64 = 60_000;
 
-/// Milliseconds until the next look. `sittings`: what the candidate can do in each, when it opens, and whether everything
-/// that a start needs is here. `random`, from 0 to 1, makes it up to a fifth shorter, so that a hall does not ask at once.
+/// Returns the milliseconds until the next poll. Each item of `sittings` is a sitting's state, its opening time, and
+/// whether its paper and key are on this node. `random`, from 0 to 1, shortens the result by up to a fifth, so that a
+/// hall's pages do not poll at the same moment.
 pub(super) fn look_again_ms(
     sittings: impl Iterator<Item = (SittingState, Instant, bool)>,
     now: Instant,

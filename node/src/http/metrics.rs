@@ -1,4 +1,4 @@
-//! How many requests there were, how they ended and how long they took, by route: for `/metrics`.
+//! The HTTP metrics for `/metrics`: the number, status and latency of requests by route, and gauges for connections.
 
 use axum::{
     extract::{MatchedPath, Request},
@@ -8,7 +8,7 @@ use axum::{
 };
 use daemon::metrics::{Counter, Family, Gauge, Histogram, HistogramFamily, LATENCY_SECONDS};
 
-/// Where responses are saved: the route whose figures are kept at hand.
+/// The route that saves responses. Its metrics are looked up once in advance, because it is the hot path.
 pub const SAVE_ROUTE: &str = "/api/v1/attempt/responses";
 
 type Route = [(&'static str, String); 1];
@@ -25,7 +25,7 @@ pub struct HttpMetrics {
     handshakes: Gauge,
 }
 
-/// Counts in a gauge until this is dropped.
+/// Decrements a gauge when dropped.
 #[derive(Debug)]
 pub(super) struct GaugeGuard<'a>(&'a Gauge);
 
@@ -36,7 +36,7 @@ impl Drop for GaugeGuard<'_> {
 }
 
 impl HttpMetrics {
-    /// Registers the figures.
+    /// Registers the metrics.
     pub fn new(metrics: &daemon::Metrics) -> Self {
         let requests: Family<RouteAndStatus, Counter> =
             metrics.counters("http_requests", "Requests by route and status");
@@ -58,13 +58,13 @@ impl HttpMetrics {
         }
     }
 
-    /// Counts a parked connection.
+    /// Counts a parked connection until the guard is dropped.
     pub(super) fn parked(&self) -> GaugeGuard<'_> {
         self.parked.inc();
         GaugeGuard(&self.parked)
     }
 
-    /// Counts a TLS handshake.
+    /// Counts a TLS handshake until the guard is dropped.
     pub(super) fn handshake(&self) -> GaugeGuard<'_> {
         self.handshakes.inc();
         GaugeGuard(&self.handshakes)
@@ -80,7 +80,7 @@ impl HttpMetrics {
         }
     }
 
-    /// Counts and times another request. The labels are routes as they are written in the router, so their number is
+    /// Counts and times a request other than a save. The label is the router's path pattern, so the number of labels is
     /// bounded.
     pub(super) fn routed(&self, route: Option<&MatchedPath>, status: StatusCode, seconds: f64) {
         let route = route.map_or("other", MatchedPath::as_str);
@@ -98,7 +98,8 @@ fn labels(route: &str, status: StatusCode) -> RouteAndStatus {
     ]
 }
 
-/// Notes in the answer which route gave it: only the router knows.
+/// Middleware that stores the matched route in the response's extensions, for the metrics, which are recorded outside
+/// the router.
 pub(super) async fn note_route(matched: Option<MatchedPath>, request: Request, next: Next) -> Response {
     let mut response = next.run(request).await;
     if let Some(matched) = matched {

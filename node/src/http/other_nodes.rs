@@ -1,6 +1,5 @@
-//! Where candidates may go when this node's disk is full or it has more to do than it can: the other nodes of the
-//! district, the least loaded first. Every 507 and 503 names them, so that page and clients go on there without asking
-//! again.
+//! Redirects candidates when this node's disk is full or it is overloaded. A 507 or 503 lists the district's other
+//! nodes, the least loaded first, so that a client can fail over without another request.
 
 use std::cmp::Reverse;
 
@@ -12,7 +11,8 @@ use super::{
 };
 use crate::{feed::Catalogue, peers::gossip::MemberView};
 
-/// The addresses of the other nodes: those that the ring takes for alive first, then by what waits and is open there.
+/// Returns the other nodes' URLs. Nodes that gossip reports as up come first, ordered by queue length and then by open
+/// attempts.
 fn least_loaded(catalogue: &Catalogue, own: protocol::ids::NodeId, members: &[MemberView]) -> Vec<String> {
     let mut peers = catalogue.peers_of(own);
     peers.sort_by_key(|entry| {
@@ -30,7 +30,7 @@ fn least_loaded(catalogue: &Catalogue, own: protocol::ids::NodeId, members: &[Me
         .collect()
 }
 
-/// The response for a problem; a 507 or 503 names the other nodes.
+/// Converts `problem` into a response, and adds the other nodes' URLs if it sends the client away (507 or 503).
 pub(super) fn refuse(backend: &Backend, problem: Problem) -> Response {
     if !problem.sends_away() {
         return problem.to_response();

@@ -1,8 +1,9 @@
-//! The candidates' page as this node serves it: the document at `/` in the candidate's language, its files under
-//! `/v/<version>/`, which a browser never has to ask for again, the service worker, and a font for devices that cannot show
-//! Devanagari. Its headers let it talk to the district's nodes and to nobody else.
+//! Serves the exam page: the document at `/` in the candidate's language, its immutable files under `/v/<version>/`,
+//! the service worker, and a font for devices that cannot show Devanagari. Its content security policy lets it connect
+//! only to the district's nodes.
 //!
-//! `/v/<version>~<anything>/` has the same files: where something on the way keeps a damaged copy, the page asks there.
+//! `/v/<version>~<anything>/` serves the same files. The page uses it to bypass a cache on the way that has a corrupt
+//! copy.
 
 mod font;
 mod shell;
@@ -23,14 +24,14 @@ use self::{font::Font, shell::Shells};
 use super::{Settings, backend::Backend, cors::origin_of, problem::Problem};
 use crate::feed::Catalogue;
 
-/// Digits of the version: enough to tell builds apart.
+/// The number of hex digits in the version, which is enough to tell builds apart.
 const VERSION_DIGITS: usize = 12;
 
-/// Under a version a file never changes.
+/// The `Cache-Control` of versioned files, which never change.
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
 const ASK_AGAIN: &str = "no-cache";
 
-/// The page. Made once.
+/// The exam page's content, which is prepared once at start-up.
 pub struct Page {
     version: String,
     shells: Shells,
@@ -38,7 +39,7 @@ pub struct Page {
     font: Option<Font>,
 }
 
-/// What is sent, in what it may be sent.
+/// A response body in each available content encoding.
 struct Content {
     plain: Bytes,
     gzip: Option<Bytes>,
@@ -48,7 +49,7 @@ struct Content {
 // === impl Page ===
 
 impl Page {
-    /// The files that were embedded when this program was built, and the font that the settings name.
+    /// Prepares the files that are embedded in this program, and reads the font that `settings` names.
     pub fn new(settings: &Settings) -> Self {
         let version = version();
         let worker = page::file(page::WORKER).map_or(String::new(), |file| {
@@ -63,7 +64,7 @@ impl Page {
         }
     }
 
-    /// The file of this version that a path means.
+    /// Returns the embedded file at `path`, if the path names the current version.
     fn file(&self, path: &str) -> Option<&'static File> {
         let (folder, name) = path.strip_prefix("v/")?.split_once('/')?;
         let version = folder.split('~').next()?;
@@ -75,7 +76,7 @@ impl Page {
     }
 }
 
-/// Another whenever any file is.
+/// Returns a hash of all the page's files, which changes whenever any of them does.
 fn version() -> String {
     let mut hasher = blake3::Hasher::new();
     for file in page::FILES {
@@ -96,7 +97,7 @@ impl Content {
         }
     }
 
-    /// The response with what the client takes of it.
+    /// Builds the response in the best encoding that the client accepts.
     fn response(&self, headers: &HeaderMap, content_type: &'static str, caching: &'static str) -> Response {
         let value = HeaderValue::from_static;
         let brotli = self.brotli.as_ref().filter(|_| accepts(headers, "br"));
@@ -129,7 +130,7 @@ pub(super) fn content_type(name: &str) -> &'static str {
     }
 }
 
-/// Serves what of the page is at this path.
+/// Serves the part of the exam page that the request's path names.
 pub async fn serve(
     Extension(page): Extension<Arc<Page>>,
     State(backend): State<Backend>,
@@ -160,13 +161,15 @@ pub async fn serve(
     }
 }
 
-/// Whether a person asks for this path, who means the exam whatever they typed. Programs are told that it is not there.
+/// Returns whether the request is a browser's navigation to `path`. A person who mistypes the path is redirected to the
+/// exam, whereas a program gets a 404.
 fn is_typed(path: &str, headers: &HeaderMap) -> bool {
     let wanted = headers.get(header::ACCEPT);
     !path.starts_with("v/") && wanted.is_some_and(|types| types.as_bytes().starts_with(b"text/html"))
 }
 
-/// What somebody sees who came only to accept this node's certificate. The exam page would ask them to sign in a second time.
+/// Returns the page for somebody who opened this node only to accept its certificate. The exam page would ask them to
+/// sign in a second time.
 fn reached() -> Response {
     let headers = [
         (header::CACHE_CONTROL, "no-store"),
@@ -183,7 +186,7 @@ impl Page {
             brotli: None,
         };
         let mut response = content.response(headers, "text/javascript; charset=utf-8", ASK_AGAIN);
-        // A worker has a policy of its own: it fetches the page's files and nothing else.
+        // A service worker needs its own policy. It may fetch only from this origin.
         let policy = HeaderValue::from_static("default-src 'none'; connect-src 'self'");
         response
             .headers_mut()
@@ -192,7 +195,7 @@ impl Page {
     }
 }
 
-/// Whether the client takes this coding.
+/// Returns whether `Accept-Encoding` allows `coding`.
 fn accepts(headers: &HeaderMap, coding: &str) -> bool {
     let accepted = headers
         .get(header::ACCEPT_ENCODING)
@@ -205,14 +208,14 @@ fn accepts(headers: &HeaderMap, coding: &str) -> bool {
     })
 }
 
-/// What the client has already needs not be sent.
+/// Builds a 304 response with the `ETag` `tag`.
 fn not_modified(tag: &HeaderValue) -> Response {
     let mut response = StatusCode::NOT_MODIFIED.into_response();
     response.headers_mut().insert(header::ETAG, tag.clone());
     response
 }
 
-/// Whether the client has this version already.
+/// Returns whether `If-None-Match` contains `tag`.
 pub(super) fn is_unchanged(headers: &HeaderMap, tag: &HeaderValue) -> bool {
     let known = headers
         .get(header::IF_NONE_MATCH)
@@ -230,14 +233,15 @@ pub(super) fn quoted(text: &str) -> HeaderValue {
         .expect("a hash in hex has only characters that a header takes")
 }
 
-/// The tag of bytes.
+/// Computes the `ETag` of `bytes`.
 fn tag_of(bytes: &[u8]) -> HeaderValue {
-    /// Enough to tell versions apart.
+    /// The number of hex digits in a tag, which is enough to tell versions apart.
     const TAG_DIGITS: usize = 16;
     quoted(&Hash::blake3(bytes).to_string()[..TAG_DIGITS])
 }
 
-/// The page may load nothing but its own files, and talk to the nodes of its district only.
+/// Builds the content security policy: the page may load only its own files, and connect only to the nodes of its
+/// district.
 pub(super) fn policy(catalogue: &Catalogue) -> HeaderValue {
     let district = catalogue.district.as_ref().map(|district| district.id);
     let nodes = catalogue.directory.nodes.iter();

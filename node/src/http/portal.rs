@@ -1,5 +1,6 @@
-//! Forwards one path prefix to the portal on this machine, so that a class sees its marks at the exam page's address and under its
-//! certificate. Nothing is forwarded while a sitting runs, because earlier papers and their keys would help with it.
+//! A reverse proxy for one path prefix to the portal on this machine, so that a class sees its marks at the exam page's
+//! address and under its certificate. Nothing is forwarded while a sitting runs, because earlier papers and their
+//! answer keys would help with it.
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
@@ -18,10 +19,11 @@ use tokio::{sync::Semaphore, time::timeout};
 use super::{backend::Backend, extract::PeerAddress};
 use crate::attempts::restart_blockers;
 
-/// Further requests are told to try again. They take none of the places of the exam's requests.
+/// The maximum number of concurrent proxied requests. Further requests get a 503. They use none of the admission slots
+/// of the exam's requests.
 const REQUESTS_MAX: usize = 256;
 const SILENCE_MAX: Duration = Duration::from_secs(30);
-/// The only headers that the portal gets from a visitor.
+/// The only request headers that are forwarded to the portal.
 const HEADERS: [&str; 6] = [
     "accept",
     "accept-encoding",
@@ -37,7 +39,7 @@ struct Proxy {
     places: Arc<Semaphore>,
 }
 
-/// The routes below the prefix, if the settings name a portal.
+/// Returns the proxy's routes, or `None` if no portal is configured.
 pub(super) fn router(backend: &Backend) -> Option<Router<Backend>> {
     let address = backend.settings().portal_address?;
     let client = Client::builder()
@@ -134,7 +136,8 @@ impl Proxy {
     }
 }
 
-/// Parsing a URL resolves `..`, so the prefix is checked afterwards.
+/// Returns the portal's URL for `uri`, or `None` if it is outside the prefix. The prefix is checked after parsing,
+/// because parsing resolves `..`.
 fn target(address: SocketAddr, uri: &Uri) -> Option<Url> {
     let url = Url::parse(&format!("http://{address}{}", uri.path_and_query()?)).ok()?;
     below_prefix(url.path()).is_some().then_some(url)

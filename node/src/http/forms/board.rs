@@ -10,45 +10,46 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What the examination board has changed of a sitting. All times in the same reply include it already.
+/// The examination board's changes to a sitting. All times in the same reply already include them.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct BoardForm {
-    /// Whether the exam is cancelled. It is then also called `withdrawn`, which older clients know.
+    /// Whether the exam is cancelled. It is then also reported as `withdrawn`, for older clients.
     pub cancelled: bool,
-    /// Whether it was moved to another time.
+    /// Whether the sitting was moved to another time.
     pub moved: bool,
-    /// How much later it closes, after a late start.
+    /// The milliseconds by which the sitting closes later because of a late start.
     pub late_ms: u32,
-    /// How much longer every attempt lasts.
+    /// The milliseconds that are added to every attempt.
     pub more_ms: u32,
     /// The board's reason as plain text; may be empty.
     pub reason: String,
-    /// The oldest comes first. Empty unless the device may see the questions.
+    /// The board's notices, the oldest first. Empty unless the device may see the questions.
     pub notices: Vec<NoticeForm>,
 }
 
 /// A message from the board, to be shown until the exam ends.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct NoticeForm {
-    /// When it was sent, which identifies it within the sitting.
+    /// When the notice was sent, which identifies it within the sitting.
     pub id: Instant,
-    /// The item that it is about, by the paper's own number.
+    /// The item that the notice is about, by the paper's own number.
     pub item: Option<ItemNo>,
     /// Plain text, for languages without a translation.
     pub text: String,
-    /// The same by language tag.
+    /// The translations of `text`, by language tag.
     pub translations: BTreeMap<String, String>,
 }
 
 /// Notices that a page has shown.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct ShownNotices {
-    /// Their ids. The reply has those that this node knows, and so has recorded.
+    /// The ids of the notices. In the reply, these are the ones that this node knows and has recorded.
     pub shown: Vec<Instant>,
 }
 
 impl BoardForm {
-    /// `None` if nothing was changed. A notice may give a question away, so only somebody who sits the paper may get any.
+    /// Returns `None` if the board has changed nothing. A notice may reveal a question, so `is_theirs` must accept
+    /// notices only for somebody who sits the paper.
     pub fn of(amendment: &Amendment, is_theirs: impl Fn(&Notice) -> bool) -> Option<Self> {
         let reason = amendment
             .cancelled

@@ -7,19 +7,19 @@ use serde::{Deserialize, Serialize};
 /// A submission with its receipt.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct SubmittedForm {
-    /// To keep, and to check anywhere.
+    /// The signed receipt, which the candidate keeps and any node can check.
     pub receipt: ReceiptForm,
-    /// To read out.
+    /// A short reference for the receipt, which can be read aloud.
     pub reference: String,
     /// When the attempt was submitted, in district time.
     pub submitted_at: Instant,
-    /// Items with a response.
+    /// The number of items with a response.
     pub answered: u16,
     /// The digest of the responses.
     pub digest: Hash,
-    /// Whether the centre has it.
+    /// Whether the centre has the submission.
     pub delivered: bool,
-    /// Present and true when another submission than the one asked for stands.
+    /// Present and true if the attempt had already been submitted with another submission id.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub already: bool,
 }
@@ -38,18 +38,18 @@ pub struct CheckReply {
     pub signature: SignatureState,
     /// Whether this node holds that submission.
     pub held: bool,
-    /// Whether the centre has it.
+    /// Whether the centre has that submission.
     pub delivered: bool,
     /// The verdict as a sentence for the person who checks.
     pub detail: String,
 }
 
-/// Whether a signature holds.
+/// The result of checking a receipt's signature.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SignatureState {
     /// The signature matches the receipt and the key of a node.
     Valid,
-    /// It does not.
+    /// The signature could not be verified with the key of any node.
     Invalid,
 }

@@ -15,12 +15,12 @@ use super::{BoardForm, CandidateForm};
 pub struct SittingsReply {
     /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
-    /// How far it may be off.
+    /// The error bound of `server_time`, in milliseconds.
     pub clock_error_ms: u32,
-    /// When to look at the sittings again: seldom while nothing is near, at least every 15 seconds from two minutes before
-    /// a sitting opens.
+    /// The milliseconds until the page should list the sittings again. It is long while no sitting is near, and at most
+    /// 15 seconds from two minutes before a sitting opens.
     pub look_again_ms: u32,
-    /// As the roster has them now.
+    /// The candidate's current data in the roster.
     pub candidate: CandidateForm,
     /// The candidate's sittings.
     pub sittings: Vec<SittingForm>,
@@ -33,7 +33,7 @@ pub struct SittingForm {
     pub id: SittingId,
     /// The name under which the page lists the sitting.
     pub title: String,
-    /// The title of the exam that it is a sitting of. Left out for a sitting by batch.
+    /// The title of the exam that the sitting belongs to. Left out for a sitting by batch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exam_title: Option<String>,
     /// The paper and the version of it that is sat.
@@ -42,7 +42,7 @@ pub struct SittingForm {
     pub opens: Instant,
     /// The end of the sitting's window, before extra time.
     pub closes: Instant,
-    /// Before extra time.
+    /// The sitting's duration in milliseconds, before extra time.
     pub duration_ms: u32,
     /// The candidate's extra time by the roster and the board. A start at `now` ends at the earlier of `now + duration_ms` and `closes`,
     /// plus this.
@@ -53,12 +53,12 @@ pub struct SittingForm {
     pub deadline: Option<Instant>,
     /// Whether the paper's key is at this node.
     pub released: bool,
-    /// Where the sealed paper is, once it is here.
+    /// Where to download the sealed paper. Null until it has reached this node.
     pub sealed: Option<SealedForm>,
     /// What the examination board has changed; absent if nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub board: Option<BoardForm>,
-    /// The sitting whose place this takes, after the board has changed the paper.
+    /// The original sitting that this one replaces, if the board has switched to a reserve paper.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reserve_of: Option<SittingId>,
 }
@@ -73,11 +73,11 @@ pub enum SittingState {
     Open,
     /// The candidate has an open attempt and can continue it.
     Started,
-    /// Look at the receipt.
+    /// The attempt was submitted, and the candidate can see the receipt.
     Submitted,
     /// The window has closed and the candidate cannot start any more.
     Closed,
-    /// Nothing: the paper was withdrawn, or the sitting cancelled.
+    /// The paper was withdrawn or the sitting cancelled, so it cannot be sat.
     Withdrawn,
 }
 
@@ -88,6 +88,6 @@ pub struct SealedForm {
     pub url: String,
     /// The size of the download in bytes.
     pub bytes: u32,
-    /// BLAKE3 of its bytes.
+    /// The BLAKE3 hash of the download.
     pub hash: Hash,
 }

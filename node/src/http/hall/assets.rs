@@ -1,4 +1,4 @@
-//! The files of the hall page, as they lie in `node/hall`. None holds a secret.
+//! Serves the hall page's files, which are embedded from `node/hall`. None contains a secret.
 
 use axum::{
     extract::{Path, State},

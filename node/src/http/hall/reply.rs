@@ -1,4 +1,5 @@
-//! An error as the hall page gets it. The page has a text for each `kind` in its own language, and tries another node after a 503.
+//! Maps service errors to responses for the hall page. The page has a translated text for each `kind`, and tries
+//! another node after a 503.
 
 use axum::{
     Json,
@@ -61,7 +62,7 @@ impl IntoResponse for Error {
             | Self::Bundle(_) => (refused, "other"),
         };
         let detail = match self {
-            // The page puts it into its own sentence.
+            // Send only the occupant's name, which the page puts into its own sentence.
             Self::NotCorrected(CorrectionRefusal::SeatTaken(_, name)) => name,
             other => other.to_string(),
         };

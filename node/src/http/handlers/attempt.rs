@@ -1,4 +1,5 @@
-//! `GET /api/v1/attempt`: what the node holds of the candidate's attempt, so that a page can compare and go on.
+//! `GET /api/v1/attempt`: returns the node's state of the candidate's attempt, so that the page can compare it with its
+//! own and continue.
 
 use axum::{Json, extract::State};
 use protocol::epoch::Epoch;
@@ -14,7 +15,7 @@ use crate::{
     },
 };
 
-/// Reads the attempt back.
+/// Returns the attempt's deadline, responses, submission and the board's changes.
 pub async fn attempt(
     State(backend): State<Backend>,
     token: OnAttempt,
@@ -39,7 +40,7 @@ pub async fn attempt(
         started: started.at,
         deadline: state.merged.deadline().unwrap_or(started.deadline),
         server_time: backend.when().at,
-        // Who only sees the receipt has nothing to compare, also once the exam was opened again elsewhere.
+        // A device that may only see the receipt gets no responses, even if the attempt was reopened on another device.
         responses: if sits {
             held_responses(&state, |at| backend.is_delivered(&at.log, at.sequence))
         } else {

@@ -1,4 +1,5 @@
-//! `POST /api/v1/attempt/heartbeat`: the page says that it is there, for the hall page. Only a new count in `left` is written.
+//! `POST /api/v1/attempt/heartbeat`: the exam page reports that it is alive, which the hall page shows. Nothing is
+//! logged except a new count in `left`.
 
 use axum::{Json, extract::State};
 use schemars::JsonSchema;
@@ -10,7 +11,7 @@ use crate::http::{
     problem::Problem,
 };
 
-/// What a page says of itself.
+/// The state that a page reports about itself.
 #[derive(Debug, Deserialize, JsonSchema)]
 pub struct Heartbeat {
     /// How many answers have waited on the device for longer than a save takes.
@@ -21,11 +22,11 @@ pub struct Heartbeat {
     left: u16,
 }
 
-/// The node has nothing to say to a heartbeat.
+/// The reply to a heartbeat, which is empty.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct HeartbeatReply {}
 
-/// Any node of the district takes it, also one at which the attempt was not started.
+/// Records a heartbeat. Any node of the district accepts it, even if the attempt was not started there.
 pub async fn heartbeat(
     State(backend): State<Backend>,
     token: OnAttempt,

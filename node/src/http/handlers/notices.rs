@@ -1,4 +1,5 @@
-//! `POST /api/v1/attempt/notices`: the page says which of the board's notices it has shown, so that the centre knows whom they reached.
+//! `POST /api/v1/attempt/notices`: the page reports which of the board's notices it has shown, so that the centre knows
+//! whom they have reached.
 
 use axum::{Json, extract::State};
 use protocol::amendment::Notice;
@@ -10,7 +11,7 @@ use crate::http::{
     problem::Problem,
 };
 
-/// Records each notice once with the attempt.
+/// Logs in the attempt, once for each notice, that the notice was shown.
 pub async fn shown(
     State(backend): State<Backend>,
     token: OnAttempt,

@@ -18,10 +18,10 @@ use crate::{
     },
 };
 
-/// A paper's version never changes.
+/// A version of a paper never changes, so browsers may cache it for ever.
 const CACHE: HeaderValue = HeaderValue::from_static("private, max-age=31536000, immutable");
 
-/// Gives the sealed paper to a candidate who has a sitting with it.
+/// Returns the sealed paper to a candidate who has a sitting with it.
 pub async fn paper(
     State(backend): State<Backend>,
     SignedIn(claims): SignedIn,

@@ -1,4 +1,5 @@
-//! `GET /api/v1/photo`: the photo of who asks, as district IT brought it. Nobody gets another's.
+//! `GET /api/v1/photo`: returns the signed-in candidate's own photo, as district IT imported it. It never returns
+//! another candidate's.
 
 use axum::{
     extract::State,
@@ -11,10 +12,9 @@ use crate::{
     http::{backend::Backend, extract::SignedIn, problem::Problem},
 };
 
-/// The page asks once after signing in; a hall shares its devices.
+/// The photo is not cached, because a hall's devices are shared. The page fetches it only once after signing in.
 const CACHE: HeaderValue = HeaderValue::from_static("no-store");
 
-/// Gives the candidate's own photo.
 pub async fn photo(State(backend): State<Backend>, SignedIn(claims): SignedIn) -> Result<Response, Problem> {
     backend.limiter().read(&claims)?;
     let photos = backend.photos().cloned().ok_or_else(Problem::no_photo)?;

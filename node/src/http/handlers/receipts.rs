@@ -1,4 +1,5 @@
-//! `POST /api/v1/receipts/check`: anyone may have a receipt checked: its signature, and whether this node holds it.
+//! `POST /api/v1/receipts/check`: verifies a receipt's signature, and whether this node has its submission. It needs no
+//! sign-in.
 
 use axum::{Json, extract::State};
 use protocol::receipt::Receipt;
@@ -13,7 +14,6 @@ use crate::{
     },
 };
 
-/// Checks a receipt.
 pub async fn check(
     State(backend): State<Backend>,
     Anyone(address): Anyone,
@@ -28,7 +28,8 @@ pub async fn check(
     let catalogue = backend.feed().catalogue();
     let node = catalogue.node(signed.receipt.log.node);
     let is_valid = node.is_some_and(|node| signed.is_signed_by(&node.signing_key));
-    // Whoever makes one up is not told whether such a candidate handed anything in.
+    // Look the attempt up only for a valid receipt, so that a forged one does not reveal whether the candidate has
+    // submitted.
     let slot = backend.attempts().table().get(signed.receipt.attempt);
     let slot = slot.filter(|_| is_valid);
     let held = slot.is_some_and(|slot| slot.read(|held| holds(held, &signed.receipt)));

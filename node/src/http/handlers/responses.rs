@@ -1,4 +1,4 @@
-//! `POST /api/v1/attempt/responses`: saves responses; answers only when they are durable.
+//! `POST /api/v1/attempt/responses`: saves responses, and replies only when they are durable.
 
 use std::borrow::Cow;
 
@@ -30,10 +30,11 @@ use crate::{
     log::Log,
 };
 
-/// Room for the reply to one response, so that its buffer need not grow.
+/// The initial capacity of the reply's buffer, which fits the reply for one response.
 const REPLY_BYTES: usize = 320;
 
-/// [`save`] as the router holds it. Requests reach [`save`] by a shorter way, and it checks the token itself.
+/// Wraps [`save`] for the route table. Real requests bypass the router and call [`save`] directly, so [`save`]
+/// validates the token itself.
 pub async fn save_routed(
     State(backend): State<Backend>,
     _: WriteAccess,
@@ -42,7 +43,7 @@ pub async fn save_routed(
     save(&backend, request).await
 }
 
-/// Saves what the page sends.
+/// Validates the token, saves the responses durably, and builds the reply.
 pub async fn save<B>(backend: &Backend, request: Request<B>) -> Result<Response, Problem>
 where
     B: HttpBody<Data = Bytes> + Unpin,
@@ -50,7 +51,7 @@ where
     let (Parts { mut headers, .. }, body) = request.into_parts();
     let catalogue = backend.feed().catalogue();
     let token = OnAttempt::for_writing(&catalogue, &headers, backend, backend.when().at)?;
-    // The reply reuses the map, and hyper then reuses it for the connection's next request.
+    // Reuse the request's header map for the reply. hyper then reuses it for the connection's next request.
     headers.clear();
     let form: ResponsesForm = json_of(body, backend).await?;
     backend.limiter().save(&token.claims)?;
@@ -79,7 +80,8 @@ where
     respond(backend, &requests, saved, catalogue.stopped(sitting), headers)
 }
 
-/// What is late is safe already: where this note fails, the answers still count as late.
+/// Logs the times at which the device says that its late answers were given. A failure is only logged, because the
+/// answers themselves are already durable.
 async fn note_late(
     backend: &Backend,
     key: AttemptKey,

@@ -1,4 +1,5 @@
-//! `POST /api/v1/sign-in`: candidate number and access code against the roster; a token for every node of the site.
+//! `POST /api/v1/sign-in`: checks a candidate's number and access code against the lists, and issues a token that is
+//! valid at every node of the site.
 
 use std::net::IpAddr;
 
@@ -28,10 +29,11 @@ use crate::{
     },
 };
 
-/// A sign-in this long before a sitting opens is noted as one for that sitting.
+/// How long before a sitting opens a sign-in is logged as a sign-in for that sitting.
 const AHEAD_MS: i64 = 12 * 3_600_000;
 
-/// Stands for whoever has a number that nobody has, so that looking takes as long. No code is theirs.
+/// A dummy candidate that is checked when the number is unknown, so that the response time does not reveal that. No
+/// code matches it.
 static NOBODY: Candidate = Candidate {
     id: CandidateId(0),
     district: DistrictId(0),
@@ -42,7 +44,6 @@ static NOBODY: Candidate = Candidate {
     code_hash: Hash::ZERO,
 };
 
-/// Signs a candidate in.
 pub async fn sign_in(
     State(backend): State<Backend>,
     Anyone(address): Anyone,
@@ -51,7 +52,8 @@ pub async fn sign_in(
     let catalogue = backend.feed().catalogue();
     let district = district(&catalogue)?;
     let candidate = whose(&backend, &catalogue, district, address, &form).await?;
-    // Another each time: what a page tells of its device, another computer may have been copied with.
+    // Draw a new tag for each sign-in. An id that the page stores could have been cloned to other computers with the
+    // disk.
     let device = DeviceTag(rand::random());
     let now = backend.when().at;
     if backend.limiter().is_sign_in_noted(candidate.id) {
@@ -79,8 +81,9 @@ pub async fn sign_in(
     }))
 }
 
-/// The candidate whose number and code these are. The code is looked at before any limit, so that nobody is shut out by the
-/// wrong ones of others; and a number that nobody has is treated as any other, so that nobody learns which there are.
+/// Authenticates a candidate by number and access code. The code is checked before any rate limit, so that other
+/// people's wrong codes cannot lock a candidate out. An unknown number is treated like a wrong code, so that valid
+/// numbers cannot be enumerated.
 async fn whose<'a>(
     backend: &Backend,
     catalogue: &'a Catalogue,
@@ -90,7 +93,8 @@ async fn whose<'a>(
 ) -> Result<&'a Candidate, Problem> {
     let known = eligibility::candidate(catalogue, backend.attempts().table(), form.candidate);
     let (one, typed) = (known.unwrap_or(&NOBODY), &form.access_code);
-    // Only an exam's entrants come with their hashes rehashed. Both are computed, so that the time tells nothing.
+    // An exam's entrants have their code hashes rehashed for the site, and roster candidates do not. Compute both, so
+    // that the timing reveals nothing.
     let is_entrant =
         (catalogue.site.as_ref()).is_some_and(|site| site.is_access_code(&district.code_key, one, typed));
     let is_right = (is_access_code(&district.code_key, one, typed) | is_entrant)
@@ -103,7 +107,8 @@ async fn whose<'a>(
     Ok(candidate)
 }
 
-/// They may have come to the wrong exam centre.
+/// Builds the refusal of a sign-in. It first asks the centre whether the candidate is seated elsewhere, because they
+/// may have come to the wrong venue.
 async fn refusal(
     backend: &Backend,
     catalogue: &Catalogue,
@@ -125,7 +130,7 @@ async fn refusal(
     }
 }
 
-/// The candidate's attempts of sittings that are on, or soon will be.
+/// Returns the keys of the candidate's attempts in sittings that are running or open soon.
 fn current_attempts(
     backend: &Backend,
     catalogue: &Catalogue,
@@ -139,7 +144,7 @@ fn current_attempts(
                 .candidate
                 .extra_permille
         };
-        // A record of a closed exam would make the centre load all its attempts again.
+        // Skip closed exams: a new record would make the centre load all their attempts again.
         !catalogue.is_closed(sitting.id)
             && eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate)
             && now <= deadline::at_start(sitting, sitting.closes, extra_permille()).max(sitting.closes)
@@ -154,14 +159,14 @@ fn current_attempts(
         .collect()
 }
 
-/// `GET /api/v1/nodes`: for the device check, which tries each node before anybody has signed in.
+/// `GET /api/v1/nodes`: lists the nodes for the device check, which tries each of them before anybody has signed in.
 pub async fn district_nodes(State(backend): State<Backend>, _: Anyone) -> Json<NodesReply> {
     Json(NodesReply {
         nodes: nodes(&backend, &backend.feed().catalogue()),
     })
 }
 
-/// Where the page may go: this node, then the others of the district.
+/// Returns the nodes that the page may use: this node, and then the others of the district.
 fn nodes(backend: &Backend, catalogue: &Catalogue) -> Vec<NodeForm> {
     let own = backend.attempts().table().own();
     let peers = catalogue.peers_of(own);

@@ -1,5 +1,5 @@
-//! `GET /api/v1/sittings`: the candidate's sittings and what can be done in each, with district time, and when to look
-//! again. A page that says what it knows is told in few bytes that nothing has changed: thousands ask this while they wait.
+//! `GET /api/v1/sittings`: lists the candidate's sittings with their states, the district time, and when to poll again.
+//! Thousands of waiting pages poll this, so a page that sends its `ETag` gets a short 304 if nothing has changed.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -34,17 +34,17 @@ use crate::{
     },
 };
 
-/// When to look again, where an answer has no body.
+/// The header that carries `look_again_ms` in a 304 response.
 const LOOK_AGAIN_MS: HeaderName = HeaderName::from_static("look-again-ms");
-/// District time, where an answer has no body.
+/// The header that carries the district time in a 304 response.
 const SERVER_TIME_MS: HeaderName = HeaderName::from_static("server-time-ms");
 
 /// A candidate's sittings at one moment, the earliest first.
 pub(super) struct Lobby<'a> {
     sittings: Vec<LobbyEntry<'a>>,
-    /// As the list of the sitting that they sit, or will sit next, has them. Medium and electives may differ between exams.
+    /// The candidate's listing for their current or next sitting. Medium and electives may differ between exams.
     listing: Listing<'a>,
-    /// For that sitting, with the hall's corrections.
+    /// The choices for the current or next sitting, with the hall's corrections.
     choices: Choices,
     now: Instant,
     is_time_known: bool,
@@ -60,11 +60,10 @@ struct LobbyEntry<'a> {
     deadline: Option<Instant>,
     extra_ms: i64,
     is_released: bool,
-    /// Once the sealed paper is here.
+    /// The paper's notice, once the sealed paper is on this node.
     sealed: Option<&'a PaperNotice>,
 }
 
-/// Lists the candidate's sittings.
 pub async fn sittings(
     State(backend): State<Backend>,
     SignedIn(claims): SignedIn,
@@ -84,7 +83,8 @@ pub async fn sittings(
         answer.insert(SERVER_TIME_MS, number(when.at.0));
         response
     } else {
-        // The sign-in has brought this path into the kernel's cache. A hand-off to another thread would cost more than the whole request.
+        // Check the file on this thread. The sign-in has put its path into the kernel's cache, and a hand-off to a
+        // blocking thread would cost more than the whole request.
         let photo = backend.photos().is_some_and(|photos| photos.has(candidate.id));
         Json(SittingsReply {
             server_time: when.at,
@@ -99,7 +99,7 @@ pub async fn sittings(
     Ok(response)
 }
 
-/// Asks the disk, on a thread that may wait.
+/// Checks on a blocking thread whether the candidate has a photo.
 pub(super) async fn has_photo(backend: &Backend, candidate: CandidateId) -> bool {
     let Some(photos) = backend.photos().cloned() else {
         return false;
@@ -110,7 +110,7 @@ pub(super) async fn has_photo(backend: &Backend, candidate: CandidateId) -> bool
 // === impl Lobby ===
 
 impl<'a> Lobby<'a> {
-    /// What the candidate may see now.
+    /// Collects the sittings that `candidate` may see at `now`.
     pub(super) fn of(
         backend: &Backend,
         catalogue: &'a Catalogue,
@@ -149,7 +149,7 @@ impl<'a> Lobby<'a> {
         }
     }
 
-    /// What the page shows of the candidate.
+    /// Builds the candidate's data for the reply.
     pub(super) fn candidate_form(&self, photo: bool) -> CandidateForm {
         let (candidate, choices) = (self.listing.candidate, &self.choices);
         CandidateForm {
@@ -164,17 +164,17 @@ impl<'a> Lobby<'a> {
         }
     }
 
-    /// As the page is told.
+    /// Builds the list of sittings for the reply.
     pub(super) fn forms(&self) -> Vec<SittingForm> {
         self.sittings.iter().map(LobbyEntry::form).collect()
     }
 
-    /// When the page should look again, in milliseconds from now.
+    /// Returns the milliseconds until the page should poll again.
     pub(super) fn look_again_ms(&self) -> u32 {
         let waits = self.sittings.iter().map(|entry| {
             let is_complete = entry.is_released && entry.sealed.is_some();
             match entry.state {
-                // It may have opened long ago.
+                // While the time is unconfirmed, the sitting may really have opened long ago, so poll often.
                 SittingState::Waiting if !self.is_time_known => {
                     (SittingState::Open, entry.sitting.opens, false)
                 }
@@ -184,7 +184,8 @@ impl<'a> Lobby<'a> {
         look_again_ms(waits, self.now, rand::random())
     }
 
-    /// Another whenever the list has changed: by the feed, by the candidate's own doing, by the hall, or by the time.
+    /// Computes the `ETag`. It changes whenever the list does: through the feed, the candidate's own actions, a
+    /// correction in the hall, or the passing of time.
     fn tag(&self, catalogue: &Catalogue) -> HeaderValue {
         let mut hasher = DefaultHasher::new();
         (catalogue.cache_key(), self.is_time_known).hash(&mut hasher);
@@ -232,7 +233,7 @@ impl<'a> LobbyEntry<'a> {
                 other => other,
             },
             deadline,
-            // What a start at the last moment would still give.
+            // The time that a start at the last moment of the window would still give.
             extra_ms: deadline::at_start(sitting, sitting.closes, extra_permille).0 - sitting.closes.0
                 + i64::from(amendment.time.more_ms),
             is_released: catalogue.releases.contains_key(&sitting.paper),

@@ -1,5 +1,5 @@
-//! `POST /api/v1/sittings/{id}/start`: begins an attempt, goes on with it, or moves it to this device; gives the paper's key.
-//! Once the exam was handed in there is the receipt and nothing else.
+//! `POST /api/v1/sittings/{id}/start`: begins an attempt, resumes it, or moves it to this device, and returns the
+//! paper's key. Once a person has submitted the attempt, it returns only the receipt.
 
 use axum::{
     Json,
@@ -60,7 +60,8 @@ pub async fn start(
     };
     not_stopped(&backend, &catalogue, sitting, key)?;
     let Device { claims, stay } = device(token_keys(&catalogue)?, key, &claims, &form);
-    // What was begun elsewhere goes on, whatever this node has not heard of the others.
+    // A device whose token proves an attempt always continues it, whatever this node does not know yet about the time,
+    // its peers or other exams.
     if stay.is_none() {
         may_begin(&backend, &catalogue, candidate, key)?;
     }
@@ -119,7 +120,8 @@ pub async fn start(
     Ok(Json(if sits { answer } else { receipt_only(answer) }))
 }
 
-/// `None` in a sitting by batch, where nothing is recorded of computers.
+/// Describes the client's computer for the lock check. Returns `None` in a sitting by batch, which records nothing
+/// about computers.
 fn lock_check(
     catalogue: &Catalogue,
     sitting: &Sitting,
@@ -132,7 +134,8 @@ fn lock_check(
     let of_seb = |SebForm { url, hash }: &SebForm| {
         let fits = |settings: &seb::Settings| hash.parse().ok() == Some(settings.page_hash(url));
         let settings = catalogue.lock(sitting).map(|lock| seb::Settings::new(lock, url));
-        // The file for screen readers locks less, so it counts only for those who need a reader.
+        // The configuration file for screen readers is less restrictive, so it is accepted only for candidates who need
+        // a reader.
         if settings.is_some_and(|usual| {
             fits(&usual) || (needs.contains(&Need::Reader) && fits(&usual.with_screen_reader()))
         }) {
@@ -148,13 +151,14 @@ fn lock_check(
     })
 }
 
-/// The token comes before the roster, which may have changed since the attempt began at a node that this one has not heard from.
+/// Returns the electives for the attempt. Those in the token take precedence over the roster, which may have changed
+/// since the attempt began at a node whose log has not arrived.
 fn electives(offered: &ElectiveItems, chosen: &Electives, stay: Option<AttemptClaim>) -> Electives {
     let rostered = offered.mask(chosen);
     offered.unmask(stay.and_then(|stay| stay.electives).unwrap_or(rostered))
 }
 
-/// The common items and those of the attempt's electives, in the candidate's order.
+/// Returns the common items and those of the attempt's electives, in the candidate's order.
 fn own_items(
     sitting: &Sitting,
     outline: &Outline,
@@ -167,7 +171,8 @@ fn own_items(
     places
 }
 
-/// Nobody begins a cancelled exam. Who has begun it can still send their answers and fetch their receipt.
+/// Refuses a withdrawn paper, and a cancelled sitting unless the attempt has begun. A candidate who has begun can still
+/// send their answers and fetch their receipt.
 fn not_stopped(
     backend: &Backend,
     catalogue: &Catalogue,
@@ -181,7 +186,8 @@ fn not_stopped(
     }
 }
 
-/// Nobody sits two exams at once.
+/// Checks that a new attempt may begin: the time is confirmed, no peer is awaited, and the candidate has no other exam
+/// open.
 fn may_begin(
     backend: &Backend,
     catalogue: &Catalogue,
@@ -194,7 +200,8 @@ fn may_begin(
         .map_or(Ok(()), |other| Err(Problem::other_exam_open(other)))
 }
 
-/// Without the time nobody can say when an exam ends that begins now. What was begun goes on.
+/// Refuses a new attempt while the time is unconfirmed, because its deadline could not be computed. An attempt that has
+/// begun continues.
 fn time_is_known(backend: &Backend, key: AttemptKey) -> Result<(), Problem> {
     let attempts = backend.attempts();
     if attempts.is_time_in_question() && !attempts.table().has_begun(key) {
@@ -203,7 +210,8 @@ fn time_is_known(backend: &Backend, key: AttemptKey) -> Result<(), Problem> {
     Ok(())
 }
 
-/// A new node cannot tell a first start from that of somebody who has answers at its peer, and would give them an empty paper.
+/// Refuses a new attempt while this node is new and has not caught up with a peer. The candidate may have answers at
+/// that peer, and would get an empty paper here.
 fn peers_are_known(backend: &Backend, catalogue: &Catalogue, key: AttemptKey) -> Result<(), Problem> {
     match backend.contacts().awaited(catalogue) {
         Some(peer) if !backend.attempts().table().has_begun(key) => Err(Problem::peer_awaited(&peer.name)),
@@ -211,7 +219,7 @@ fn peers_are_known(backend: &Backend, catalogue: &Catalogue, key: AttemptKey) ->
     }
 }
 
-/// What the device can show at a node that has not heard of the attempt.
+/// Builds the token's claim, with which the device can continue at a node that does not know the attempt.
 fn claim(
     state: &AttemptState,
     epoch: Epoch,
@@ -246,7 +254,8 @@ fn release_state(has_key: bool, has_paper: bool) -> ReleaseState {
     }
 }
 
-/// Who has to wait for the invigilator is told by which number; who holds a receipt, that people opened the exam again.
+/// Converts a failed start into a problem. It adds the device number if the candidate must wait for the invigilator,
+/// and `reopened_at` if the attempt was reopened.
 fn refused(backend: &Backend, key: AttemptKey, failure: Failure<StartRefusal>, device: DeviceTag) -> Problem {
     let must_wait = matches!(
         failure,
@@ -260,7 +269,7 @@ fn refused(backend: &Backend, key: AttemptKey, failure: Failure<StartRefusal>, d
     })
 }
 
-/// The device, by what it shows for itself.
+/// Identifies the device from its token and the proofs in `form`.
 fn device(keys: Keys<'_>, key: AttemptKey, claims: &Claims, form: &StartForm) -> Device {
     let shown = DeviceProof {
         claims,
@@ -270,7 +279,7 @@ fn device(keys: Keys<'_>, key: AttemptKey, claims: &Claims, form: &StartForm) ->
     Device::of(keys, key, shown)
 }
 
-/// Without questions, their order and what was given.
+/// Removes the keys, the item order, the responses and the board's notices from a reply.
 fn receipt_only(answer: StartReply) -> StartReply {
     StartReply {
         key: String::new(),
@@ -284,7 +293,8 @@ fn receipt_only(answer: StartReply) -> StartReply {
     }
 }
 
-/// Another sitting of the candidate in which an attempt runs, while the one that is asked for was not begun.
+/// Returns another sitting in which the candidate has a running attempt. Returns `None` if the attempt in the `asked`
+/// sitting has already begun.
 fn other_open<'a>(
     backend: &Backend,
     catalogue: &'a Catalogue,

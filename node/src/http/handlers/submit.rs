@@ -1,4 +1,4 @@
-//! `POST /api/v1/attempt/submit`: hands the attempt in, idempotent, and gives the receipt.
+//! `POST /api/v1/attempt/submit`: submits the attempt and returns the receipt. Idempotent.
 
 use axum::{Json, extract::State};
 
@@ -17,7 +17,6 @@ use crate::{
     },
 };
 
-/// Submits the attempt and replies with its receipt.
 pub async fn submit(
     State(backend): State<Backend>,
     WriteAccess(token): WriteAccess,
@@ -32,7 +31,7 @@ pub async fn submit(
     match backend.attempts().submit(token.key(), request).await {
         Ok(handed_in) => Ok(Json(submitted_form(&backend, &handed_in))),
         Err(failure @ Failure::Refused(SubmitRefusal::DigestDiffers { .. })) => {
-            // So that the page sees what is missing and sends it.
+            // Include the node's responses, so that the page can find and send the missing ones.
             let slot = backend.attempts().table().get(token.key());
             let is_delivered = |at: &RecordPosition| backend.is_delivered(&at.log, at.sequence);
             let responses = slot.map(|slot| slot.read(|state| held_responses(state, is_delivered)));

@@ -1,5 +1,6 @@
-//! A font for devices that cannot show Devanagari: the machine's own copy (Debian's package fonts-noto-core), never part of
-//! the program. The page asks for it only after it saw that the device has none.
+//! A font for devices that cannot show Devanagari. It is read from a file on this machine (from the node's package or
+//! Debian's fonts-noto-core), and is not embedded in the program. The page requests it only after detecting that the
+//! device has no such font.
 
 use std::{fs::File, io::Read, path::Path};
 
@@ -11,13 +12,13 @@ use axum::{
 
 use super::{is_unchanged, not_modified, tag_of};
 
-/// What is read at most; Noto Sans Devanagari has 220 KB.
+/// The maximum size of the font file. Noto Sans Devanagari has 220 KB.
 const BYTES_MAX: u64 = 4 * 1024 * 1024;
 
-/// How long a browser needs not ask again.
+/// Lets browsers cache the font for a week.
 const CACHING: &str = "public, max-age=604800";
 
-/// The font, read once.
+/// The font file, which is read once at start-up.
 pub(super) struct Font {
     bytes: Bytes,
     tag: HeaderValue,
@@ -25,7 +26,7 @@ pub(super) struct Font {
 }
 
 impl Font {
-    /// The font in this file; `None` where there is none, which is said in the log.
+    /// Reads the font at `path`. If that fails, logs the reason and returns `None`.
     pub(super) fn read(path: &Path) -> Option<Self> {
         match bytes_of(path) {
             Ok(bytes) => Some(Self {
@@ -47,7 +48,7 @@ impl Font {
         }
     }
 
-    /// The font for a browser.
+    /// Builds the response, or a 304 if the browser already has the font.
     pub(super) fn response(&self, headers: &HeaderMap) -> Response {
         if is_unchanged(headers, &self.tag) {
             return not_modified(&self.tag);

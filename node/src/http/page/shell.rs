@@ -1,5 +1,5 @@
-//! The document at `/`, in the language that the browser asks for. It names all that is loaded at once, so that a browser fetches
-//! it together.
+//! The HTML document at `/`, in the browser's language. It links everything that is needed at the start, so that the
+//! browser fetches those files in parallel.
 
 use askama::Template;
 use axum::{
@@ -14,7 +14,7 @@ use serde::Deserialize;
 
 use super::{ASK_AGAIN, Content, Settings, is_unchanged, not_modified, tag_of};
 
-/// A language of the page in which a browser that asks for none, or for others, is answered.
+/// The default language, for a browser that asks for no supported language.
 const FIRST: &str = "en";
 
 #[derive(Template)]
@@ -27,22 +27,23 @@ struct Document<'a> {
     first: &'a str,
     start: &'a Linked,
     words: &'a ShellTexts,
-    /// This language first. A browser that is too old cannot change the language, and those of schools ask for English.
+    /// The texts of every language, the document's own first. A browser that is too old for the page cannot switch the
+    /// language, and school browsers ask for English.
     all_words: Vec<&'a (&'static str, ShellTexts)>,
     browsers: &'a str,
     institution: &'a str,
     class_words: Option<&'a str>,
 }
 
-/// A file that a browser loads with the document, and what it must be: it runs nothing that was damaged on the way. Then
-/// `js/first.js` fetches anew.
+/// A file that the document links, with its subresource integrity hash. The browser refuses a copy that was corrupted
+/// on the way, and `js/first.js` then fetches it again.
 struct Linked {
     name: &'static str,
     integrity: String,
 }
 
-/// The texts of the document itself, of the language's own: those of the sign-in form among them, so that it can be typed into
-/// before any script has come.
+/// The texts of one language that appear in the document itself. They include the sign-in form's, so that a candidate
+/// can type before any script has loaded.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct ShellTexts {
@@ -62,11 +63,11 @@ struct Shell {
     tag: HeaderValue,
 }
 
-/// The document in each language.
+/// The pre-rendered document in each language.
 pub(super) struct Shells(Vec<Shell>);
 
 impl Shells {
-    /// For the files of this version.
+    /// Renders the documents that link the files of `version`.
     pub(super) fn of(version: &str, settings: &Settings) -> Self {
         let style = linked(page::STYLE);
         let start = linked(page::START);
@@ -103,7 +104,8 @@ impl Shells {
         Self(shells.collect())
     }
 
-    /// The document for a browser; `policy` is asked for only where a document is sent.
+    /// Builds the response in the browser's language, or a 304. `policy` supplies the content security policy for
+    /// either.
     pub(super) fn response(&self, headers: &HeaderMap, policy: impl FnOnce() -> HeaderValue) -> Response {
         let shell = self.wanted(headers);
         let mut response = if is_unchanged(headers, &shell.tag) {
@@ -123,7 +125,7 @@ impl Shells {
         response
     }
 
-    /// The first of the browser's languages that there is.
+    /// Returns the document for the first supported language in `Accept-Language`, or for the default language.
     fn wanted(&self, headers: &HeaderMap) -> &Shell {
         let accepted = headers
             .get(header::ACCEPT_LANGUAGE)

@@ -4,7 +4,7 @@ use std::{fmt::Display, str::FromStr};
 
 use protocol::ids::{CandidateId, CoordinatorId, ItemNo, SittingId};
 
-/// Names and values, without percent-encoding.
+/// A request's parameters as pairs of name and value, without percent-encoding.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Parameters(pub Vec<(String, String)>);
 
@@ -15,16 +15,16 @@ pub struct BadRequest(pub String);
 
 /// A type that a parameter can have.
 pub trait Parameter: Sized {
-    /// What a value must be, to end the sentence "`x` is not …".
+    /// A description of the valid values, which completes the error message "`x` is not …".
     const EXPECTED: &'static str;
 
-    /// `None` if the text is no such value.
+    /// Parses a value. Returns `None` if `text` is invalid.
     fn parse(text: &str) -> Option<Self>;
 
-    /// `None` leaves the parameter out.
+    /// Formats the value. Returns `None` if the parameter should be omitted from the request.
     fn format(self) -> Option<String>;
 
-    /// The value of a parameter that is left out; `None` if it is required.
+    /// Returns the default for an omitted parameter, or `None` if the parameter is required.
     fn absent() -> Option<Self> {
         None
     }
@@ -36,7 +36,7 @@ impl Parameters {
         self.0.extend(value.format().map(|text| (name.to_owned(), text)));
     }
 
-    /// Reads a parameter, which may stand at most once.
+    /// Parses the parameter `name`. It is an error if the parameter occurs more than once.
     pub fn get<T: Parameter>(&self, name: &str) -> Result<T, BadRequest> {
         let mut given = self.0.iter().filter(|(key, _)| key == name);
         match (given.next(), given.next()) {
@@ -50,7 +50,7 @@ impl Parameters {
     }
 }
 
-/// A parameter that is written as it is displayed.
+/// A parameter type that is formatted with `Display` and parsed with `FromStr`.
 trait Scalar: FromStr + Display {
     const EXPECTED: &'static str;
     const ABSENT: Option<Self> = None;

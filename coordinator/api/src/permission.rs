@@ -2,30 +2,32 @@
 
 use protocol::role::Role;
 
-/// A group of operations. The operators' token has all but [`Self::Host`], until strict mode makes it an engineer's.
+/// A group of operations that the same roles may call. The operators' token has every permission except [`Self::Host`].
+/// In strict mode it has only an engineer's permissions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Permission {
     /// No token is needed.
     Anyone,
-    /// What concerns only the caller.
+    /// Operations that concern only the caller. Every role has this permission.
     SignedIn,
     /// Scraping by a monitoring system.
     Metrics,
-    /// The names of districts, papers and sittings.
+    /// Reading the names of districts, papers and sittings.
     Overview,
-    /// How the exam day goes. The role `district` sees only its own districts.
+    /// Watching the progress of the exam day. The role `district` sees only its own districts.
     Status,
-    /// Machines, logs and incidents of the whole state.
+    /// Reading the machines, logs and incidents of the whole installation.
     Monitor,
     /// Looking up one candidate. The role `district` finds only its own.
     Candidates,
-    /// A district's feed as a file.
+    /// Downloading a district's feed as a file.
     Bundles,
-    /// The codes by which invigilators sign in. The role `district` gets only its own.
+    /// Getting the codes with which invigilators sign in. The role `district` gets only those of its own districts.
     Halls,
-    /// The invitations that wait for the nodes of exam centres. The role `district` gets only its own.
+    /// Getting the unused invitations for the nodes of exam centres. The role `district` gets only those of its own
+    /// districts.
     Invitations,
-    /// Taking a problem on. The role `district` does so only in its own districts.
+    /// Claiming a problem in the overview. The role `district` may do so only in its own districts.
     Respond,
     /// Uploading and checking papers.
     Content,
@@ -35,24 +37,25 @@ pub enum Permission {
     Marking,
     /// Reading rosters, answers, accounts and the audit log.
     Records,
-    /// Reading what is right and wrong.
+    /// Reading scores and anything else that shows which answers are right.
     Results,
-    /// Computing what is right and wrong.
+    /// Computing scores, and deciding which answers are right.
     Scoring,
-    /// What one officer does alone.
+    /// Operations that one officer carries out without a second approval.
     Manage,
-    /// What either an engineer or an officer may have to do.
+    /// Operations that either an engineer or an officer may have to carry out.
     Recover,
     /// Adding, renewing and removing machines.
     Machines,
-    /// What takes two officers, once there are any.
+    /// Operations that need two officers, once officers have been added.
     Officers,
-    /// Whoever can read the private key of the coordinator that is asked.
+    /// Operations for callers who can read the private key of the coordinator that they call. No role has this
+    /// permission.
     Host,
 }
 
 impl Permission {
-    /// The roles that have it.
+    /// Returns the roles that have this permission.
     pub fn roles(self) -> &'static [Role] {
         use Role::{Auditor, Content, District, Engineer, Marker, Metrics, Officer, Viewer};
         match self {
@@ -76,13 +79,14 @@ impl Permission {
         }
     }
 
-    /// Whether it shows which answers are right. No role may use it while somebody can still answer that paper.
+    /// Returns whether this permission reveals which answers are right. If so, no role may use it while somebody can
+    /// still answer the paper.
     pub fn shows_verdicts(self) -> bool {
         matches!(self, Self::Results | Self::Scoring)
     }
 
-    /// Whether a coordinator without a majority still serves it to a role. That one would not know of a removal, so it shows no more than
-    /// people need to find the fault.
+    /// Returns whether a coordinator that has lost its quorum still serves this permission to accounts and tokens. Such
+    /// a coordinator would not know that one was removed, so it shows only what people need to find the fault.
     pub fn works_without_majority(self) -> bool {
         matches!(
             self,

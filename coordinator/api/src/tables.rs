@@ -1,26 +1,26 @@
-//! The tables that are exported, column by column: one place for the API's header lines, the Parquet schemas and
+//! The columns of the exported tables. They are declared only here, for the API's header lines, the Parquet schemas and
 //! `docs/reference/lists.md`. Columns are only ever added, at the end.
 
-/// What a column holds.
+/// The type of a column's values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Column {
-    /// Text, UTF-8; empty where there is nothing.
+    /// UTF-8 text. A missing value is the empty string.
     Text,
-    /// A whole number of 64 bits; nothing where the cell is empty.
+    /// A 64-bit integer. An empty cell is null.
     Whole,
-    /// A number with at most so many places behind its point; nothing where the cell is empty.
+    /// A decimal number with at most the given number of decimal places. An empty cell is null.
     Decimal(u8),
 }
 
-/// Marks, as [`Column::Decimal`] has them.
+/// The type of every column that contains marks.
 const MARKS_COLUMN: Column = Decimal(4);
 
 /// The name and columns of one exported table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Table {
-    /// Its name, and that of its file.
+    /// The table's name, which its file has too.
     pub name: &'static str,
-    /// Its columns in their order.
+    /// The name and type of each column, in order.
     pub columns: &'static [(&'static str, Column)],
 }
 
@@ -136,7 +136,7 @@ pub const NORMALISED: Table = Table {
 pub const EXPORTED: [Table; 4] = [RESULTS, RESPONSES, EVENTS, MARKS];
 
 impl Table {
-    /// The line that names the columns.
+    /// Returns the CSV header line, including its newline.
     pub fn header(&self) -> Vec<u8> {
         let names: Vec<&str> = self.columns.iter().map(|(name, _)| *name).collect();
         let mut line = names.join(",").into_bytes();

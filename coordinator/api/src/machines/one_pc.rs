@@ -14,7 +14,7 @@ operations! {
     Get "/api/v1/installation", SignedIn,
     GetInstallation {} => Installation;
 
-    /// Returns the link that creates the first account. The caller must use the operators' token.
+    /// Returns the link that creates the first account. Only a caller with the operators' token gets the link.
     Get "/api/v1/one-pc/first-link", Officers,
     GetFirstLink {} => FirstLink;
 
@@ -75,7 +75,8 @@ pub struct Installation {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FirstLink {
-    /// A path of the console, with its code. Null once there is an officer.
+    /// The console's path for the first account, with its code. Null once there is an officer, and for a caller without
+    /// the operators' token.
     pub path: Option<Secret>,
 }
 

@@ -12,7 +12,7 @@ operations! {
     /// Counts the questions of some sealed papers by their tags and marks.
     Get "/api/v1/bank", Manage,
     CountBank {
-        /// The papers, with commas between them.
+        /// The versions of the papers, separated by commas.
         sources: Option<String>,
         /// Whether questions that were drawn or sat before count too.
         reuse: bool,
@@ -22,35 +22,37 @@ operations! {
     Get "/api/v1/draws", Content,
     ListDraws {} => Vec<PaperDrawRow>;
 
-    /// Says whether a bank has enough questions for a blueprint. Changes nothing.
+    /// Reports whether a bank has enough questions for a blueprint. Changes nothing.
     Post "/api/v1/draws/preview", Manage,
     PreviewDraw {} with NewDraw => DrawPreview;
 
-    /// Withdraws the sources for good, and draws papers from them. The papers are sealed in the background after the last approval.
+    /// Withdraws the sources permanently, and draws papers from them. The papers are sealed in the background after the
+    /// last approval.
     Post "/api/v1/draws", Officers,
     DrawPapers {} with NewDraw => Decided;
 
-    /// Says where each question of a drawn paper came from, once its answer key is open.
+    /// Reports where each question of a drawn paper came from. It is available once the paper's answer key is open.
     Get "/api/v1/papers/{paper}/sources", Manage,
     TracePaper { paper: String } => Vec<TracedQuestion>;
 }
 
-/// A draw as an officer asks for it.
+/// A request to draw papers from a bank.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewDraw {
-    /// Sealed papers such as `1v1`, which were never released, dealt in shares or planned.
+    /// The sealed papers to draw from, such as `1v1`. They must never have been released, split into shares or planned
+    /// for a sitting.
     pub sources: Vec<String>,
-    /// What the draw makes.
+    /// The specification of the papers to be drawn.
     pub blueprint: Blueprint,
 }
 
-/// What a bank holds, without its duplicates.
+/// The numbers of questions in a bank, not counting duplicates.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct BankCounts {
-    /// One row for each unit and worth, with the number of its questions.
+    /// One row for each combination of unit and marks, with the number of its questions.
     pub units: Vec<BlueprintRow>,
     /// Each tag's kind and value, and how many questions have it.
     pub tags: Vec<(String, String, usize)>,
@@ -58,37 +60,40 @@ pub struct BankCounts {
     pub electives: protocol::choices::Electives,
 }
 
-/// What a draw would find. While papers of an earlier draw are secret from officers, it counts as if that had had another seed.
+/// The questions that are available for a draw. While the papers of an earlier draw are secret from officers, the
+/// counts are computed as if that draw had used another seed.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DrawPreview {
     /// How many questions the sources have.
     pub questions: usize,
-    /// How many of them are left out because they repeat another.
+    /// The number of questions that are left out because they repeat another.
     pub duplicates: usize,
-    /// How many were drawn or sat before.
+    /// The number of questions that were drawn or sat before.
     pub used: usize,
-    /// How many are left out because a key correction has cancelled them, or has found a faulty translation.
+    /// The number of questions that are left out because a key correction has cancelled them, or has found a faulty
+    /// translation.
     pub faulty: usize,
     /// The codes of the papers' languages.
     pub languages: Vec<String>,
-    /// In the blueprint's order.
+    /// The supply for each row of the blueprint, in the blueprint's order.
     pub rows: Vec<RowSupply>,
 }
 
-/// How a bank meets one row of a blueprint.
+/// The questions that a bank has for one row of a blueprint.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RowSupply {
     /// The row, with its marks filled in.
     pub row: BlueprintRow,
-    /// How many questions all papers need together.
+    /// The number of questions that all papers together need for this row.
     pub needed: usize,
-    /// How many fit it. Some may fit other rows too.
+    /// The number of questions that fit this row. Some may fit other rows too.
     pub available: usize,
-    /// How many more have its tags, but share a passage with too many others, or with some that do not fit.
+    /// The number of further questions that have the row's tags but cannot be used. They share a passage with too many
+    /// other questions, or with questions that do not fit.
     pub tied_to_passages: usize,
-    /// How many it lacks after the scarcer rows have taken theirs.
+    /// The number of questions that this row lacks, after the rows with a scarcer supply have been filled.
     pub lacking: usize,
 }
 
@@ -96,7 +101,7 @@ pub struct RowSupply {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PaperDrawRow {
-    /// From 1.
+    /// The draw's number, from 1.
     pub number: u32,
     /// What was approved.
     pub request: NewDraw,
@@ -106,9 +111,9 @@ pub struct PaperDrawRow {
     pub at: i64,
     /// The papers that are sealed so far.
     pub papers: Vec<String>,
-    /// Whether more are to come.
+    /// Whether more papers are still being sealed.
     pub is_running: bool,
-    /// Why it sealed nothing, in English.
+    /// Why the draw sealed no papers, in English. Null unless it failed.
     pub failure: Option<String>,
 }
 
@@ -120,14 +125,14 @@ pub struct TracedQuestion {
     pub item: ItemNo,
     /// The sealed paper that it was drawn from.
     pub source: String,
-    /// That paper's title.
+    /// The title of the source paper.
     pub title: String,
-    /// Its number there.
+    /// The question's number in the source paper.
     pub source_item: ItemNo,
 }
 
 impl DrawPreview {
-    /// Says which rows lack questions, if any do.
+    /// Returns an English message that names the rows that lack questions, or `None` if no row does.
     pub fn shortage(&self) -> Option<String> {
         let short = (1..).zip(&self.rows).filter(|(_, one)| one.lacking > 0);
         let each: Vec<_> = short

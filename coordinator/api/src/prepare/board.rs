@@ -8,31 +8,33 @@ use serde::{Deserialize, Serialize};
 use crate::operation::operations;
 
 operations! {
-    /// Gives the board's name, telephone, e-mail and privacy notice.
+    /// Returns the board's name, telephone, e-mail and privacy notice.
     Get "/api/v1/board", Overview,
     GetBoard {} => BoardDetails;
 
-    /// Changes the board's name, telephone, e-mail or privacy notice. Open exams that have its former name or the cluster's get the new name.
+    /// Changes the board's name, telephone, e-mail or privacy notice. Open exams that show the board's former name, or
+    /// the cluster's name, get the new name.
     Post "/api/v1/board", Manage,
     SetBoard {} with BoardChange => BoardChanged;
 }
 
-/// What is left out stays as it is. An empty text removes anything but the name.
+/// Changes to the board's details. An omitted field keeps its value. An empty string clears any field except `name`.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 pub struct BoardChange {
-    /// The board's name, which the first change must have.
+    /// The board's name. It is required the first time that the details are set.
     pub name: Option<String>,
     /// One telephone number, or several with commas between them.
     pub telephone: Option<String>,
     /// One e-mail address.
     pub email: Option<String>,
-    /// Plain text of up to 1,000 characters, by language: `mr`, `hi`, `en` or `ur`. One language is enough.
+    /// The privacy notice by language (`mr`, `hi`, `en` or `ur`), as plain text of up to 1,000 characters. One language
+    /// is enough.
     pub privacy: BTreeMap<String, String>,
 }
 
-/// The outcome of a [`SetBoard`].
+/// The result of changing the board's details.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct BoardChanged {

@@ -17,7 +17,7 @@ use crate::{
 };
 
 operations! {
-    /// Gives all that the centre holds about one person, for a request under the data protection law. Answers and marks that are still
+    /// Exports all data on one person, for a request under the data protection law. Answers and marks that are still
     /// sealed are left out. It reads each of their sittings and publications, which takes a while after a large exam.
     Get "/api/v1/candidates/{candidate}/export", Records [Shows("all data of one candidate")],
     ExportCandidate { candidate: CandidateId } => CandidateData;
@@ -29,7 +29,8 @@ operations! {
 pub struct CandidateData {
     /// When the export was made.
     pub at: i64,
-    /// What is sealed for now or kept elsewhere, one English sentence each.
+    /// The data that this export omits because it is still sealed or is stored elsewhere, with one English sentence for
+    /// each part.
     pub left_out: Vec<String>,
     /// Their details and registrations, and what happened to them in each sitting.
     pub record: CandidateRecord,
@@ -91,9 +92,10 @@ pub struct Judgement {
 pub struct ExamData {
     /// The exam's short name, such as `tet-1`.
     pub exam: String,
-    /// What the list of applicants said (`listed`), and what staff put in its place (`corrected`). Null if nothing was changed.
+    /// The values from the list of applicants (`listed`), and the values with which staff replaced them (`corrected`).
+    /// Null if nothing was changed.
     pub corrections: Value,
-    /// Each earlier seat, after the time until which it was theirs.
+    /// Each earlier seat, as a pair of the time until which the candidate had it and the seat.
     pub former_seats: Vec<(i64, String)>,
     /// What was changed about them once the exam could begin, with old and new values.
     pub differences: Vec<Value>,
@@ -113,7 +115,7 @@ pub struct ExamData {
 pub struct OwnOrder {
     /// What the order did.
     pub kind: crate::publish::results::OrderKind,
-    /// The same in English, such as `award of 1 mark`.
+    /// A description of the order in English, such as `award of 1 mark`.
     #[serde(default)]
     pub what: String,
     /// The reason that the first officer gave.
@@ -132,7 +134,7 @@ pub struct PublicationData {
     pub number: u32,
     /// Null for a provisional key, and if they had no sheet yet.
     pub result: Option<Explanation>,
-    /// Their objections with the board's answers. Withdrawn ones are among them.
+    /// The candidate's objections with the board's answers, including withdrawn objections.
     pub objections: Vec<ObjectionRow>,
 }
 

@@ -17,27 +17,27 @@ use crate::{
 };
 
 operations! {
-    /// Finds candidates by number, roll number, certificate number or part of a name. Removed ones are found too.
+    /// Finds candidates by number, roll number, certificate number or part of a name. Removed candidates are found too.
     Get "/api/v1/candidates/search", Candidates [Shows("search for candidates")],
     FindCandidates {
-        /// At most 100 characters. A name may be in another script than the roster's.
+        /// The search text, of at most 100 characters. A name may be in another script than the roster's.
         text: String,
     } => CandidatesFound;
 
-    /// Gives a candidate with their exams, as far as the nodes have delivered them. It shows no answers and no marks.
+    /// Returns a candidate with their exams, as far as the nodes have delivered them. It shows no answers and no marks.
     Get "/api/v1/candidates/{candidate}", Candidates [Shows("one candidate")],
     GetCandidate {
         candidate: CandidateId,
-        /// Only this sitting, even if it is `archived`.
+        /// Includes only this sitting, and reads it even if it is `archived`.
         sitting: Option<SittingId>,
     } => CandidateRecord;
 
-    /// Takes a candidate off the roster, and out of their exams that are not over. What they have begun goes on and is scored, and their
-    /// results stay.
+    /// Removes a candidate from the roster, and from their exams that are not over. An attempt that they have begun
+    /// goes on and is scored, and their results stay.
     Post "/api/v1/candidates/{candidate}/remove", Manage [Quotes],
     RemoveCandidate {
         candidate: CandidateId,
-        /// Only out of this exam.
+        /// Removes the candidate only from this exam.
         exam: Option<String>,
     } with Reason => CandidateRecord;
 
@@ -45,7 +45,7 @@ operations! {
     Post "/api/v1/candidates/{candidate}/restore", Manage [Quotes],
     RestoreCandidate {
         candidate: CandidateId,
-        /// Only into this exam.
+        /// Restores the candidate only in this exam.
         exam: Option<String>,
     } => CandidateRecord;
 }
@@ -54,27 +54,27 @@ operations! {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidatesFound {
-    /// At most 50: matches of number or roll number first, then of the name as typed, then of names that sound alike.
+    /// Up to 50 matches: first by number or roll number, then by the name as typed, then by names that sound alike.
     pub candidates: Vec<CandidateRow>,
     /// How many match in all.
     pub total: u64,
 }
 
-/// Who has a candidate number, or had it last.
+/// The person who has a candidate number, or had it last.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateRow {
     /// The number on the admit card.
     pub number: CandidateId,
-    /// As the roster has it now. Results of past sittings may have another.
+    /// The name in the current roster. Results of past sittings may show another name.
     pub name: String,
     /// The roll number; may be empty.
     pub roll: String,
-    /// The name of the district whose nodes know them.
+    /// The name of the candidate's district.
     pub district: String,
-    /// Empty for none.
+    /// The candidate's batch; empty for none.
     pub batch: String,
-    /// Null while they are on the roster.
+    /// Who removed the candidate, when and why. Null while they are on the roster.
     pub removed: Option<Removal>,
 }
 
@@ -82,7 +82,7 @@ pub struct CandidateRow {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateRecord {
-    /// As a search gives them.
+    /// The candidate, in the same form as in a search result.
     #[serde(flatten)]
     pub candidate: CandidateRow,
     /// Extra time in thousandths of a sitting's duration.
@@ -98,15 +98,16 @@ pub struct CandidateRecord {
     /// The school or college where they sit; empty for none.
     #[serde(default)]
     pub centre: String,
-    /// The room in it; empty for none.
+    /// The room in that school or college; empty for none.
     #[serde(default)]
     pub hall: String,
-    /// The seat there, such as `D7`; empty for none.
+    /// The seat in the hall, such as `D7`; empty for none.
     #[serde(default)]
     pub seat: String,
     /// The district that they move to once their exam is over.
     pub moves_to: Option<String>,
-    /// Whether the roster for sittings by batch has or had them. If not, the fields above are those of their newest registration.
+    /// Whether the candidate is or was in the roster for sittings by batch. If not, the candidate's details in this
+    /// record come from their newest registration.
     #[serde(default = "yes")]
     pub in_roster: bool,
     /// Their registrations in exams, the oldest first.
@@ -127,9 +128,9 @@ fn yes() -> bool {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateExam {
-    /// As the list of sittings numbers it.
+    /// The sitting's number.
     pub sitting: SittingId,
-    /// The name of the exam that it is a sitting of.
+    /// The name of the exam that the sitting belongs to. Absent for a sitting by batch.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<String>,
     /// The title of the sitting.
@@ -138,21 +139,22 @@ pub struct CandidateExam {
     pub opens: i64,
     /// Until when attempts may start.
     pub closes: i64,
-    /// The name in this sitting's results: a number can pass to somebody else.
+    /// The name in this sitting's results. It may differ from the current name, because a number can pass to somebody
+    /// else.
     pub name: String,
-    /// How far they are.
+    /// The candidate's progress in the sitting.
     pub status: ExamStatus,
     /// The end of their time, with all that was added. Null unless they began.
     pub deadline: Option<i64>,
     /// Time added by the board, in the hall, or by the roster after the start.
     pub more_time_ms: u64,
-    /// Questions that have an answer given in time.
+    /// The number of questions that were answered in time.
     pub answered: u32,
-    /// Questions whose answer changes if late answers count.
+    /// The number of questions whose answer would change if late answers counted.
     pub late: u32,
-    /// On how many devices they sat.
+    /// The number of devices that the candidate used.
     pub devices: u32,
-    /// What happened, the oldest first.
+    /// The steps of the attempt, the oldest first.
     pub events: Vec<ExamEvent>,
     /// What nodes noted with the attempt, such as why it was opened again.
     pub notes: Vec<String>,
@@ -162,12 +164,13 @@ pub struct CandidateExam {
     /// What was done or measured in the hall, the oldest first.
     #[serde(default)]
     pub hall_entries: Vec<HallEntry>,
-    /// Their time by its parts: `duration_ms`, plus `roster_ms`, `entitled_ms`, `lost_ms`, `board_ms` and `late_start_ms`, less `cut_ms`.
-    /// Null unless they began or still can.
+    /// The breakdown of the candidate's time: `duration_ms`, plus `roster_ms`, `entitled_ms`, `lost_ms`, `board_ms` and
+    /// `late_start_ms`, minus `cut_ms`. Null unless they began or still can.
     #[serde(default)]
     #[cfg_attr(test, schemars(with = "Option<std::collections::BTreeMap<String, u32>>"))]
     pub time: Option<TimeParts>,
-    /// Null unless they began although marked absent, or were marked present and never began.
+    /// How the attendance mark disagrees with the attempt. Null unless the candidate began although marked absent, or
+    /// was marked present and never began.
     #[serde(default)]
     pub door: Option<Door>,
     /// How the hall's corrections make their medium, electives or seat differ from the registration. Answer sheet and result follow the hall.
@@ -178,7 +181,7 @@ pub struct CandidateExam {
     pub can_reopen: bool,
 }
 
-/// How far a candidate is in a sitting.
+/// A candidate's progress in a sitting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -195,9 +198,10 @@ pub enum ExamStatus {
     Cancelled,
     /// They began, and no hand-in has arrived.
     Open,
-    /// By them, by an invigilator or by the deadline.
+    /// The attempt was handed in by the candidate, by an invigilator or at the deadline.
     HandedIn,
-    /// An older sitting that was not read from the disk, so the counts say nothing. Ask for it by its number.
+    /// An older sitting that was not loaded from the disk, so its counts are meaningless. Request the sitting by its
+    /// number to load it.
     Archived,
     /// A status of a newer version.
     #[serde(other)]
@@ -220,13 +224,13 @@ pub struct ExamEvent {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum ExamEventKind {
-    /// Only the first sign-in is listed.
+    /// The candidate signed in. Only the first sign-in is listed.
     SignedIn,
     /// Their time began to run.
     Started,
     /// The newest answer that the centre has.
     LastAnswer,
-    /// A reopening or more time may have undone it.
+    /// The attempt was handed in. A later reopening or more time may have undone that.
     HandedIn {
         /// Who or what ended the exam.
         by: SubmittedBy,

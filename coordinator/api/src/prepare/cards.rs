@@ -1,5 +1,5 @@
-//! Admit cards. The centre says who gets one and what stands on it, but it has no access codes: the caller brings those, and the centre
-//! confirms them. `export::cards` does these steps for the console and for `parikshactl`.
+//! Admit cards. The centre decides who gets a card and what it shows, but stores no access codes: the caller supplies
+//! them, and the centre verifies them. `export::cards` carries out these steps for the console and for `parikshactl`.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -9,25 +9,27 @@ use serde::{Deserialize, Serialize};
 
 use crate::operation::operations;
 
-/// People in one [`ReadCards`].
+/// The maximum number of people in one [`ReadCards`].
 pub const CARDS_READ_MAX: usize = 500;
 
-/// Codes of one person in a [`ReadCards`].
+/// The maximum number of access codes for one person in a [`ReadCards`].
 pub const CODES_TRIED_MAX: usize = 64;
 
-/// Cards in one [`NoteCards`].
+/// The maximum number of cards in one [`NoteCards`].
 pub const CARDS_NOTED_MAX: usize = 2000;
 
 operations! {
-    /// Says who gets an admit card, by venue, hall and seat. Changes nothing.
+    /// Lists who gets an admit card, by venue, hall and seat. Changes nothing.
     Post "/api/v1/cards/plan", Records,
     PlanCards {} with CardSelection => CardPlan;
 
-    /// Gives what stands on the admit cards of up to 500 people, and says which of their codes works. Changes nothing.
+    /// Returns the contents of the admit cards of up to 500 people. It also reports which of each person's supplied
+    /// access codes works. Changes nothing.
     Post "/api/v1/cards/read", Records [Shows("admit cards")],
     ReadCards {} with CardsWanted => Vec<CardRow>;
 
-    /// Notes that up to 2,000 admit cards were made, so that a later change shows which of them are wrong.
+    /// Records that up to 2,000 admit cards were made. After a later change, the centre can then tell which of them are
+    /// outdated.
     Post "/api/v1/exams/{exam}/cards", Manage,
     NoteCards { exam: String } with Vec<CardMade> => ();
 }
@@ -39,13 +41,15 @@ operations! {
 pub struct CardSelection {
     /// The exams' names. Somebody who is in several gets one card.
     pub exams: Vec<String>,
-    /// Instead of exams: a sitting by batch, or one of an exam.
+    /// Instead of `exams`: a single sitting, which may be a sitting by batch or belong to an exam.
     pub sitting: Option<SittingId>,
-    /// Only those who sit in this district, by name or number.
+    /// Selects only the candidates who sit in this district, given by name or number.
     pub district: Option<String>,
-    /// Only those who sit in venues of this name. The empty name means those without a venue.
+    /// Selects only the candidates who sit in venues of this name. An empty name selects the candidates without a
+    /// venue.
     pub venue: Option<String>,
-    /// Only those whose card is wrong by now, or was never made. Not for a sitting by batch.
+    /// Selects only the candidates whose card is outdated or was never made. It is not available for a sitting by
+    /// batch.
     pub outdated: bool,
 }
 
@@ -53,9 +57,9 @@ pub struct CardSelection {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CardPlan {
-    /// By district and venue. Everybody stands once, at the venue of their earliest selected exam.
+    /// The candidates, grouped by district and venue. Each appears once, at the venue of their earliest selected exam.
     pub venues: Vec<VenueCards>,
-    /// Those who get none, because no sitting of the selected exams lies ahead of them.
+    /// The candidates who get no card, because they have no coming sitting in the selected exams.
     pub without_sitting: Vec<CandidateId>,
     /// What every card says about the board and its portal.
     #[serde(default)]
@@ -71,34 +75,34 @@ pub struct CardPlan {
 pub struct VenueCards {
     /// The district's name.
     pub district: String,
-    /// The venue's name; empty for those without one.
+    /// The venue's name; empty for the candidates without a venue.
     pub venue: String,
-    /// How many of its own nodes have joined. Absent if its district's nodes serve it.
+    /// The number of the venue's own nodes that have joined. Absent if the district's nodes serve the venue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_nodes: Option<usize>,
-    /// By hall and seat.
+    /// The candidates' numbers, sorted by hall and seat.
     pub candidates: Vec<CandidateId>,
 }
 
-/// Some people of a plan.
+/// A request for the cards of some of the people in a plan.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CardsWanted {
-    /// As in the selection.
+    /// The `sitting` of the selection from which the plan was made.
     pub sitting: Option<SittingId>,
-    /// The answer has a row for each, in this order.
+    /// The people whose cards are wanted. The reply has one row for each, in this order.
     pub people: Vec<CardCodes>,
 }
 
-/// The access codes that the caller has of one person.
+/// The access codes that the caller has on file for one person.
 #[derive(Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CardCodes {
     /// The number of the candidate whose card it is.
     pub number: CandidateId,
-    /// Up to 64; may be empty.
+    /// Up to 64 access codes to try; may be empty.
     pub codes: Vec<String>,
 }
 
@@ -106,15 +110,17 @@ pub struct CardCodes {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CardRow {
-    /// Without the access code, and with an address to sign in at only where a venue has its own nodes. It has no exams if they have nothing to sit.
+    /// The card's contents, without the access code. It has an address to sign in at only if the venue has its own
+    /// nodes, and has no exams if the person has nothing to sit.
     pub card: AdmitCard,
-    /// Which of the given codes works, from 0.
+    /// The index of the supplied access code that works, from 0. Null if none works.
     pub working_code: Option<usize>,
-    /// What to note once the card is made, by the exam's name.
+    /// The card's fingerprint for each exam, by the exam's name. Send it back when recording that the card was made.
     pub fingerprints: BTreeMap<String, u64>,
     /// Whether their candidate number is somebody else's application number, and so cannot name their file.
     pub is_number_ambiguous: bool,
-    /// What the file of their photo may be called, in small letters and without an ending. The first that exists counts.
+    /// The possible file names of the person's photo, in lower case and without an extension. The first that exists is
+    /// used.
     #[serde(default)]
     pub photo_names: Vec<String>,
 }
@@ -126,7 +132,7 @@ pub struct CardRow {
 pub struct CardMade {
     /// The number of the candidate whose card it is.
     pub number: CandidateId,
-    /// As it was given with the card.
+    /// The fingerprint that was returned with the card.
     pub fingerprint: u64,
 }
 

@@ -1,5 +1,5 @@
-//! Short cuts for an exam with slips. Each asks for the ordinary acts that a board would ask for one by one, and returns their outcomes.
-//! Where two officers decide, each of those acts waits for the second.
+//! Short cuts for an exam with slips. Each requests the ordinary acts that a board would request one by one, and
+//! returns their outcomes. Where two officers decide, each of those acts waits for the second officer.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,8 @@ operations! {
     Post "/api/v1/sittings/{sitting}/start-now", Officers,
     StartNow { sitting: SittingId } => Decided;
 
-    /// Gives another paper to each of the exam's sittings that nobody has begun. One that has opened starts late by the time that it lost.
+    /// Gives another paper to each of the exam's sittings that nobody has begun. A sitting that has already opened
+    /// starts late by the time that it lost.
     Post "/api/v1/exams/{exam}/paper", Officers,
     ReplacePaper { exam: String } with OtherPaper => Vec<Decided>;
 
@@ -57,6 +58,6 @@ pub struct NewMakeUp {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Listing {
-    /// False shows it again.
+    /// True hides the exam, and false shows it again.
     pub is_hidden: bool,
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Somebody who sits an exam while their entry changes.
+/// A candidate whose entry changes while they have an open sitting.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Concerned {
@@ -12,9 +12,9 @@ pub struct Concerned {
     pub name: String,
     /// The sitting that is open for them.
     pub sitting: u32,
-    /// What comes of it.
+    /// The effect of the change on the open sitting.
     pub effect: OnExam,
-    /// The same for a person.
+    /// The effect as an English text.
     pub what: String,
 }
 
@@ -23,16 +23,17 @@ pub struct Concerned {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum OnExam {
-    /// The change of district waits until it is over.
+    /// The change of district waits until the attempt is over.
     MovesLater,
-    /// It goes on as it began, though the batch or the electives differ now.
+    /// The attempt goes on as it began, though the batch or the electives differ now.
     GoesOn,
-    /// It gets more time.
+    /// The attempt gets more time.
     MoreTime,
-    /// It keeps its time, though there is less now.
+    /// The attempt keeps its time, though the new entry grants less.
     KeepsTime,
-    /// Signing in again takes the new access code.
+    /// Signing in again needs the new access code.
     NewCode,
-    /// The sitting is open, was not begun, and cannot be begun any more, or elsewhere only.
+    /// The sitting is open and the candidate has not begun it. After the change they cannot begin it, or can do so only
+    /// elsewhere.
     NotBegun,
 }

@@ -1,4 +1,5 @@
-//! The list of the debarred. Two officers change it, and it is in no publication. A match with it warns, and refuses nobody.
+//! The list of debarred people. Changing it needs two officers, and it is in no publication. A match with the list only
+//! produces a warning, and never refuses a candidate.
 
 use std::collections::BTreeSet;
 
@@ -9,15 +10,15 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, Download, Upload, operation::operations};
 
 operations! {
-    /// Gives the newest 100 entries of the debarred that have all the words of `text`.
+    /// Lists the newest 100 debarments that contain all the words of `text`.
     Get "/api/v1/debarments", Records [Shows("list of the debarred")],
     ListDebarments { text: Option<String> } => DebarmentList;
 
-    /// Gives the whole list of the debarred, as a file that can be imported again.
+    /// Exports all debarments, as a file that can be imported again.
     Get "/api/v1/debarments/export", Records [Shows("file of the debarred")],
     ExportDebarments {} => Download as [CSV];
 
-    /// Says whom a change of the debarred would concern. Changes nothing.
+    /// Reports whom a change to the debarments would concern. Changes nothing.
     Post "/api/v1/debarments/preview", Manage [Shows("preview of a debarment")],
     PreviewDebarment {} with DebarmentChange => DebarmentPreview;
 
@@ -25,16 +26,17 @@ operations! {
     Post "/api/v1/debarments", Officers [Quotes],
     ChangeDebarments {} with DebarmentChange => Decided;
 
-    /// Says whom a file would debar. Changes nothing.
+    /// Reports whom a file would debar. Changes nothing.
     Post "/api/v1/debarments/import/preview", Manage [Shows("preview of a debarment")],
     PreviewDebarmentFile { columns: Option<String>, until: Option<String>, reason: Option<String> } with Upload => DebarmentPreview;
 
-    /// Debars up to 10,000 people from CSV or a workbook, whole or not at all.
+    /// Debars up to 10,000 people from CSV or a workbook. It accepts all rows or none.
     Post "/api/v1/debarments/import", Officers [Quotes],
     ImportDebarments {
-        /// What the file's columns are, as lines such as `Seat No=skip`.
+        /// The meaning of the file's columns, as lines such as `Seat No=skip`.
         columns: Option<String>,
-        /// The last day for everybody, such as `2032-01-01`, if the file has none. Without either, they are debarred for life.
+        /// The last day of the debarment, such as `2032-01-01`, where the file gives none. Without either, the
+        /// debarment is for life.
         until: Option<String>,
         /// The reason for the rows that have none.
         reason: Option<String>,
@@ -63,7 +65,7 @@ pub struct Lifting {
     pub entries: BTreeSet<u32>,
     /// Deletes the entries whose last day has passed, up to 10,000 at once.
     pub ended: bool,
-    /// One line of at most 390 bytes. It stays in the audit log, so it should have no name.
+    /// The reason, as one line of at most 390 bytes. It is recorded in the audit log, so it should contain no name.
     pub reason: String,
 }
 
@@ -75,7 +77,7 @@ pub struct DebarmentList {
     pub total: usize,
     /// How many entries of the whole list are past their last day.
     pub ended: usize,
-    /// The newest 100 that were found.
+    /// The newest 100 entries that were found.
     pub rows: Vec<DebarmentRow>,
 }
 
@@ -91,7 +93,7 @@ pub struct DebarmentRow {
     pub has_ended: bool,
     /// The officers who approved it.
     pub by: String,
-    /// When the second of them did.
+    /// When the second officer approved.
     pub at: i64,
 }
 

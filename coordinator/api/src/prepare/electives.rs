@@ -11,21 +11,21 @@ const NAMED_MAX: usize = 20;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NamedCandidates {
-    /// How many there are.
+    /// The number of candidates in the group.
     pub count: usize,
-    /// The lowest 20 numbers.
+    /// The lowest 20 candidate numbers.
     pub first: Vec<CandidateId>,
 }
 
-/// Candidates whose electives give another maximum than most have.
+/// Candidates whose electives give them a different maximum score than most candidates have.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OtherMaximum {
     /// The candidates whose maximum differs.
     pub candidates: NamedCandidates,
-    /// Their maxima, decimal, the least first.
+    /// These candidates' maxima as decimal text, in ascending order.
     pub maxima: Vec<String>,
-    /// The others' maximum; null if nobody chose any elective of the paper.
+    /// The maximum of the other candidates. Null if nobody chose any elective of the paper.
     pub usual: Option<String>,
 }
 
@@ -39,7 +39,7 @@ impl From<Vec<CandidateId>> for NamedCandidates {
     }
 }
 
-/// Such as `candidates 7, 9 and 12 more`.
+/// Writes a text such as `candidates 7, 9 and 12 more`.
 impl fmt::Display for NamedCandidates {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let numbers = self

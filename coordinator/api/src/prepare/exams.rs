@@ -1,4 +1,4 @@
-//! Exams: where each stands, its lists, and the lot that gives its seats. `{exam}` is an exam's name.
+//! Exams: their status, their lists, and the random draw that allots their seats. In paths, `{exam}` is an exam's name.
 
 use std::collections::BTreeSet;
 
@@ -8,14 +8,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Download, NamedCandidates, SittingRow, operation::operations};
 
-/// The share of each hall's computers that stays spare, unless another is asked for.
+/// The default percentage of each hall's computers that a draw keeps spare.
 pub const SPARE_PERCENT: u8 = 10;
 
 operations! {
     /// Lists the exams, the newest first.
     Get "/api/v1/exams", Overview,
     ListExams {
-        /// Leave out what is over, except what belongs to the newest 200 sittings.
+        /// Omits what is over, unless it belongs to one of the newest 200 sittings.
         recent: bool,
     } => Vec<ExamRow>;
 
@@ -23,7 +23,7 @@ operations! {
     Post "/api/v1/exams", Manage,
     CreateExam {} with NewExam => ExamRow;
 
-    /// Says where an exam stands, and what is wrong with it. It reads every registration.
+    /// Returns an exam's status and problems. It reads every registration.
     Get "/api/v1/exams/{exam}", Records,
     GetExam { exam: String } => ExamDetail;
 
@@ -31,33 +31,36 @@ operations! {
     Post "/api/v1/exams/{exam}", Manage,
     UpdateExam { exam: String } with ExamChange => ExamDetail;
 
-    /// Replaces electives and mediums that the exam's papers lack, in all its registrations. Later imports remember the electives.
-    /// If it breaks off, ask again for what is still unmatched. It is refused once the exam has begun.
+    /// Replaces electives and mediums that the exam's papers lack, in all its registrations. Later imports apply the
+    /// same replacements of electives. If it is interrupted, repeat it for what is still unmatched. It is refused once
+    /// the exam has begun.
     Post "/api/v1/exams/{exam}/matches", Manage,
     MatchChoices { exam: String } with Vec<ChoiceMatch> => Matched;
 
-    /// Gives one of an exam's lists.
+    /// Exports one of an exam's lists.
     Get "/api/v1/exams/{exam}/export", Records [Shows("list of an exam")],
     ExportExam {
         exam: String,
         /// `registrations` (the default), `details` (with all personal columns), `seating` (by hall and seat), `unseated`, `absentees`, or
         /// `changes` (all that changed since anybody could begin).
         list: Option<String>,
-        /// Only this district, by name or number.
+        /// Includes only this district, given by name or number.
         district: Option<String>,
-        /// Only the venues of this name.
+        /// Includes only the venues of this name.
         venue: Option<String>,
-        /// As an Excel workbook, and not as CSV.
+        /// Exports an Excel workbook instead of CSV.
         workbook: bool,
     } => Download as [CSV, XLSX];
 
-    /// Gives the files for Safe Exam Browser of an exam that needs locked computers: one for each node that has the exam.
+    /// Returns the Safe Exam Browser files of an exam that needs locked computers. There is one file for each node that
+    /// has the exam.
     Get "/api/v1/exams/{exam}/seb", Halls,
     ListSebFiles {
         exam: String,
-        /// Its name or number. Left out: all that the caller sees.
+        /// The district's name or number. The default is all districts that the caller may see.
         district: Option<String>,
-        /// Gives the files for NVDA and JAWS instead. Nodes from 0.6.0 on take them, from candidates with the need `reader`.
+        /// Returns the files for the screen readers NVDA and JAWS instead. Nodes from 0.6.0 on accept them from
+        /// candidates with the need `reader`.
         screen_reader: bool,
     } => Vec<SebFile>;
 
@@ -65,7 +68,7 @@ operations! {
     Post "/api/v1/exams/{exam}/allotment/preview", Manage,
     PreviewAllotment { exam: String } with Draw => Allotment;
 
-    /// Draws seats for those who have none. If it breaks off, the seats given so far stay.
+    /// Draws seats for the candidates who have none. If it is interrupted, the seats allotted so far stay.
     Post "/api/v1/exams/{exam}/allotment", Manage,
     AllotSeats { exam: String } with Draw => Allotment;
 
@@ -77,15 +80,15 @@ operations! {
     Post "/api/v1/exams/{exam}/resits/{sitting}/allotment", Manage,
     AllotResitSeats { exam: String, sitting: SittingId } with ResitDraw => Allotment;
 
-    /// Shows the seats that one draw for the exams of a day would give, exam by exam. Changes nothing.
+    /// Shows the seats that a joint draw for the exams of a day would give, exam by exam. Changes nothing.
     Post "/api/v1/allotment/preview", Manage,
     PreviewJointAllotment {} with JointDraw => Vec<Allotment>;
 
-    /// Draws seats in the exams of a day at once. For a single exam it is that exam's own draw.
+    /// Draws seats for all exams of a day together. For a single exam, this equals that exam's own draw.
     Post "/api/v1/allotment", Manage,
     AllotJointly {} with JointDraw => Vec<Allotment>;
 
-    /// Takes seats back, so that a later draw gives new ones. Seats of sittings that have opened stay.
+    /// Clears allotted seats, so that a later draw gives new ones. Seats in sittings that have opened stay.
     Post "/api/v1/exams/{exam}/unseat", Manage,
     UnseatCandidates { exam: String } with Unseat => Unseated;
 }
@@ -95,62 +98,65 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewExam {
-    /// Such as `tet-1`: 1 to 40 small letters, digits, `-`, `_` and `.`. It never changes.
+    /// The exam's short name, such as `tet-1`: 1 to 40 lower-case letters, digits, `-`, `_` and `.`. It never changes.
     pub name: String,
-    /// What candidates see it called.
+    /// The title that candidates see.
     pub title: String,
-    /// The board's name on the cards. Left out: the one that the board entered, or else that of the newest exam, or else the cluster's name.
+    /// The board's name on the admit cards. The default is the name in the board's details, or else the board's name in
+    /// the newest exam, or else the cluster's name.
     pub board: Option<String>,
-    /// How long before a sitting opens its candidates must be at the venue. Left out: 60.
+    /// How long before a sitting opens its candidates must be at the venue. The default is 60.
     pub report_before_minutes: Option<u16>,
 }
 
-/// What is null stays as it is.
+/// Changes to an exam. A field that is null keeps its value.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ExamChange {
-    /// What candidates see it called.
+    /// The title that candidates see.
     pub title: Option<String>,
     /// The board's name on the cards.
     pub board: Option<String>,
     /// How long before a sitting opens its candidates must be at the venue.
     pub report_before_minutes: Option<u16>,
-    /// Whether candidates can begin only with the exam stick or in Safe Exam Browser. A new exam does not need that. Taking the lock
-    /// off takes two officers.
+    /// Whether candidates can begin only with the exam stick or in Safe Exam Browser. It is false for a new exam.
+    /// Switching it off needs two officers.
     pub needs_lock: Option<bool>,
 }
 
-/// The settings with which Safe Exam Browser opens one node's exam page. The other nodes of that exam centre or district take them too.
+/// The settings with which Safe Exam Browser opens one node's exam page. The other nodes of that exam centre or
+/// district accept them too.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SebFile {
     /// The district's name.
     pub district: String,
-    /// The exam centre whose own node it is. Empty for a district's node, which serves all exam centres without any.
+    /// The exam centre that the node belongs to. Empty for a district's node, which serves all exam centres without
+    /// nodes of their own.
     pub venue: String,
     /// The node's name.
     pub node: String,
     /// The address that the file opens.
     pub url: String,
-    /// Ends Safe Exam Browser before the receipt. For staff only.
+    /// The password that quits Safe Exam Browser before the receipt is shown. It is for staff only.
     pub quit_password: String,
     /// Whether it is the file for screen readers. Coordinators before 0.6.0 have none.
     #[serde(default)]
     pub screen_reader: bool,
-    /// What to call the file.
+    /// The name under which to save the file.
     pub name: String,
-    /// Its content. With any change to a setting, the nodes refuse it.
+    /// The file's content. If any setting in it is changed, the nodes refuse it.
     pub text: String,
 }
 
-/// What people register for, and get one result in.
+/// An exam: what people register for, and get one result in.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamRow {
-    /// By what commands name it.
+    /// The exam's short name, which commands and paths use.
     pub name: String,
-    /// What candidates see it called.
+    /// The title that candidates see.
     pub title: String,
     /// The board's name on the cards.
     pub board: String,
@@ -159,13 +165,14 @@ pub struct ExamRow {
     /// Whether candidates can begin only with the exam stick or in Safe Exam Browser.
     #[serde(default)]
     pub needs_lock: bool,
-    /// Its candidates, without those who were removed.
+    /// The number of candidates, not counting removed ones.
     pub registered: u64,
-    /// Those of them who have a seat.
+    /// The number of registered candidates who have a seat.
     pub seated: u64,
-    /// For how many an admit card was made, whether it is still right or not.
+    /// The number of candidates for whom an admit card was made, whether it is outdated or not.
     pub cards: u64,
-    /// When it was made from a list of names. Absent for an exam with applicants, seats and admit cards.
+    /// When the exam was created from a list of names, so that its candidates get slips. Absent for an exam with
+    /// applicants, seats and admit cards.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slips_since: Option<i64>,
     /// Whether the console's lists leave it out.
@@ -173,11 +180,12 @@ pub struct ExamRow {
     pub is_hidden: bool,
     /// Its sittings, reserves and resits.
     pub sittings: Vec<SittingRow>,
-    /// The electives that the papers of those sittings offer.
+    /// The electives that the papers of the exam's sittings offer.
     pub electives: Electives,
     /// The first step of preparing the exam that is not done yet.
     pub step: ExamStep,
-    /// What can be done with it now, whoever asks. In the list, `draw` and `close` go by its counts and times alone.
+    /// The actions that the exam's state allows now, regardless of the caller's permissions. In the list of exams,
+    /// `draw` and `close` are judged only from the exam's counts and times.
     #[serde(default)]
     pub possible: BTreeSet<ExamAction>,
     /// The furthest stage that it has published; null before its first publication.
@@ -189,7 +197,7 @@ pub struct ExamRow {
 }
 
 impl ExamRow {
-    /// Its sittings and resits, each [joined with its reserves](SittingRow::with_reserves).
+    /// Returns the exam's sittings and resits, each [joined with its reserves](SittingRow::with_reserves).
     pub fn joined_sittings(&self) -> Vec<SittingRow> {
         let originals = self.sittings.iter().filter(|row| row.reserve_of.is_none());
         originals.map(|row| row.with_reserves(&self.sittings)).collect()
@@ -217,7 +225,7 @@ pub enum ExamAction {
     Plan,
     /// Draw seats for the candidates who have none.
     Draw,
-    /// Take seats back.
+    /// Clear allotted seats.
     Unseat,
     /// Print admit cards. A resit has its own.
     Cards,
@@ -240,7 +248,7 @@ pub enum ExamAction {
     Unknown,
 }
 
-/// The first thing that an exam lacks.
+/// The stage that an exam has reached. During its preparation, this is the first step that is not done yet.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -256,7 +264,7 @@ pub enum ExamStep {
     Cards,
     /// A paper is neither released nor scheduled.
     Release,
-    /// It waits for its day.
+    /// The exam is prepared, and no sitting has opened yet.
     Ready,
     /// Its first sitting has opened, and its last has not ended.
     Running,
@@ -271,11 +279,11 @@ pub enum ExamStep {
     Unknown,
 }
 
-/// One exam, with what takes a walk over its registrations.
+/// An exam with the details that require reading all its registrations.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamDetail {
-    /// As the list of exams has it.
+    /// The exam, in the same form as in the list of exams.
     #[serde(flatten)]
     pub exam: ExamRow,
     /// The only exam centres that its draws use, as `Pune/Modern College`. Empty if they use all.
@@ -283,19 +291,20 @@ pub struct ExamDetail {
     pub own_venues: Vec<String>,
     /// Each venue and sitting in which somebody is seated.
     pub venues: Vec<VenueFill>,
-    /// How many candidates each category has, whatever its capitals. The empty one is of those without any.
+    /// The number of candidates in each category, ignoring case. The empty category counts the candidates who have
+    /// none.
     pub categories: Vec<(String, u64)>,
-    /// The same by the code of the medium.
+    /// The number of candidates for each medium, by the language's code.
     pub mediums: Vec<(String, u64)>,
     /// The first 50 electives that its candidates chose, in alphabetical order.
     #[serde(default)]
     pub chosen_electives: Electives,
     /// The draws so far, the oldest first.
     pub draws: Vec<DrawRow>,
-    /// The other exams of its days in which seats are still to be drawn, by name.
+    /// The names of the other exams on the same days in which seats are still to be drawn.
     #[serde(default)]
     pub draw_with: Vec<String>,
-    /// What somebody should mend before the day.
+    /// The problems that somebody should fix before the exam day.
     pub problems: Vec<ExamProblem>,
     /// The first 50 electives and mediums that candidates chose and none of its papers has. Empty until it has a sitting, and once it has begun.
     #[serde(default)]
@@ -323,7 +332,7 @@ pub struct UnmatchedChoice {
     pub loses_questions: bool,
 }
 
-/// What replaces an [`UnmatchedChoice`].
+/// The replacement for an unmatched elective or medium.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -332,7 +341,7 @@ pub struct ChoiceMatch {
     pub topic: Topic,
     /// The unmatched elective or language.
     pub value: String,
-    /// One of the offered values. Null takes the choice away.
+    /// The replacement, which must be one of the offered values. Null removes the choice.
     pub means: Option<String>,
 }
 
@@ -356,7 +365,7 @@ pub struct ExamProblem {
     pub what: String,
 }
 
-/// The kinds of [`ExamProblem`].
+/// The kinds of problem that an exam's candidates can have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -371,7 +380,7 @@ pub enum ExamProblemKind {
     NotAccessible,
     /// They have a scribe, and somebody has the next seat.
     NoRoomForScribe,
-    /// Their venue is none of those that were imported for its district.
+    /// Their venue is not among the venues that were imported for its district.
     UnknownVenue,
     /// Their other exam of the day has another name for them.
     TwoNames,
@@ -379,7 +388,7 @@ pub enum ExamProblemKind {
     Medium,
     /// Their paper lacks one of their electives, or offers electives and they chose none.
     Elective,
-    /// Their admit card no longer says what holds.
+    /// Their admit card is outdated.
     Card,
     /// A kind of a newer version.
     #[serde(other)]
@@ -398,50 +407,51 @@ pub struct VenueFill {
     pub sitting: Option<SittingId>,
     /// Its computers, spare ones included. 0 for a venue that only a list of candidates has named.
     pub seats: u32,
-    /// This exam's candidates there.
+    /// The number of this exam's candidates who are seated at the venue.
     pub seated: u32,
-    /// In how many of its halls they sit.
+    /// The number of the venue's halls in which these candidates sit.
     pub halls: u32,
 }
 
-/// The officer's part in a draw.
+/// The parameters that an officer chooses for a draw of seats.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Draw {
-    /// The same seed, registrations, sittings and venues give the same seats.
+    /// The random seed. The same seed, registrations, sittings and venues give the same seats.
     pub seed: u64,
-    /// The share of each hall's computers that nobody gets, from 0 to 50. Left out: 10.
+    /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
     pub spare_percent: Option<u8>,
 }
 
-/// A [`Draw`] for several exams.
+/// The parameters of one draw of seats for several exams.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct JointDraw {
-    /// The exam centres of these exams, for this draw and later ones, or `all`. Left out: those that were named last, or else all.
+    /// The exam centres that these exams use in this draw and later ones, or `all`. The default is the exam centres
+    /// that were named last, or else all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub venues: Vec<String>,
     /// The names of 1 to 16 exams that share a day, in any order.
     pub exams: Vec<String>,
-    /// The same seed, exams, registrations, sittings and venues give the same seats.
+    /// The random seed. The same seed, exams, registrations, sittings and venues give the same seats.
     pub seed: u64,
-    /// The share of each hall's computers that nobody gets, from 0 to 50. Left out: 10.
+    /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
     pub spare_percent: Option<u8>,
 }
 
-/// A [`Draw`] for the candidates of a resit.
+/// The parameters of a draw of seats for the candidates of a resit.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResitDraw {
-    /// The same seed, registrations, sittings and venues give the same seats.
+    /// The random seed. The same seed, registrations, sittings and venues give the same seats.
     pub seed: u64,
-    /// The share of each hall's computers that nobody gets, from 0 to 50. Left out: 10.
+    /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
     pub spare_percent: Option<u8>,
-    /// The exam centres at which it is held, such as `Pune/Modern College`. Candidates of other districts keep their seats. Without any,
-    /// everybody gets a seat at their present exam centre.
+    /// The exam centres at which the resit is held, such as `Pune/Modern College`. Candidates of other districts keep
+    /// their seats. If the list is empty, everybody gets a seat at their present exam centre.
     #[serde(default)]
     pub venues: Vec<String>,
 }
@@ -450,7 +460,7 @@ pub struct ResitDraw {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DrawRow {
-    /// What it was made with.
+    /// The random seed that the draw used.
     pub seed: u64,
     /// The share of computers that it kept spare.
     pub spare_percent: u8,
@@ -463,31 +473,31 @@ pub struct DrawRow {
     pub together_with: Vec<String>,
 }
 
-/// What a draw gives in one exam.
+/// The result of a draw of seats in one exam.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Allotment {
     /// The exam's name.
     #[serde(default)]
     pub exam: String,
-    /// The other exams of its days that wait for seats and are not in this draw, by name.
+    /// The names of the other exams on the same days that still need seats and are not in this draw.
     #[serde(default)]
     pub left_out: Vec<String>,
-    /// What it is made with.
+    /// The random seed of the draw.
     pub seed: u64,
     /// The share of computers that it keeps spare.
     pub spare_percent: u8,
-    /// How many keep the seat that they have.
+    /// The number of candidates who keep the seat that they have.
     pub kept: u64,
-    /// How many get a seat by it.
+    /// The number of candidates who get a seat from this draw.
     pub seated: u64,
-    /// How many of those get it outside the district of their first choice.
+    /// How many of `seated` get their seat outside the district of their first choice.
     pub elsewhere: u64,
-    /// Every venue of the sittings' districts afterwards, empty ones too.
+    /// How full each venue of the sittings' districts is after the draw, including empty venues.
     pub venues: Vec<VenueFill>,
-    /// Who has no seat afterwards.
+    /// The candidates who have no seat after the draw.
     pub unseated: Vec<UnseatedGroup>,
-    /// How many of those who get a seat have an admit card that lacks it.
+    /// How many of `seated` have an admit card that lacks their new seat.
     pub outdated_cards: u64,
 }
 
@@ -497,31 +507,31 @@ pub struct Allotment {
 pub struct UnseatedGroup {
     /// Why they have no seat, for programs that must not parse `why`.
     pub reason: Reason,
-    /// The same in English, with what helps.
+    /// The reason in English, with its remedy.
     pub why: String,
-    /// The name of their first choice, or of the district of the venue that they are bound to; empty for none.
+    /// The name of the district of their first choice, or of the venue that they are bound to; empty for none.
     pub district: String,
     /// The candidates of this group, who all stay without a seat.
     pub candidates: NamedCandidates,
 }
 
-/// Whose seats are taken back. Without a district and a venue: everybody's.
+/// Selects the seats to be cleared. Without `district` and `venue`, it selects all seats.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Unseat {
-    /// Only those of this district, by name or number.
+    /// Clears only the seats in this district, given by name or number.
     pub district: Option<String>,
-    /// Only those in venues of this name.
+    /// Clears only the seats in venues of this name.
     pub venue: Option<String>,
 }
 
-/// What came of taking seats back.
+/// The result of clearing seats.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Unseated {
-    /// How many have no seat now.
+    /// The number of candidates whose seat was cleared.
     pub unseated: u64,
-    /// Those of them who have an admit card with the old seat.
+    /// The candidates whose admit card still shows the cleared seat.
     pub outdated_cards: NamedCandidates,
 }

@@ -1,4 +1,5 @@
-//! What replies say about a person across exams and applications. All of it warns, and none of it refuses, because namesakes exist.
+//! Matches of a person across exams and applications. They only produce warnings and never a refusal, because different
+//! people can have the same name.
 
 use protocol::ids::CandidateId;
 use serde::{Deserialize, Serialize};
@@ -19,7 +20,7 @@ pub struct PeopleToCheck {
 pub struct SanctionMatch {
     /// Their numbers in this exam.
     pub candidates: Vec<CandidateId>,
-    /// What they match and by what, with its reason, in English.
+    /// The debarment or disqualification that they match, the details that match, and its reason, in English.
     pub what: String,
 }
 
@@ -33,11 +34,13 @@ pub struct OtherExam {
     pub title: String,
     /// The named candidates for whom including the exam would change something.
     pub candidates: Vec<CandidateId>,
-    /// Candidates with another number, and the name and date of birth of a named one. They are never included.
+    /// Candidates who have a different number, but the same name and date of birth as a named candidate. They are never
+    /// included.
     pub namesakes: Vec<CandidateId>,
     /// Whether `also` names the exam, or a request for these candidates waits there.
     pub is_included: bool,
-    /// Whether the change needs no second approval there. That holds for the details of a candidate in an open exam.
+    /// Whether the change needs no second approval in this exam. That is so for the details of a candidate in an open
+    /// exam.
     pub is_immediate: bool,
 }
 

@@ -1,5 +1,6 @@
-//! A paper's file with its setter's decisions, as one upload. They travel in the body because they can give keys away, and an address
-//! gets into logs. The format announces them, so a coordinator that does not know decisions refuses the upload instead of ignoring them.
+//! Combines a paper's file and its setter's decisions into one upload. The decisions travel in the body because they
+//! can reveal answer keys, and URLs get into logs. The `format` parameter announces them, so a coordinator that does
+//! not support decisions refuses the upload instead of ignoring them.
 
 use bytes::Bytes;
 use import::decisions::{DECISIONS_BYTES_MAX, Decisions, DecisionsError};
@@ -8,7 +9,7 @@ use crate::Upload;
 
 const SUFFIX: &str = "+decisions";
 
-/// The parameter `format` and the body of an import or a comparison.
+/// Returns the `format` parameter and the body for importing or comparing `file` with `decisions`.
 pub fn joined(format: Option<&str>, file: Bytes, decisions: &Decisions) -> (Option<String>, Upload) {
     if decisions.is_empty() {
         return (format.map(str::to_owned), Upload(file));
@@ -20,9 +21,9 @@ pub fn joined(format: Option<&str>, file: Bytes, decisions: &Decisions) -> (Opti
     )
 }
 
-/// The inverse of [`joined`]: the file's own format, its bytes, and the decisions.
+/// Reverses [`joined`], and returns the file's own format, its bytes, and the decisions.
 pub fn split<'a>(format: &'a str, body: &'a [u8]) -> Result<(&'a str, &'a [u8], Decisions), DecisionsError> {
-    // A `+` that is typed into an address arrives as a space.
+    // A `+` that is typed into a URL's query arrives as a space.
     let Some(format) = format
         .strip_suffix(SUFFIX)
         .or_else(|| format.strip_suffix(" decisions"))

@@ -11,7 +11,7 @@ operations! {
     /// Lists the papers, without questions and keys.
     Get "/api/v1/papers", Overview,
     ListPapers {
-        /// Leave out what is over, except what belongs to the newest 200 sittings.
+        /// Omits what is over, unless it belongs to one of the newest 200 sittings.
         recent: bool,
     } => Vec<PaperRow>;
 
@@ -24,33 +24,35 @@ operations! {
         partial: bool,
         /// The number of the paper of which this is a new version.
         version_of: Option<u32>,
-        /// `csv`, `xlsx`, `docx`, `gift`, `aiken`, `moodle-xml`, `qti12`, `qti-item`, `package` or `exported`. Without it, CSV or a workbook.
-        /// With `+decisions` behind it, the body's first line is the setter's file of decisions, and the paper's file follows.
+        /// The file's format: `csv`, `xlsx`, `docx`, `gift`, `aiken`, `moodle-xml`, `qti12`, `qti-item`, `package` or
+        /// `exported`. The default is CSV or a workbook. With the suffix `+decisions`, the body's first line is the
+        /// setter's file of decisions, and the paper's file follows.
         format: Option<String>,
-        /// For formats that name no language. Without it, `en`.
+        /// The paper's language, for formats that name none. The default is `en`.
         language: Option<String>,
-        /// What keeps the file's order: `sections`, `questions` or `all`.
+        /// What is not shuffled, and keeps the file's order: `sections`, `questions` or `all`.
         keep_order: Option<String>,
         /// The marks that a wrong answer costs where the file names none, such as `0.25`.
         penalty: Option<String>,
-        /// What a table's columns are: a line `HEADER=NAME` or `HEADER=skip` for each. `#3` means the third column.
-        /// `*=skip` skips all unknown columns, and `#sheet=section` makes each sheet a section.
+        /// The meaning of a table's columns: a line `HEADER=NAME` or `HEADER=skip` for each. `#3` means the third
+        /// column. `*=skip` skips all unknown columns, and `#sheet=section` makes each sheet a section.
         columns: Option<String>,
         /// In a Word file, take each question's bold or coloured option as its key.
         key_from_emphasis: Option<bool>,
     } with Upload => PaperImported;
 
-    /// Gives a released paper as a file that can be imported again. It is `{pariksha_paper: 1, paper, key}`, and `key` is null until
-    /// the paper's last sitting is over.
+    /// Exports a released paper as a file that can be imported again. It is `{pariksha_paper: 1, paper, key}`, and
+    /// `key` is null until the paper's last sitting is over.
     Get "/api/v1/papers/{paper}/content", Content,
     ExportPaper { paper: String } => Document as [JSON];
 
-    /// Says how many of a paper's questions have had an open answer key. It is null if none has, and for a paper that only sittings by
-    /// batch use. Show it to an officer who is about to release the paper or deal its shares.
+    /// Reports how many of a paper's questions have had an open answer key. It is null if none has, and for a paper
+    /// that only sittings by batch use. Show it to an officer who is about to release the paper or deal its shares.
     Get "/api/v1/papers/{paper}/repeats", Manage,
     GetRepeats { paper: String } => Option<super::sittings::RepeatedQuestions>;
 
-    /// Says which questions of a sealed paper differ from a file. It shows none of their text. The query is that of the import.
+    /// Reports which questions of a sealed paper differ from a file. It shows none of their text. Its query parameters
+    /// mean the same as in the import of a paper.
     Post "/api/v1/papers/{paper}/compare", Content,
     ComparePaper {
         paper: String,
@@ -64,20 +66,22 @@ operations! {
         key_from_emphasis: Option<bool>,
     } with Upload => PaperCompared;
 
-    /// Corrects the answer key. Takes CSV with the rows that change; results change at the next scoring. Refused if nothing changes,
-    /// or if another correction came first. Except with the operators' token, a second officer must approve it.
+    /// Corrects the answer key. The body is CSV with the rows that change; results change at the next scoring. Refused
+    /// if nothing changes, or if another correction came first. Except with the operators' token, a second officer must
+    /// approve it.
     Post "/api/v1/papers/{paper}/key", Manage,
     CorrectKey {
         paper: String,
-        /// What the file's columns are, as in the import of a paper.
+        /// The meaning of the file's columns, as in the import of a paper.
         columns: Option<String>,
     } with Upload => KeyCorrected;
 
-    /// Says whose marks a correction would change. It shows nothing of the key until the paper's last sitting is over.
+    /// Reports whose marks a correction would change. It shows nothing of the key until the paper's last sitting is
+    /// over.
     Post "/api/v1/papers/{paper}/key/preview", Manage [Shows("marks that a key would change")],
     PreviewKey {
         paper: String,
-        /// What the file's columns are, as in the import of a paper.
+        /// The meaning of the file's columns, as in the import of a paper.
         columns: Option<String>,
     } with Upload => KeyPreview;
 
@@ -89,7 +93,7 @@ operations! {
     Post "/api/v1/papers/{paper}/schedule", Officers,
     ScheduleRelease { paper: String } with ScheduleRequest => Decided;
 
-    /// Takes the time of a release back.
+    /// Cancels a paper's scheduled release.
     Post "/api/v1/papers/{paper}/unschedule", Officers,
     UnscheduleRelease { paper: String } => Decided;
 
@@ -113,16 +117,16 @@ operations! {
     /// Removes an officer.
     Post "/api/v1/officers/{officer}/remove", Officers,
     RemoveOfficer {
-        /// The name as the list of officers has it.
+        /// The officer's name, as in the list of officers.
         officer: String,
     } => Decided;
 }
 
-/// A paper's published version.
+/// One sealed version of a paper.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PaperRow {
-    /// As commands name it, `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
     /// What staff call the paper.
     pub title: String,
@@ -130,7 +134,7 @@ pub struct PaperRow {
     pub items: u64,
     /// The size of the sealed paper.
     pub bytes: u64,
-    /// BLAKE3 of the sealed bytes.
+    /// The BLAKE3 hash of the sealed paper.
     pub blob: String,
     /// Whether its key was released to the nodes.
     pub released: bool,
@@ -142,10 +146,10 @@ pub struct PaperRow {
     /// Whether a draw has withdrawn it, and so made it a part of a bank.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_in_bank: bool,
-    /// The number of the draw that made it.
+    /// The number of the draw that created the paper. Absent for an imported paper.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub draw: Option<u32>,
-    /// When it will be released by itself.
+    /// When the paper will be released automatically. Absent if no release is scheduled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub release_at: Option<i64>,
 }
@@ -156,9 +160,9 @@ pub struct PaperRow {
 pub struct PaperCompared {
     /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// What differs, in words; nothing where both ask and accept the same.
+    /// The differences, in English. Empty if both have the same questions and accept the same answers.
     pub differences: Vec<String>,
-    /// With which version of the key, where it was corrected.
+    /// If the key was corrected, a note on which version of it was compared.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub remark: String,
 }
@@ -170,12 +174,13 @@ pub struct PaperImported {
     /// The paper as the list shows it.
     #[serde(flatten)]
     pub row: PaperRow,
-    /// The other parts of a file with more than 1,000 questions. Together with the first they are a bank.
+    /// The further papers into which a file with more than 1,000 questions was split. Together with the first paper
+    /// they are a bank.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub further: Vec<PaperRow>,
     /// Lines that were left out (only with `partial`).
     pub skipped: Vec<InputError>,
-    /// What is allowed but looks like a slip.
+    /// The lines that were accepted but look like mistakes.
     #[serde(default)]
     pub warnings: Vec<InputError>,
 }

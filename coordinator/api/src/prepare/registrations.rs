@@ -1,5 +1,5 @@
-//! Who is registered for an exam. A list goes in chunks: check all of them, reserve numbers for new people, hand out their access codes,
-//! and then import. `lists::application_file` does that for a file.
+//! Who is registered for an exam. A list is sent in chunks: check all of them, reserve numbers for new people, generate
+//! their access codes, and then import. `lists::application_file` does that for a file.
 
 use exams::{Details, Meaning, Patch, Stay};
 use protocol::{
@@ -11,24 +11,28 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Concerned, operation::operations};
 
-/// Registrations in one request.
+/// The maximum number of registrations in one request.
 pub const CHUNK_MAX: usize = 500;
 
 operations! {
-    /// Says for each entry what importing it would do. Changes nothing, and compares no entry with another.
+    /// Reports for each entry what importing it would do. It changes nothing, and does not compare the entries with
+    /// each other.
     Post "/api/v1/exams/{exam}/registrations/check", Manage [Quotes],
     CheckRegistrations { exam: String } with RegistrationChunk => Vec<EntryChecked>;
 
-    /// Says for each of up to 500 rows why its number, application and name are not one candidate of this exam. The answer is null for a
-    /// row that agrees, or that names nobody. Changes nothing.
+    /// Checks that each row's number, application number and name belong to one candidate of this exam. It accepts up
+    /// to 500 rows, and returns the mismatch of each. That is null for a row that agrees, or that names nobody. Changes
+    /// nothing.
     Post "/api/v1/exams/{exam}/registrations/compare", Manage [Quotes],
     CompareRegistrations { exam: String } with Vec<ListedPerson> => Vec<Option<String>>;
 
-    /// Registers candidates for this exam, or changes their registrations in it. Takes the chunk whole or not at all.
+    /// Registers candidates for this exam, or changes their registrations in it. It accepts all entries of the chunk or
+    /// none.
     Post "/api/v1/exams/{exam}/registrations", Manage [Quotes],
     ImportRegistrations { exam: String } with RegistrationChunk => RegistrationsTaken;
 
-    /// Gives the first of `count` consecutive candidate numbers. Nobody has had them, and they are never given out again.
+    /// Reserves `count` consecutive candidate numbers, and returns the first. Nobody has had them, and they are never
+    /// given out again.
     Post "/api/v1/numbers", Manage,
     ReserveNumbers { count: u32 } => CandidateId;
 
@@ -36,14 +40,14 @@ operations! {
     Post "/api/v1/candidates/{candidate}/registrations", Manage [Quotes],
     CorrectRegistration { candidate: CandidateId } with Correction => Corrected;
 
-    /// Lists what the board has said that words in its lists mean.
+    /// Lists the meanings that the board has assigned to words in its lists.
     Get "/api/v1/meanings", Records,
     ListMeanings {
         /// Also lists the topics beyond districts, mediums, exams and electives, which clients of version 0.5.0 cannot read.
         all: bool,
     } => Vec<Meaning>;
 
-    /// Remembers up to 500 meanings. Each replaces an earlier one of the same word.
+    /// Stores up to 500 meanings of words. Each replaces any earlier meaning of the same word.
     Post "/api/v1/meanings", Manage,
     SaveMeanings {} with Vec<Meaning> => ();
 }
@@ -53,7 +57,7 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 pub struct ListedPerson {
-    /// The row counts by this number, and without it by its application number.
+    /// The candidate number, which identifies the row's candidate. If it is omitted, `application` does.
     pub number: Option<CandidateId>,
     /// The application number; may be empty.
     pub application: String,
@@ -75,11 +79,13 @@ pub struct RegistrationChunk {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RegistrationEntry {
-    /// May be left out where the application number is known. A check needs none for a new person either.
+    /// The candidate number. It may be omitted if the application number is already registered, and in a check also for
+    /// a new person.
     pub number: Option<CandidateId>,
-    /// A new person needs one for the import. For a known one, it replaces their code in all exams.
+    /// The access code, which the import requires for a new person. For a known person, it replaces their code in all
+    /// exams.
     pub access_code: Option<String>,
-    /// What the list says.
+    /// The values that the list has for this person.
     pub patch: Patch,
 }
 
@@ -90,7 +96,7 @@ pub struct RegistrationEntry {
 pub struct EntryChecked {
     /// The number that the entry gave, or that its application number has. Null for a new person without one.
     pub number: Option<CandidateId>,
-    /// Whether that number has an access code, by an exam or by the roster.
+    /// Whether the candidate already has an access code, from an exam or from the roster.
     pub has_code: bool,
     /// Whether the entry's access code would replace another.
     pub replaces_code: bool,
@@ -98,24 +104,25 @@ pub struct EntryChecked {
     pub is_new: bool,
     /// Whether they were removed from this exam. An import changes their data, and they stay removed.
     pub is_removed: bool,
-    /// What would change of a registration.
+    /// The fields of the existing registration that would change.
     pub changes: Vec<FieldChange>,
-    /// Whether it repeats a value that was corrected by hand since. The correction stays.
+    /// Whether the entry repeats a value that staff have since corrected by hand. The correction stays.
     pub keeps_correction: bool,
     /// Whether an admit card that was made would no longer be right.
     pub outdates_card: bool,
     /// Their name in another exam or in the roster, if it is spelt otherwise there.
     pub other_name: Option<String>,
-    /// Why it would be refused: the column, which may be empty, and the problem.
+    /// Why the entry would be refused, as a pair of the column, which may be empty, and the problem.
     pub error: Option<(String, String)>,
     /// When they would sit; null without a sitting that takes place.
     pub stay: Option<Stay>,
-    /// The seat that they would have, such as `Pune, Modern College, Hall 3, seat 7`. Equal texts are one seat.
+    /// The seat that they would have, such as `Pune, Modern College, Hall 3, seat 7`. Equal texts mean the same seat.
     pub seat: Option<String>,
     /// That seat's label within its hall, such as `7`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seat_label: Option<String>,
-    /// Who has that seat at that time now, by exam. The import is refused unless they give it up first, or in the same chunk.
+    /// The candidates who now have this seat at the same time, each with their exam. The import is refused unless they
+    /// give the seat up first, or in the same chunk.
     pub seat_holders: Vec<(String, CandidateId)>,
     /// Each debarment, and each disqualification elsewhere, that they match; in English. They can be imported all the same.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -137,17 +144,17 @@ pub struct FieldChange {
     pub new: String,
 }
 
-/// What became of a chunk.
+/// The result of importing a chunk of registrations.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RegistrationsTaken {
-    /// New in this exam.
+    /// The number of candidates who are new in this exam.
     pub added: u64,
-    /// Registered before, with other data or another code.
+    /// The number of existing registrations whose data or access code changed.
     pub changed: u64,
-    /// Registered before, as they are.
+    /// The number of existing registrations that did not change.
     pub unchanged: u64,
-    /// Those whose exam is open, and what the change means for it.
+    /// The candidates who have an open sitting, and what the change means for it.
     pub concerned: Vec<Concerned>,
     /// The `sanctions` and `duplicates` that a check of the chunk would have given, in English.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -159,13 +166,14 @@ pub struct RegistrationsTaken {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Correction {
-    /// Left out: each exam of theirs that is not over, or else their newest. A sitting, a seat and electives are of one exam.
+    /// The exam to correct. The default is each of the candidate's exams that is not over, or else their newest. A
+    /// sitting, a seat and electives belong to a single exam.
     pub exam: Option<String>,
     /// Replaces their access code, in all exams.
     pub access_code: Option<String>,
     /// The fields to change. Those that it leaves out stay as they are.
     pub patch: Patch,
-    /// Only says what would change.
+    /// Whether only to report the changes, without making them.
     #[serde(default)]
     pub dry_run: bool,
 }
@@ -174,7 +182,7 @@ pub struct Correction {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Corrected {
-    /// By the name of each exam that it is about.
+    /// The changed fields in each affected exam, as pairs of the exam's name and its changes.
     pub changes: Vec<(String, Vec<FieldChange>)>,
     /// Whether an admit card that was made is no longer right.
     pub outdates_card: bool,
@@ -192,9 +200,9 @@ pub struct RegistrationRow {
     pub exam: String,
     /// The exam's title as candidates read it.
     pub title: String,
-    /// The application site's number.
+    /// The application number, which the website for applications assigned.
     pub application: String,
-    /// As this exam's list has it.
+    /// The name in this exam's list of applicants.
     pub name: String,
     /// A roll number other than the application number.
     pub roll: String,
@@ -206,7 +214,7 @@ pub struct RegistrationRow {
     pub sitting: Option<SittingId>,
     /// The exam centre's name.
     pub venue: String,
-    /// The room in it.
+    /// The room in the exam centre.
     pub hall: String,
     /// The seat's label in that hall; empty without a seat.
     pub seat: String,
@@ -218,22 +226,22 @@ pub struct RegistrationRow {
     pub extra_permille: u16,
     /// The accommodations that they get, such as a scribe. Extra time is not among them.
     pub needs: Needs,
-    /// Null for an account that sees only its districts.
+    /// The candidate's personal details. Null for an account that sees only its districts.
     pub details: Option<Details>,
     /// Null if no admit card was made; otherwise whether it is still right.
     pub card_is_right: Option<bool>,
-    /// Null while they are registered.
+    /// Who removed the candidate from the exam, when and why. Null while they are registered.
     pub removed: Option<Removal>,
 }
 
-/// Without the access code.
+/// Omits the access code.
 impl std::fmt::Debug for RegistrationEntry {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "RegistrationEntry({:?}, not shown)", self.number)
     }
 }
 
-/// Without the access code.
+/// Omits the access code.
 impl std::fmt::Debug for Correction {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "Correction({:?}, not shown)", self.exam)
@@ -248,6 +256,6 @@ pub struct Removal {
     pub at: i64,
     /// Who removed them.
     pub by: String,
-    /// In that person's words.
+    /// The reason that was given.
     pub reason: String,
 }

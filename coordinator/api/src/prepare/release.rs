@@ -2,22 +2,23 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What came of an approval.
+/// The outcome of requesting or approving an act that officers decide.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Decided {
     /// What the act does.
     #[serde(default)]
     pub kind: crate::ActKind,
-    /// The paper's version, where it is about one.
+    /// The paper's version, if the act concerns a paper.
     pub paper: Option<String>,
-    /// What was approved, in words.
+    /// A description of the act, in English.
     pub what: String,
-    /// Whether it is done; else it waits for another officer.
+    /// Whether the act has taken effect. If not, it waits for another officer.
     pub done: bool,
-    /// Who approved it first, while it waits.
+    /// The officer who gave the first approval. Null unless the act is waiting.
     pub first: Option<String>,
-    /// The id by which a second officer approves it, while it waits. Absent until the upgrade to 0.2.0 is finished.
+    /// The id of the pending request, with which a second officer approves it. Absent unless the act is waiting, and
+    /// until the upgrade to 0.2.0 is finished.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<String>,
     /// The outcome in each other exam that the request included.
@@ -39,18 +40,18 @@ pub struct ScheduleRequest {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WithdrawRequest {
-    /// Why, as candidates are told.
+    /// The reason, which candidates see.
     pub reason: String,
 }
 
-/// Shares to be made.
+/// A request to split a paper's key into shares.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MakeShares {
-    /// For how many officers.
+    /// The number of officers, each of whom gets one share.
     pub officers: u8,
-    /// How many of them are needed.
+    /// The number of shares that are needed to open the paper.
     pub need: u8,
 }
 
@@ -70,11 +71,12 @@ impl std::fmt::Debug for ShareRow {
     }
 }
 
-/// Shares that were made; none while the approval waits.
+/// The outcome of an approval, with the shares that it created. There are no shares while the act waits for a second
+/// officer.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SharesMade {
-    /// What came of the approval.
+    /// The outcome of the approval.
     pub decided: Decided,
     /// One share for each officer.
     pub shares: Vec<ShareRow>,
@@ -85,10 +87,11 @@ pub struct SharesMade {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AddOfficer {
-    /// It must differ from other officers' by more than capitals and blanks.
+    /// The officer's name. It must differ from other officers' names by more than letter case and spaces.
     pub name: String,
-    /// BLAKE3 of the secret that they made themselves, as `parikshactl officer secret` prints it. Left out, the centre makes
-    /// one and shows it to the caller: possible for the first two officers alone.
+    /// The BLAKE3 hash of a secret that the officer generated, as `parikshactl officer secret` prints it. If it is
+    /// omitted, the centre generates a secret and returns it to the caller. That is possible only for the first two
+    /// officers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret_hash: Option<String>,
 }
@@ -97,16 +100,16 @@ pub struct AddOfficer {
 #[derive(Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OfficerRow {
-    /// As approvals and the audit log show it.
+    /// The name that appears in approvals and in the audit log.
     pub name: String,
     /// When they were added.
     pub since: i64,
     /// Whether they were removed.
     pub removed: bool,
-    /// Their token, in the answer that made it only.
+    /// The officer's token. It is present only in the response to the request that created it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
-    /// What people recognise their secret by: the first 20 digits of its hash.
+    /// The first 20 digits of the hash of the officer's secret, by which people recognise the secret.
     #[serde(default)]
     pub fingerprint: String,
 }

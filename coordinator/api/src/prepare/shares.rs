@@ -5,15 +5,17 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, ShareRow, operation::operations};
 
 operations! {
-    /// Deals a paper's key to accounts, one share each. Shares of an earlier dealing can no longer be fetched.
+    /// Splits a paper's key into shares, one for each named account. Shares of an earlier dealing can no longer be
+    /// fetched.
     Post "/api/v1/papers/{paper}/dealing", Officers,
     DealToAccounts { paper: String } with NewDealing => Decided;
 
-    /// Lists who holds shares, without the shares. Officers and auditors see all dealings, others those that name them.
+    /// Lists who holds shares, without the shares. Officers and auditors see all dealings, and others see only the
+    /// dealings that name them.
     Get "/api/v1/dealings", SignedIn,
     ListDealings {} => Vec<DealingRow>;
 
-    /// Gives the caller their own share, the same each time. Each call is audited.
+    /// Returns the caller's own share, which is the same each time. Each call is audited.
     Post "/api/v1/me/shares/{paper}", SignedIn,
     FetchShare { paper: String } => OwnShare;
 }
@@ -41,7 +43,7 @@ pub struct DealingRow {
     pub by: String,
     /// How many shares open the paper.
     pub need: u8,
-    /// In the order of their shares' numbers.
+    /// The holders, in the order of their shares' numbers.
     pub holders: Vec<HolderRow>,
 }
 
@@ -49,11 +51,11 @@ pub struct DealingRow {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HolderRow {
-    /// As the list of accounts spells it.
+    /// The account's name, as in the list of accounts.
     pub account: String,
     /// When they first fetched the share.
     pub fetched: Option<i64>,
-    /// The account was reset or removed since, so the share can no longer be fetched.
+    /// Whether the account has since been reset or removed, so that the share can no longer be fetched.
     pub forfeited: bool,
 }
 
@@ -65,8 +67,8 @@ pub struct OwnShare {
     pub paper: String,
     /// How many shares the dealing has.
     pub shares: usize,
-    /// How many of them open the paper.
+    /// The number of shares that are needed to open the paper.
     pub need: u8,
-    /// Its number and words.
+    /// The share's number and words.
     pub share: ShareRow,
 }

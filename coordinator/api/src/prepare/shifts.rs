@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, operation::operations};
 
 operations! {
-    /// Says when `ScheduleReleases` would release each paper. Changes nothing.
+    /// Reports when `ScheduleReleases` would release each paper. Changes nothing.
     Post "/api/v1/exams/{exam}/releases/preview", Manage,
     PreviewReleases { exam: String } with ReleaseLead => ReleasesPreview;
 
@@ -19,7 +19,7 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReleaseLead {
-    /// From 0 to 1,440.
+    /// The lead time in minutes, from 0 to 1,440.
     pub minutes_before: u16,
 }
 
@@ -27,7 +27,7 @@ pub struct ReleaseLead {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReleasesPreview {
-    /// The earliest first.
+    /// The releases, the earliest first.
     pub releases: Vec<PlannedRelease>,
     /// What the officers should know before they approve, in English.
     pub warnings: Vec<String>,
@@ -37,9 +37,9 @@ pub struct ReleasesPreview {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PlannedRelease {
-    /// Such as `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// The title of its first coming sitting.
+    /// The title of the paper's first coming sitting.
     pub title: String,
     /// When that sitting opens.
     pub opens: i64,

@@ -9,7 +9,7 @@ operations! {
     /// Lists the sittings.
     Get "/api/v1/sittings", Overview,
     ListSittings {
-        /// Leave out what is over, except what belongs to the newest 200 sittings.
+        /// Omits what is over, unless it belongs to one of the newest 200 sittings.
         recent: bool,
     } => Vec<SittingRow>;
 
@@ -17,7 +17,8 @@ operations! {
     Post "/api/v1/sittings", Manage,
     PlanSitting {} with CreateSitting => PlannedSitting;
 
-    /// Gives the warnings that a plan would get. Changes nothing. An exam's sitting is refused here too if its times or seats clash.
+    /// Returns the warnings that a plan would get. Changes nothing. An exam's sitting is refused here too if its times
+    /// or seats clash.
     Post "/api/v1/sittings/preview", Manage,
     PreviewSitting {} with CreateSitting => Vec<PlanWarning>;
 
@@ -38,13 +39,13 @@ operations! {
     Post "/api/v1/sittings/{sitting}/take-back", Manage,
     TakeBackSitting { sitting: SittingId } => SittingRow;
 
-    /// Opens an exam again that was handed in. If the district does not confirm within 5 s, `deadline` is null and the order waits
-    /// until `lapses`.
+    /// Reopens an attempt that was handed in. If the district does not confirm within 5 s, `deadline` is null and the
+    /// order waits until `lapses`.
     Post "/api/v1/sittings/{sitting}/reopen", Manage [Quotes],
     ReopenAttempt { sitting: SittingId } with Reopen => ReopenOrdered;
 
-    /// Gives every candidate's answers. Each line is an `AttemptRow`.
-    /// In an exam, answers and digests are empty until the sitting is closed.
+    /// Exports every candidate's answers. Each line is an `AttemptRow`. In an exam, answers and digests are empty until
+    /// the sitting is closed.
     Get "/api/v1/sittings/{sitting}/attempts", Records [Shows("attempts")],
     ExportAttempts { sitting: SittingId } => Download as [NDJSON];
 }
@@ -56,7 +57,7 @@ operations! {
 pub struct CreateSitting {
     /// The paper's version, `1v1`.
     pub paper: String,
-    /// What people call it.
+    /// The sitting's title.
     pub title: String,
     /// From when attempts may start.
     pub opens: i64,
@@ -66,37 +67,38 @@ pub struct CreateSitting {
     pub duration_ms: u32,
     /// District names or numbers, or the one word `all`.
     pub districts: Vec<String>,
-    /// Only this batch; empty for everybody.
+    /// The batch that the sitting is restricted to; empty for everybody.
     #[serde(default)]
     pub batch: String,
     /// The oldest version of the node's program that may serve it; empty for any.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub node_min: String,
-    /// The newest; empty for any.
+    /// The newest version of the node's program that may serve the sitting; empty for any.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub node_max: String,
-    /// A paper that goes to the districts sealed, in case the first one leaks. It takes the next sitting number.
+    /// A reserve paper, which goes to the districts sealed in case the first paper leaks. The reserve gets the next
+    /// sitting number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<String>,
-    /// The exam whose candidates sit it, by name. Then give no batch.
+    /// The name of the exam whose candidates sit it. If this is given, `batch` must be empty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<String>,
 }
 
-/// A new plan for a sitting. What is null stays as it is.
+/// A new plan for a sitting. A field that is null keeps its value.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Replan {
-    /// What people call it.
+    /// The sitting's title.
     pub title: Option<String>,
     /// From when attempts may start.
     pub opens: Option<i64>,
-    /// Until when attempts may start. Without it, the close keeps its distance from a new opening.
+    /// Until when attempts may start. If it is omitted and `opens` changes, the window keeps its length.
     pub closes: Option<i64>,
     /// How long an attempt lasts.
     pub duration_ms: Option<u32>,
-    /// Only says what it would be, with its warnings.
+    /// Whether only to return the resulting plan and its warnings, without changing anything.
     #[serde(default)]
     pub dry_run: bool,
 }
@@ -109,11 +111,12 @@ pub struct Replan {
     reason = "these are independent fields of a released JSON object"
 )]
 pub struct SittingRow {
-    /// Given by the centre, from 1.
+    /// The sitting's number, which the centre assigns from 1.
     pub id: u32,
-    /// What candidates see it called.
+    /// The title that candidates see.
     pub title: String,
-    /// The title after that of its exam, and with its number if another sitting would read the same. Empty from centres before 0.5.0.
+    /// A unique name for display: the exam's title followed by the sitting's, and the sitting's number if that is still
+    /// ambiguous. Centres before 0.5.0 leave it empty.
     #[serde(default)]
     pub label: String,
     /// The name of the exam whose candidates sit it.
@@ -137,7 +140,7 @@ pub struct SittingRow {
     /// Whether its paper was withdrawn, so that nobody can begin it.
     #[serde(default)]
     pub withdrawn: bool,
-    /// When it was ended early by that withdrawal, in an exam with slips. It has then taken place.
+    /// When an exam with slips was ended early by withdrawing the paper. Such a sitting counts as having taken place.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended_at: Option<i64>,
     /// Whether its paper is sat nowhere, and has no answers: it is a spare reserve, or a reserve has replaced it everywhere.
@@ -152,10 +155,11 @@ pub struct SittingRow {
     /// Whether its exam's closing covers it, so that the answer sheets count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_closed: bool,
-    /// The sitting whose reserve paper this is. Nobody sits it until that one's paper is changed.
+    /// The original sitting, if this sitting is its reserve. Nobody sits the reserve until the original's paper is
+    /// changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve_of: Option<SittingId>,
-    /// The sitting that this replaces for some candidates.
+    /// The original sitting, if this is a resit that replaces it for some candidates.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resit_of: Option<SittingId>,
     /// The districts in which the board has changed it.
@@ -172,7 +176,8 @@ pub struct SittingRow {
 pub struct DistrictTerms {
     /// The district's name.
     pub district: String,
-    /// The exam centre's name. The values are then its own changes together with its district's.
+    /// The exam centre's name; absent for a district. For an exam centre, the other values combine its own changes with
+    /// its district's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub venue: Option<String>,
     /// From when attempts may start.
@@ -196,7 +201,8 @@ pub struct DistrictTerms {
 }
 
 impl SittingRow {
-    /// When it ends in the place that ends last, with the extra time that the board has given to everybody there.
+    /// Returns when the sitting ends in the place that ends last, including the extra time that the board has given to
+    /// everybody there.
     pub fn ends(&self) -> i64 {
         let changed = self.changed.iter().chain(&self.changed_venues);
         changed
@@ -205,7 +211,8 @@ impl SittingRow {
             .fold(self.closes, i64::max)
     }
 
-    /// This original as people think of it. It has its reserves' candidates too, and the paper of the reserve that has replaced it everywhere.
+    /// Returns this original sitting merged with its reserves in `all`, as people think of it. The result counts the
+    /// reserves' candidates too. If a reserve has replaced the paper everywhere, the result has that reserve's paper.
     #[must_use]
     pub fn with_reserves(&self, all: &[Self]) -> Self {
         let mut whole = self.clone();
@@ -227,7 +234,7 @@ impl SittingRow {
         now < self.closes && !(self.withdrawn || self.cancelled || self.is_closed)
     }
 
-    /// How long an attempt lasts, with the extra time that all districts were given.
+    /// Returns how long an attempt lasts, including the extra time that all districts have in common.
     pub fn extended_duration_ms(&self) -> u32 {
         let least = self.changed.iter().map(|terms| terms.more_time_ms).min();
         let common = least.filter(|_| self.changed.len() == self.districts.len());
@@ -236,7 +243,7 @@ impl SittingRow {
 }
 
 impl DistrictTerms {
-    /// Such as `Pune`, or `Modern College (Pune)`.
+    /// Returns the name of the district or exam centre, such as `Pune` or `Modern College (Pune)`.
     pub fn place(&self) -> String {
         let district = &self.district;
         self.venue
@@ -249,7 +256,7 @@ impl DistrictTerms {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PlannedSitting {
-    /// As the list of sittings has it.
+    /// The sitting, in the same form as in the list of sittings.
     #[serde(flatten)]
     pub sitting: SittingRow,
     /// What is allowed but probably not meant.
@@ -270,14 +277,14 @@ pub enum PlanWarning {
     ClosesInPast,
     /// No node has joined in these districts.
     NoNode {
-        /// By name, in the order of the plan.
+        /// The districts' names, in the order of the plan.
         districts: Vec<String>,
     },
     /// Its paper is released, and another sitting has opened on it.
     PaperKnown,
     /// The paper has no section for an elective that these candidates chose.
     UnknownElective {
-        /// As the roster names it.
+        /// The elective's name in the roster.
         elective: String,
         /// The sitting's candidates who chose it.
         candidates: NamedCandidates,
@@ -300,7 +307,7 @@ pub enum PlanWarning {
     },
     /// With their extra time, these candidates may still be writing in one of their sittings when the next opens.
     ExtraTimeOverlaps {
-        /// The other sitting, by its label.
+        /// The other sitting's `label`.
         other: String,
         /// The candidates who sit both sittings.
         candidates: NamedCandidates,
@@ -309,14 +316,15 @@ pub enum PlanWarning {
     SharedSeats {
         /// How many seats have two people or more.
         seats: usize,
-        /// One of those seats, in words.
+        /// A description of one of the shared seats.
         example: String,
-        /// All candidates who have one of those seats.
+        /// All candidates who have one of the shared seats.
         candidates: NamedCandidates,
     },
-    /// The exam now has several sittings in the districts of these candidates, so they sit none until they are allotted one.
+    /// The exam now has several sittings in some candidates' districts, so these candidates have no sitting until one
+    /// is allotted to them.
     NeedsAllotment {
-        /// How many they are.
+        /// The number of these candidates.
         candidates: u64,
     },
     /// These candidates have admit cards with the old times.
@@ -335,15 +343,16 @@ pub enum PlanWarning {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RepeatedQuestions {
-    /// The paper's version that repeats them.
+    /// The version of the paper that repeats the questions.
     pub paper: String,
     /// How many of its questions have the same words and options. It is 0 for a new version in which all were reworded.
     pub repeated: usize,
-    /// How many questions it has.
+    /// The number of all questions in the paper.
     pub questions: usize,
-    /// The papers that were sat or have an open key, and that have any of those questions, or that are versions of the same paper.
+    /// The papers that were sat or have an open key, and that either contain a repeated question or are versions of the
+    /// same paper.
     pub sources: Vec<String>,
-    /// Whether the key of any of those is still sealed, because its exam is open.
+    /// Whether the key of any paper in `sources` is still sealed, because its exam is open.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_key_sealed: bool,
 }

@@ -1,4 +1,5 @@
-//! A small exam's list of names, and the slips with which its candidates sign in. Unlike other access codes, these can be shown again.
+//! A small exam's list of names, and the slips with which its candidates sign in. Unlike other access codes, the codes
+//! on slips can be shown again.
 
 use exams::Patch;
 use protocol::ids::{CandidateId, SittingId};
@@ -6,16 +7,17 @@ use serde::{Deserialize, Serialize};
 
 use crate::{access::accounts::Secret, operation::operations};
 
-/// The most candidates that an exam with slips takes by name.
+/// The maximum number of candidates who can be registered by name in an exam with slips.
 pub const SLIPS_MAX: usize = super::registrations::CHUNK_MAX;
 
 operations! {
-    /// Registers each entry as a new person, and gives their candidate numbers. An entry needs a name, and has no
-    /// application number. The exam must have slips, or no candidates yet. It takes up to 500 people in this way.
+    /// Registers each entry as a new person, and returns their candidate numbers. An entry needs a name, and has no
+    /// application number. The exam must have slips, or no candidates yet. Up to 500 people can be registered in this
+    /// way.
     Post "/api/v1/exams/{exam}/names", Manage [Quotes],
     RegisterNames { exam: String } with Vec<Patch> => Vec<CandidateId>;
 
-    /// Gives the slips of those who were registered by name, with their access codes. Changes nothing.
+    /// Returns the slips of the candidates who were registered by name, with their access codes. Changes nothing.
     Get "/api/v1/exams/{exam}/slips", Manage [Shows("slips with access codes")],
     ListSlips { exam: String } => Vec<Slip>;
 
@@ -23,8 +25,8 @@ operations! {
     Post "/api/v1/exams/{exam}/people", Manage [Quotes],
     RegisterAgain { exam: String } with EarlierPeople => ();
 
-    /// Gives somebody with a slip a new access code, which their slips show from then on. For anybody else, and until an upgrade from
-    /// 0.6.0 is finished, it changes nothing and gives null.
+    /// Gives a candidate with a slip a new access code, which their slips show from then on. For anybody else, and
+    /// until an upgrade from 0.6.0 is finished, it changes nothing and returns null.
     Post "/api/v1/candidates/{candidate}/slip", Manage,
     RenewSlip { candidate: CandidateId } => Option<Secret>;
 }
@@ -64,6 +66,6 @@ pub struct Slip {
 pub struct EarlierPeople {
     /// The earlier exam's name.
     pub from: String,
-    /// Each candidate number, with the sitting that they get. Null stands for the exam's only sitting.
+    /// Pairs of a candidate number and the sitting that the candidate gets. Null means the exam's only sitting.
     pub people: Vec<(CandidateId, Option<SittingId>)>,
 }

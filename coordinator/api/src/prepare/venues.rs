@@ -10,20 +10,20 @@ operations! {
     Get "/api/v1/venues", Overview,
     ListVenues {} => Vec<VenueRow>;
 
-    /// Adds venues, and replaces the address and halls of those that are known. An empty address replaces none. Other venues stay.
-    /// With an error it takes none.
+    /// Adds venues, and updates the address and halls of known venues. An empty address keeps the existing address.
+    /// Venues that are not in the request stay. If there is any error, nothing is imported.
     Post "/api/v1/venues", Manage,
     ImportVenues {
-        /// Only says what would happen.
+        /// Whether only to report what would happen.
         dry_run: bool,
-        /// For a table that does not say it: known halls stay accessible if they are.
+        /// Keeps known halls accessible if they are now. Use it for a table that has no column for accessibility.
         keep_accessible: bool,
     } with Vec<Venue> => VenuesImported;
 
     /// Removes a venue, unless somebody is seated there for a coming sitting.
     Post "/api/v1/venues/remove", Manage,
     RemoveVenue {
-        /// Its name or number.
+        /// The district's name or number.
         district: String,
         /// The venue's name.
         venue: String,
@@ -34,9 +34,9 @@ operations! {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenueRow {
-    /// As the list of districts has it.
+    /// The name of the venue's district.
     pub district_name: String,
-    /// As it was imported.
+    /// The venue, as it was imported.
     pub venue: Venue,
 }
 
@@ -44,13 +44,13 @@ pub struct VenueRow {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenuesImported {
-    /// Venues that were not known.
+    /// The number of new venues.
     pub added: u32,
-    /// Known ones with another address or other halls.
+    /// The number of known venues whose address or halls change.
     pub changed: u32,
-    /// Known ones without a change.
+    /// The number of known venues that do not change.
     pub unchanged: u32,
-    /// If there are any, nothing was taken. `line` is the venue's place in the request, from 1.
+    /// The errors. If there are any, nothing was imported. `line` is the venue's position in the request, from 1.
     pub errors: Vec<InputError>,
     /// How many admit cards have an address that this changes.
     pub outdated_cards: u64,

@@ -12,24 +12,25 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Document, Upload, operation::operations};
 
-/// The rows of one [`ObjectionPage`].
+/// The maximum number of rows in one [`ObjectionPage`].
 pub const OBJECTIONS_PER_PAGE: usize = 100;
 
 operations! {
-    /// Lists the questions that were objected to, the most frequent first, each by medium and beside its item analysis.
+    /// Lists the questions that were objected to, with the most objections first. Each has its objections by medium and
+    /// its item analysis.
     Get "/api/v1/exams/{exam}/objections/{number}/questions", Objections,
     ListObjectedQuestions { exam: String, number: u32 } => Vec<ObjectedQuestion>;
 
-    /// Lists the objections to one question, those with evidence first. It does not say who made them.
+    /// Lists the objections to one question, those with evidence first. It does not show who made them.
     Get "/api/v1/exams/{exam}/objections/{number}/questions/{paper}/{item}", Objections,
     ListQuestionObjections {
         exam: String,
         number: u32,
         paper: String,
         item: u16,
-        /// Only those of this medium.
+        /// Lists only the objections of candidates with this medium.
         medium: Option<String>,
-        /// How many rows to leave out.
+        /// The number of rows to skip.
         skip: Option<u32>,
     } => ObjectionPage;
 
@@ -38,20 +39,22 @@ operations! {
     Post "/api/v1/exams/{exam}/objections/{number}/questions/{paper}/{item}", Content,
     AnswerQuestion { exam: String, number: u32, paper: String, item: u16 } with QuestionAnswer => GivenAnswer;
 
-    /// Gives the accepted answers that the paper's key does not have yet, as a file for `CorrectKey`. Refused if there are none.
+    /// Exports the accepted answers that the paper's key does not have yet, as a file for `CorrectKey`. Refused if
+    /// there are none.
     Get "/api/v1/exams/{exam}/objections/{number}/corrections/{paper}", Objections,
     ExportCorrection { exam: String, number: u32, paper: String } => Document as [CSV];
 
-    /// Lists the objections to a publication with who made them, those without an answer first and the withdrawn ones last.
+    /// Lists the objections to a publication, and who made them. Unanswered objections come first, and withdrawn
+    /// objections last.
     Get "/api/v1/exams/{exam}/objections/{number}", Records [Shows("objections")],
     ListObjections {
         exam: String,
         number: u32,
-        /// Only this candidate's.
+        /// Lists only this candidate's objections.
         candidate: Option<CandidateId>,
-        /// If true, only those about a candidate's own sheet or result.
+        /// If true, lists only objections to a candidate's own sheet or result.
         personal: Option<bool>,
-        /// How many rows to leave out.
+        /// The number of rows to skip.
         skip: Option<u32>,
     } => ObjectionPage;
 
@@ -59,21 +62,23 @@ operations! {
     Post "/api/v1/exams/{exam}/objections/{number}/candidates/{candidate}", Manage,
     AnswerResultObjection { exam: String, number: u32, candidate: CandidateId } with ResultAnswer => ();
 
-    /// Gives the file that was attached to an objection. It comes from a stranger: offer it only as a download.
-    /// The file of an objection to somebody's own sheet or result also takes the permission to read records.
+    /// Downloads the file that was attached to an objection. It is untrusted, so offer it only as a download. For an
+    /// objection to somebody's own sheet or result, the caller also needs the permission to read records.
     Get "/api/v1/exams/{exam}/objections/{number}/evidence/{id}", Objections [Shows("evidence of an objection")],
     ExportEvidence { exam: String, number: u32, id: String } => Document as [BINARY];
 
-    /// Decrypts such a file from a stick. The body is the file that ends in this id.
+    /// Decrypts a file of evidence that was carried on a USB drive. The body is the encrypted file whose name ends in
+    /// this id.
     Post "/api/v1/exams/{exam}/objections/{number}/evidence/{id}", Objections [Shows("evidence of an objection")],
     OpenEvidence { exam: String, number: u32, id: String } with Upload => Document as [BINARY];
 
-    /// Takes objections from a stick. The body is a page of encrypted lists, as the portal's reference describes it. Taking one twice, or
-    /// an older one, changes nothing.
+    /// Imports objections that were carried on a USB drive. The body is a page of encrypted lists, as the portal's
+    /// reference describes it. Importing a list twice, or an older list, changes nothing.
     Post "/api/v1/exams/{exam}/objections", Manage,
     ImportObjections { exam: String } with Upload => ObjectionsImported;
 
-    /// Takes an encrypted file of evidence from a stick, after its objection. A file that no collected objection names is ignored.
+    /// Imports an encrypted file of evidence from a USB drive. Import its objection first: a file that no collected
+    /// objection names is ignored.
     Post "/api/v1/exams/{exam}/evidence/{candidate}/{id}", Manage,
     ImportEvidence { exam: String, candidate: CandidateId, id: String } with Upload => ();
 }
@@ -82,21 +87,22 @@ operations! {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectedQuestion {
-    /// Such as `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// Its number in the paper. Candidates saw other numbers.
+    /// The question's number in the paper. Candidates saw other numbers.
     pub item: ItemNo,
     /// The question as plain text in each language of the paper.
     pub texts: Vec<QuestionText>,
-    /// What the publication had as right, in the paper's main language.
+    /// The correct answer according to the publication, in the paper's main language.
     pub key: String,
-    /// In all mediums.
+    /// The number of objections in all mediums.
     pub objections: u32,
-    /// The most frequent first.
+    /// The objections by medium. The medium with the most objections comes first.
     pub mediums: Vec<MediumObjections>,
-    /// In the paper's sitting with the most districts, by the publication's key and without the districts.
+    /// The question's item analysis, with the sitting that it is from: the paper's sitting with the most districts. It
+    /// uses the publication's key, and has no breakdown by district.
     pub analysis: Option<(SittingId, ItemReport)>,
-    /// Null until somebody has answered.
+    /// The board's answer. Null until somebody has answered.
     pub answer: Option<GivenAnswer>,
 }
 
@@ -106,9 +112,10 @@ pub struct ObjectedQuestion {
 pub struct QuestionText {
     /// The language's code.
     pub language: String,
-    /// Without pictures and formatting.
+    /// The question's text, without pictures and formatting.
     pub stem: String,
-    /// Where the answer is a choice: each option's name in a key correction (its letter, or its identifier in QTI), and its words.
+    /// For a choice question, each option's name in a key correction (its letter, or its identifier in QTI), and its
+    /// text.
     pub options: Vec<(String, String)>,
 }
 
@@ -118,13 +125,13 @@ pub struct QuestionText {
 pub struct MediumObjections {
     /// The code of a language; empty for those who chose none.
     pub medium: String,
-    /// Each from another candidate.
+    /// The number of objections, each from a different candidate.
     pub objections: u32,
-    /// How many of them have a file.
+    /// The number of objections with a file of evidence.
     pub with_evidence: u32,
-    /// How many give each ground.
+    /// The number of objections on each ground.
     pub grounds: BTreeMap<Ground, u32>,
-    /// The ten answers that most of them hold to be right, in the paper's main language, each with its count.
+    /// The ten answers that are most often proposed as correct, in the paper's main language, each with its count.
     pub proposed: Vec<(String, u32)>,
 }
 
@@ -132,60 +139,63 @@ pub struct MediumObjections {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct GivenAnswer {
-    /// As it was given, with the codes of its mediums.
+    /// The answer as it was given, with its mediums as language codes.
     pub answer: QuestionAnswer,
     /// Who gave it.
     pub by: String,
     /// When it was last changed.
     pub at: i64,
-    /// What is right after its remedy, in words. Null if it rejects the objections.
+    /// The correct answer once the remedy is applied, in words. Null if the objections are rejected.
     pub new_key: Option<String>,
     /// Whether it has a remedy that the paper's newest key lacks. Two officers must still approve the correction then.
     pub awaits_correction: bool,
 }
 
-/// Up to [`OBJECTIONS_PER_PAGE`] objections.
+/// One page of up to 100 objections.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectionPage {
-    /// In all pages.
+    /// The number of objections on all pages.
     pub total: u32,
-    /// Of this page.
+    /// The objections of this page.
     pub rows: Vec<ObjectionRow>,
 }
 
-/// One objection. Its text is a stranger's: show it as text.
+/// One objection. Its text is untrusted input, so show it only as plain text.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectionRow {
-    /// Null in the list of one question.
+    /// The candidate who objected. Null in the list of one question's objections.
     pub candidate: Option<CandidateId>,
-    /// The number on the candidate's slip. Null in the list of one question.
+    /// The number on the candidate's slip for the objection. Null in the list of one question's objections.
     pub slip: Option<String>,
     /// The paper and the question's number there; null for an objection to the result.
     pub question: Option<(String, ItemNo)>,
-    /// The number that the question had on this candidate's screen and slip. Null in the list of one question.
+    /// The number that the question had on this candidate's screen and slip. Null in the list of one question's
+    /// objections.
     pub shown_as: Option<u16>,
     /// How the question begins, in the candidate's medium.
     pub question_words: Option<String>,
     /// Whether it was withdrawn with the candidate's access code, at `at`.
     pub is_withdrawn: bool,
-    /// The access codes that staff have made for this candidate since the closing. Whoever made one could act as the candidate.
-    /// Empty in the list of one question.
+    /// The access codes that staff have made for this candidate since the closing. Whoever made one could act as the
+    /// candidate. Empty in the list of one question's objections.
     #[serde(default)]
     pub new_codes: Vec<ReplacedCode>,
-    /// What it said before each change since such a code, the oldest first. Empty in the list of one question.
+    /// The versions of the objection that were replaced after staff made a code in `new_codes`, the oldest first. Empty
+    /// in the list of one question's objections.
     #[serde(default)]
     pub earlier: Vec<EarlierObjection>,
     /// The code of the candidate's medium.
     pub medium: String,
-    /// What they say is wrong.
+    /// What the candidate says is wrong.
     pub ground: Ground,
-    /// The answer that they hold to be right, or for `not-my-answer` say that they gave, in the paper's main language.
+    /// The answer that the candidate proposes as correct, in the paper's main language. For the ground `not-my-answer`,
+    /// it is the answer that they say they gave.
     pub proposed: Option<String>,
-    /// In their own words.
+    /// The objection in the candidate's own words.
     pub text: String,
-    /// What they attached.
+    /// The file that the candidate attached.
     pub evidence: Option<Evidence>,
     /// Whether they promised a file that has not reached the portal. It can still come after the closing time.
     #[serde(default)]
@@ -197,7 +207,7 @@ pub struct ObjectionRow {
     pub recorded: Option<Vec<String>>,
     /// When they last changed it.
     pub at: i64,
-    /// What they get to read.
+    /// The board's answer, as the candidate will read it.
     pub answer: Option<ResultAnswer>,
 }
 
@@ -219,20 +229,20 @@ pub struct EarlierObjection {
     pub at: i64,
     /// What it said was wrong.
     pub ground: Ground,
-    /// Its words, which are a stranger's.
+    /// The text of this version, which is untrusted input.
     pub text: String,
-    /// The file that it had.
+    /// The file that was attached to this version.
     pub evidence: Option<Evidence>,
 }
 
-/// What came of some encrypted lists.
+/// The result of importing encrypted lists of objections.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectionsImported {
-    /// Objections that the centre lacked, or had in an older version.
+    /// The number of objections that the centre lacked, or had in an older version.
     pub new: u32,
-    /// Objections that it had.
+    /// The number of objections that the centre already had.
     pub known: u32,
-    /// The candidates whose lists are damaged, or belong to another exam or centre. The others were taken.
+    /// The candidates whose lists are damaged, or belong to another exam or centre. The other lists were imported.
     pub unreadable: Vec<CandidateId>,
 }

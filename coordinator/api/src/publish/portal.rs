@@ -10,11 +10,12 @@ use serde::{Deserialize, Serialize};
 use crate::{Download, operation::operations};
 
 operations! {
-    /// Lists the portals, and asks each what it holds. That takes up to 3 seconds if one does not answer.
+    /// Lists the portals, and queries each for its files. That takes up to 3 seconds if one does not answer.
     Get "/api/v1/portals", Monitor,
     ListPortals {} => Vec<PortalRow>;
 
-    /// Adds a portal, or changes the one with this address, and gives its invitation. An address always gets the same one.
+    /// Adds a portal, or changes the portal with this address, and returns its invitation. An address always gets the
+    /// same invitation.
     Post "/api/v1/portals", Recover,
     InvitePortal {} with NewPortal => PortalInvitation;
 
@@ -26,7 +27,8 @@ operations! {
     Get "/api/v1/portal-files", Records,
     ListPortalFiles {} => Vec<PortalFile>;
 
-    /// Gives one of those files, for a stick. A publication of 250,000 candidates takes some seconds to begin.
+    /// Downloads a file for a portal, to carry on a USB drive. A publication of 250,000 candidates takes some seconds
+    /// to begin.
     Get "/api/v1/portal-files/{file}", Records [Shows("file for a portal")],
     ExportPortalFile { file: String } => Download as [BINARY];
 
@@ -34,8 +36,8 @@ operations! {
     Get "/api/v1/exams/{exam}/schedule", Objections,
     GetSchedule { exam: String } => Vec<ScheduledPublication>;
 
-    /// Says when a publication goes live on the portals, and until when it takes objections. A live one cannot be taken down, and its
-    /// closing time can only move to a later one.
+    /// Sets when a publication goes live on the portals, and until when it accepts objections. A live publication
+    /// cannot be taken down, and its closing time can only be moved later.
     Post "/api/v1/exams/{exam}/publications/{number}/schedule", Manage,
     SchedulePublication { exam: String, number: u32 } with NewTiming => Scheduled;
 
@@ -52,7 +54,7 @@ operations! {
     RemoveNotice { id: i64 } => ();
 }
 
-/// A portal as an engineer describes it.
+/// The settings of a portal to be added or changed.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -60,13 +62,15 @@ pub struct NewPortal {
     /// Where candidates and the centre reach it, such as `https://results.example.org`. Certificates print it, so it must last. Only a
     /// loopback address may have `http`.
     pub url: String,
-    /// The CA of its certificate as PEM, if the coordinators' systems do not trust that. Left out, a known portal keeps its CA.
+    /// The CA of the portal's certificate as PEM, if the coordinators' systems do not trust that CA. If it is omitted,
+    /// a known portal keeps its CA.
     #[serde(default)]
     pub ca_certificate: String,
-    /// Whether it gets its files on a stick. The centre then never calls it.
+    /// Whether the portal gets its files on a USB drive. The centre then never calls it.
     #[serde(default)]
     pub is_offline: bool,
-    /// Whether it is the one that takes objections. Null leaves that as it is; the first portal then takes them.
+    /// Whether this is the portal that accepts objections. Null leaves that unchanged; by default, the first portal
+    /// accepts them.
     #[serde(default)]
     pub takes_objections: Option<bool>,
 }
@@ -76,7 +80,7 @@ pub struct NewPortal {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PortalAddress {
-    /// As it was invited.
+    /// The portal's address, as it was given for its invitation.
     pub url: String,
 }
 
@@ -92,15 +96,15 @@ pub struct PortalInvitation {
     pub takes_objections: bool,
 }
 
-/// A portal, and what it said just now.
+/// A portal, and the state that it reported just now.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PortalRow {
-    /// Identifies it.
+    /// The portal's address, which identifies it.
     pub url: String,
-    /// Whether it gets its files on a stick. Nothing is known of such a portal.
+    /// Whether the portal gets its files on a USB drive. The centre knows nothing of such a portal's state.
     pub is_offline: bool,
-    /// At most one does.
+    /// Whether the portal accepts objections. At most one portal does.
     pub takes_objections: bool,
     /// Its program's version; null if it did not answer.
     pub version: Option<String>,
@@ -118,11 +122,11 @@ pub struct PortalRow {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PortalFile {
-    /// Such as `tet-1.3.portal`.
+    /// The file's name, such as `tet-1.3.portal`.
     pub name: String,
     /// The exam that it belongs to; null for the notices.
     pub exam: Option<String>,
-    /// The publication that it holds, if it holds one.
+    /// The number of the publication that the file contains. Null for other files.
     pub publication: Option<u32>,
     /// When its content last changed.
     pub revision: i64,
@@ -132,9 +136,9 @@ pub struct PortalFile {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PortalFileRow {
-    /// With the centre's revision, or with the portal's if the centre lacks the file.
+    /// The file, with the centre's revision, or with the portal's if the centre lacks the file.
     pub file: PortalFile,
-    /// How the portal's compares.
+    /// How the portal's copy compares with the centre's.
     pub state: PortalFileState,
 }
 
@@ -143,13 +147,14 @@ pub struct PortalFileRow {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum PortalFileState {
-    /// It has checked and installed it.
+    /// The portal has checked and installed the file.
     Held,
-    /// It lacks it or has an older one, and the centre is sending it.
+    /// The portal lacks the file or has an older revision, and the centre is sending it.
     Sending,
-    /// It refused the last one that was sent. `problems` says why.
+    /// The portal refused the last revision that was sent. `problems` gives the reason.
     Refused,
-    /// It has a newer one than the centre, or another publication of that number. That happens after the centre was restored.
+    /// The portal has a newer revision than the centre, or a different publication with the same number. That happens
+    /// after the centre was restored.
     Ahead,
 }
 
@@ -158,10 +163,12 @@ pub enum PortalFileState {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewTiming {
-    /// Null keeps the time that it has, and otherwise means now. A past time means now too.
+    /// When the publication goes live. Null keeps the time that is already set, or means now if none is set. A past
+    /// time means now too.
     #[serde(default)]
     pub live_at: Option<i64>,
-    /// The closing time for objections. Null keeps the one that it has, and otherwise means that it takes none.
+    /// The closing time for objections. Null keeps the time that is already set. If none is set, the publication
+    /// accepts no objections.
     #[serde(default)]
     pub objections_until: Option<i64>,
 }
@@ -172,9 +179,9 @@ pub struct NewTiming {
 pub struct Scheduled {
     /// When the portals begin to show it.
     pub live_at: i64,
-    /// Null if it takes no objections.
+    /// The closing time for objections. Null if the publication accepts none.
     pub objections_until: Option<i64>,
-    /// What may be a slip, in English.
+    /// Warnings about times that may be mistakes, in English.
     pub warnings: Vec<String>,
 }
 
@@ -182,17 +189,19 @@ pub struct Scheduled {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScheduledPublication {
-    /// From 1 within the exam.
+    /// The publication's number within the exam, from 1.
     pub number: u32,
-    /// A provisional key takes objections to questions, and any other to the result.
+    /// The publication's stage. A provisional key accepts objections to questions, and every other stage accepts
+    /// objections to the result.
     pub stage: Stage,
-    /// Null until an officer schedules it. No portal has it until then.
+    /// When the publication goes live. Null until an officer schedules it, and no portal has it until then.
     pub live_at: Option<i64>,
-    /// Null if it takes no objections. If a later publication went live before the closing time, it is that moment.
+    /// The closing time for objections, or null if the publication accepts none. If a later publication went live
+    /// before the closing time, this is when that happened.
     pub objections_until: Option<i64>,
-    /// How many are collected and not withdrawn.
+    /// The number of objections that are collected and not withdrawn.
     pub objections: u32,
-    /// How many of those have no answer yet.
+    /// How many of `objections` have no answer yet.
     pub unanswered: u32,
     /// How many of the objections concern one candidate's own sheet or result. Officers answer these candidate by candidate.
     #[serde(default)]
@@ -210,7 +219,8 @@ pub struct ScheduledPublication {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewNotice {
-    /// Plain text of up to 2,000 characters, by language: `mr`, `hi`, `en` or `ur`. Empty ones are left out, and one is enough.
+    /// The notice by language (`mr`, `hi`, `en` or `ur`), as plain text of up to 2,000 characters. Empty texts are
+    /// dropped, and one language is enough.
     pub text: BTreeMap<String, String>,
 }
 
@@ -220,6 +230,6 @@ pub struct NewNotice {
 pub struct PortalNoticeRow {
     /// When it was posted, which also identifies it.
     pub id: i64,
-    /// By the code of a language.
+    /// The notice's text, by language code.
     pub text: BTreeMap<String, String>,
 }

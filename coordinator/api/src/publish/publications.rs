@@ -12,15 +12,18 @@ operations! {
     Get "/api/v1/exams/{exam}/publications", Records,
     ListPublications { exam: String } => Vec<PublicationRow>;
 
-    /// Says what a publication would declare, how that differs from the one before, and what blocks it. Changes nothing.
+    /// Previews a publication: what it would declare, how that differs from the previous one, and what blocks it.
+    /// Changes nothing.
     Post "/api/v1/exams/{exam}/publications/preview", Manage [Shows("preview of a publication")],
     PreviewPublication { exam: String } with NewPublication => PublicationPreview;
 
-    /// Publishes. Both officers approve one root, each with a fresh code. If anything changes between them, the first must ask again.
+    /// Publishes an exam's key or result. Both officers approve the same root hash, each with a fresh code. If anything
+    /// changes between their approvals, the first must ask again.
     Post "/api/v1/exams/{exam}/publications", Officers,
     Publish { exam: String } with NewPublication => Decided;
 
-    /// Gives one file of the auditor's set. The sheets come from `ExportClosing`, for as many editions as the publication has.
+    /// Downloads one file of the auditor's set. The sheets come from `ExportClosing`, for as many editions as the
+    /// publication has.
     Get "/api/v1/exams/{exam}/publications/{number}/files/{file}", Records [Shows("file of a publication")],
     ExportPublication {
         exam: String,
@@ -29,17 +32,18 @@ operations! {
         file: String,
     } => Download as [TEXT];
 
-    /// Gives the file that proves one candidate's sheet, marks and status.
+    /// Downloads the file that proves one candidate's sheet, marks and status.
     Get "/api/v1/exams/{exam}/publications/{number}/candidates/{candidate}", Records [Shows("one candidate's file")],
     ExportCandidateFile { exam: String, number: u32, candidate: CandidateId } => Download as [TEXT];
 
-    /// Gives a restored centre a publication that it lacks, with its keys, rules and orders. Its closing and the publications before it
-    /// must be there. The body is a JSON object with the texts of four files: `proof`, `decisions`, `keys` and `marks`.
+    /// Recovers a publication that a restored centre lacks, with its keys, rules and orders. The centre must already
+    /// have its closing and the publications before it. The body is a JSON object with the texts of four files:
+    /// `proof`, `decisions`, `keys` and `marks`.
     Post "/api/v1/exams/{exam}/publications/take-back", Manage,
     TakeBackPublication { exam: String } with Upload => PublicationRow;
 }
 
-/// A publication as an officer asks for it.
+/// A request for a publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -66,11 +70,12 @@ pub struct PublicationPreview {
     pub note: String,
     /// The root that is approved, in hexadecimal; null until the first officer has asked.
     pub root: Option<String>,
-    /// Its `blockers` and `warnings` are those of this publication. A provisional key does not declare the counts.
+    /// The summary of the result, with this publication's `blockers` and `warnings`. A provisional key does not declare
+    /// the counts.
     pub summary: Summary,
     /// The newest publication that has results; null if there is none.
     pub compared_with: Option<u32>,
-    /// How the results differ from that one's.
+    /// How the results differ from those of the publication `compared_with`.
     pub difference: ResultDifference,
     /// Each exception, and each change of key, marks, rules or orders since the publication before, in English.
     pub changes: Vec<String>,
@@ -80,22 +85,22 @@ pub struct PublicationPreview {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PublicationRow {
-    /// From 1 within the exam.
+    /// The publication's number within the exam, from 1.
     pub number: u32,
     /// What it declares.
     pub stage: Stage,
     /// The board's words to the public.
     pub note: String,
-    /// The officers who approved it, or who took it back after a restore.
+    /// The officers who approved the publication, or who recovered it after a restore.
     pub by: String,
     /// When the first officer asked for it. Its manifest has this time.
     pub at: i64,
     /// The signed root, in hexadecimal.
     pub root: String,
-    /// How many editions of the sheets it rests on.
+    /// The number of editions of the answer sheets that the publication is based on.
     pub editions: u32,
     /// How many registrations it has.
     pub candidates: u32,
-    /// Empty for a provisional key.
+    /// The counts of the declared results. Empty for a provisional key.
     pub counts: Counts,
 }

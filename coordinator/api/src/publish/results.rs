@@ -1,5 +1,6 @@
-//! The result of a closed exam, and what officers decide about it. It is computed whenever it is asked for. `publication` asks for the
-//! result that a publication declared; without it, it is the one that would be declared now.
+//! The result of a closed exam, and what officers decide about it. The result is computed for each request. The
+//! parameter `publication` selects the result that a publication declared. The default is the result that would be
+//! declared now.
 
 mod adjustments;
 
@@ -16,7 +17,7 @@ use serde::{Deserialize, Serialize};
 pub use self::adjustments::{NamedInOrder, NewAdjustment, NewAnnulment, NewAward, NewEffect, OrderKind};
 use crate::{Decided, Download, operation::operations};
 
-/// The rows of one [`ListExamResults`].
+/// The maximum number of rows that one [`ListExamResults`] returns.
 pub const RESULTS_PAGE: usize = 100;
 
 /// The columns that an [`ExportExamResults`] begins with. One for each section follows, and then [`LAST_COLUMNS`].
@@ -24,7 +25,8 @@ pub const FIRST_COLUMNS: [&str; 8] = [
     "number", "name", "category", "total", "max", "needed", "status", "rank",
 ];
 
-/// `raw_total` and `raw_max` are the marks on the candidate's own paper. They differ from `total` and `max` only by equating and awards.
+/// The columns that follow the sections' columns. `raw_total` and `raw_max` are the marks on the candidate's own paper.
+/// They differ from `total` and `max` only by equating and awards.
 pub const LAST_COLUMNS: [&str; 9] = [
     "roll",
     "district",
@@ -41,11 +43,11 @@ pub const LAST_COLUMNS: [&str; 9] = [
 pub const EXTENDED_COLUMNS: [&str; 2] = ["venue", "awarded"];
 
 operations! {
-    /// Lists the rules that officers have set for an exam, the oldest first. The last count.
+    /// Lists the versions of an exam's rules, the oldest first. The last version is in force.
     Get "/api/v1/exams/{exam}/rules", Records,
     ListRules { exam: String } => Vec<RulesRow>;
 
-    /// Says what rules would do. Changes nothing.
+    /// Previews the effect of new rules. Changes nothing.
     Post "/api/v1/exams/{exam}/rules/preview", Manage [Shows("preview of rules")],
     PreviewRules { exam: String } with Rules => RulesPreview;
 
@@ -57,7 +59,7 @@ operations! {
     Get "/api/v1/exams/{exam}/orders", Records,
     ListOrders { exam: String } => Vec<OrderRow>;
 
-    /// Says whom an order would concern. Changes nothing.
+    /// Reports whom an order would concern. Changes nothing.
     Post "/api/v1/exams/{exam}/orders/preview", Manage [Shows("preview of an order")],
     PreviewOrder { exam: String } with NewOrder => OrderPreview;
 
@@ -65,7 +67,8 @@ operations! {
     Post "/api/v1/exams/{exam}/orders", Officers [Quotes],
     GiveOrder { exam: String } with NewOrder => Decided;
 
-    /// Says whom an annulment, an award or a revocation would name and, once the exam is closed, who gains and loses. Changes nothing.
+    /// Previews an annulment, an award or a revocation. It reports whom the order would name and, once the exam is
+    /// closed, who gains and loses. Changes nothing.
     Post "/api/v1/exams/{exam}/adjustments/preview", Manage [Shows("preview of an order")],
     PreviewAdjustment { exam: String } with NewAdjustment => AdjustmentPreview;
 
@@ -73,15 +76,17 @@ operations! {
     Post "/api/v1/exams/{exam}/adjustments", Officers [Quotes],
     GiveAdjustment { exam: String } with NewAdjustment => Decided;
 
-    /// Counts an exam's results by status, sitting, district, exam centre, category and medium, and says what blocks them.
+    /// Counts an exam's results by status, sitting, district, exam centre, category and medium, and reports what blocks
+    /// their publication.
     Get "/api/v1/exams/{exam}/summary", Records,
     SummariseExam { exam: String, publication: Option<u32> } => Summary;
 
-    /// Says how far a closed exam is on its way to certificates. Until the final result is published, it computes the result.
+    /// Reports a closed exam's progress towards certificates. Until the final result is published, it computes the
+    /// result.
     Get "/api/v1/exams/{exam}/result-progress", Records,
     GetResultProgress { exam: String } => ResultProgress;
 
-    /// Gives every registration's result, by number.
+    /// Exports every registration's result, by number.
     Get "/api/v1/exams/{exam}/results", Records [Shows("results of an exam")],
     ExportExamResults {
         exam: String,
@@ -90,14 +95,14 @@ operations! {
         extended: Option<bool>,
     } => Download as [CSV];
 
-    /// Gives 100 results by rank. Those without a declared rank come last, by number.
+    /// Lists up to 100 results by rank. Results without a declared rank come last, by number.
     Get "/api/v1/exams/{exam}/ranking", Records [Shows("ranking of an exam")],
     ListExamResults {
         exam: String,
         publication: Option<u32>,
-        /// Only those who have this one, such as `withheld`.
+        /// Lists only the results with this status, such as `withheld`.
         status: Option<String>,
-        /// How many to leave out at the beginning.
+        /// The number of results to skip.
         skip: Option<u32>,
     } => Vec<ExamResult>;
 
@@ -106,7 +111,7 @@ operations! {
     ExplainResult { exam: String, candidate: CandidateId, publication: Option<u32> } => Explanation;
 }
 
-/// Where a closed exam stands.
+/// A closed exam's progress towards its final result.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ResultProgress {
@@ -124,7 +129,8 @@ pub struct ResultProgress {
 }
 
 impl ResultProgress {
-    /// The publication that should get a time on the portals next. A later provisional key does not stand in for a result.
+    /// Returns the publication that should be scheduled on the portals next. An unscheduled final or revised result
+    /// comes first, because a later provisional key does not replace it.
     pub fn unscheduled(&self) -> Option<&super::portal::ScheduledPublication> {
         let result = self.publications.iter().rfind(|one| one.stage.is_final());
         result
@@ -164,27 +170,28 @@ pub enum ResultStep {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RulesRow {
-    /// All of them, and not only what changed.
+    /// The complete rules, not only what changed.
     pub rules: Rules,
     /// The officers who approved them.
     pub by: String,
-    /// When the second of them did.
+    /// When the second officer approved.
     pub at: i64,
 }
 
-/// What rules would do. Until the exam is closed it has only `before`, `after` and the warnings about categories.
+/// The effect that new rules would have. Until the exam is closed it has only `before`, `after` and the warnings about
+/// categories.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RulesPreview {
     /// The rules that count now, on one line in English.
     pub before: String,
-    /// The same for the new ones.
+    /// The new rules, on one line in English.
     pub after: String,
     /// Whether the exam is closed, so that there are marks to count.
     pub is_closed: bool,
     /// The result under the new rules.
     pub summary: Summary,
-    /// How it differs from the result under the present ones.
+    /// How the result under the new rules differs from the result under the current rules.
     pub difference: ResultDifference,
 }
 
@@ -192,26 +199,30 @@ pub struct RulesPreview {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ResultDifference {
-    /// The counts of the earlier one.
+    /// The counts of the earlier result.
     pub before: Counts,
-    /// How many qualify who did not.
+    /// The number of candidates who qualify now and did not before.
     pub now_qualified: u32,
-    /// How many did and do not.
+    /// The number of candidates who qualified before and no longer do.
     pub no_longer_qualified: u32,
-    /// How many have another status, those two groups included.
+    /// The number of candidates whose status changes, including `now_qualified` and `no_longer_qualified`.
     pub other_status: u32,
-    /// How many have other marks or another maximum.
+    /// The number of candidates whose marks or maximum change.
     pub other_marks: u32,
-    /// How many get other marks or another status although the change does not name them. Null if it names nobody, as new rules do.
+    /// The number of candidates whose marks or status change although the change does not name them. Null for a change
+    /// that names nobody, such as new rules.
     #[serde(default)]
     pub bystanders: Option<u32>,
-    /// How many certificates of the latest final or revised result it cancels or suspends, once it is published.
+    /// The number of certificates from the latest final or revised result that the change cancels or suspends, once it
+    /// is published.
     #[serde(default)]
     pub lost_certificates: u32,
-    /// How many of those certificates stay valid with other marks, and must be printed again.
+    /// The number of certificates from the latest final or revised result that stay valid with other marks, and must be
+    /// printed again.
     #[serde(default)]
     pub changed_certificates: u32,
-    /// The first 1,000 who have another status, bystanders first: those who no longer qualify, those who now do, and then the rest.
+    /// The first 1,000 candidates whose status changes. Bystanders come first. After that the order is: no longer
+    /// qualified, newly qualified, and then the rest.
     pub candidates: Vec<StatusChange>,
 }
 
@@ -221,35 +232,35 @@ pub struct ResultDifference {
 pub struct StatusChange {
     /// The number on the admit card.
     pub candidate: CandidateId,
-    /// As their sheet has it.
+    /// The name on the candidate's answer sheet.
     pub name: String,
     /// Whether the change names others, and not this candidate.
     #[serde(default)]
     pub is_bystander: bool,
-    /// Null if they had no sheet.
+    /// The status before the change. Null if the candidate had no sheet.
     pub from: Option<Status>,
-    /// What they have then.
+    /// The status after the change.
     pub to: Status,
-    /// Null without an attempt that counts.
+    /// The marks before the change. Null without an attempt that counts.
     pub marks_before: Option<OutOf>,
-    /// The same afterwards.
+    /// The marks after the change. Null without an attempt that counts.
     pub marks_after: Option<OutOf>,
 }
 
-/// An order as the first officer asks for it.
+/// A request for an order to withhold, disqualify or reinstate.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewOrder {
     /// What it does.
     pub kind: Hold,
-    /// By the numbers on their admit cards.
+    /// The candidates, by the numbers on their admit cards.
     #[serde(default)]
     pub candidates: BTreeSet<CandidateId>,
     /// Further candidates, by their application numbers.
     #[serde(default)]
     pub applications: BTreeSet<String>,
-    /// One line of at most 390 bytes. Each of the candidates, and the auditor, may read it.
+    /// The reason, as one line of at most 390 bytes. Each of the candidates, and the auditor, may read it.
     pub reason: String,
     /// The exams that also get this order, each as a request of its own. The preview offers them in `other_exams`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -262,19 +273,19 @@ pub struct NewOrder {
 pub struct OrderPreview {
     /// What it does.
     pub kind: Hold,
-    /// How many it names.
+    /// The number of candidates whom the order names.
     pub named: u32,
-    /// How many of them it changes nothing for, such as those who are withheld already.
+    /// The number of named candidates for whom nothing changes, such as those who are withheld already.
     pub unchanged: u32,
-    /// The others.
+    /// How the order would change the result.
     pub difference: ResultDifference,
     /// Everybody whose disqualification or removal it lifts.
     #[serde(default)]
     pub lifted: Vec<LiftedDisqualification>,
-    /// Every case of its candidates that it decides or leaves open, the gravest first.
+    /// Every case of the order's candidates that the order decides or leaves open, the gravest first.
     #[serde(default)]
     pub cases: Vec<OrderCase>,
-    /// Whether the exam is still open. `difference` is then empty, because marks would tell the key.
+    /// Whether the exam is still open. `difference` is then empty, because marks would reveal the answer key.
     #[serde(default)]
     pub is_open: bool,
     /// The first 1,000 whom the order names, while the exam is open.
@@ -293,15 +304,15 @@ pub struct AdjustmentPreview {
     pub what: String,
     /// How many candidates it concerns.
     pub named: u32,
-    /// The first 1,000 of them. The largest awards come first.
+    /// The first 1,000 candidates whom the order concerns. The largest awards come first.
     pub people: Vec<NamedInOrder>,
     /// What the officers should know before they approve, in English.
     pub warnings: Vec<String>,
-    /// Who gains and loses. It is null while the exam is open, because marks would tell the key.
+    /// Who gains and loses. It is null while the exam is open, because marks would reveal the answer key.
     pub difference: Option<ResultDifference>,
 }
 
-/// Somebody who is disqualified until a reinstatement.
+/// A candidate whose disqualification a reinstatement would lift.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct LiftedDisqualification {
@@ -317,13 +328,14 @@ pub struct LiftedDisqualification {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OrderCase {
-    /// The case's name, such as `7-2-5e1ca07b33d0`.
+    /// The case's id, such as `7-2-5e1ca07b33d0`.
     pub id: String,
     /// What the case is about.
     pub kind: crate::exam_day::cases::CaseKind,
-    /// The order's candidates in the case for whom this holds.
+    /// The candidates who are in both the order and the case, and to whom this entry applies.
     pub candidates: Vec<CandidateId>,
-    /// Whether the order decides the case for them, for as long as it stands. Otherwise the case is open afterwards.
+    /// Whether the order decides the case for these candidates, for as long as the order is in force. Otherwise the
+    /// case is open afterwards.
     pub is_decided: bool,
     /// Whether the case is open for any of them now.
     pub was_open: bool,
@@ -338,7 +350,7 @@ pub struct OrderRow {
     /// The number of an annulment, an award or a revocation. The other orders have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub number: Option<u32>,
-    /// A numbered order in English, such as `award of 1 mark`.
+    /// For a numbered order, its description in English, such as `award of 1 mark`.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub what: String,
     /// The marks that an award orders for each candidate.
@@ -346,35 +358,36 @@ pub struct OrderRow {
     pub marks: BTreeMap<CandidateId, Points>,
     /// Whom it named. A revocation has the candidates of the order that it ended.
     pub candidates: BTreeSet<CandidateId>,
-    /// For how many of them no later order has replaced or revoked it.
+    /// The number of the order's candidates for whom it is still in force, because no later order has replaced or
+    /// revoked it.
     pub standing: u32,
-    /// In the first officer's words.
+    /// The reason that the first officer gave.
     pub reason: String,
     /// The officers who approved it.
     pub by: String,
-    /// When the second of them did.
+    /// When the second officer approved.
     pub at: i64,
 }
 
 impl OrderRow {
-    /// The number that a revocation can name, if this is an annulment or an award that stands.
+    /// Returns the number that a revocation can name, if this is an annulment or an award that is still in force.
     pub fn revocable_number(&self) -> Option<u32> {
         self.number
             .filter(|_| self.kind != OrderKind::Revoke && self.standing > 0)
     }
 }
 
-/// One line of the list. The withheld, the disqualified and those without an attempt have no marks.
+/// One candidate's result. It has no marks if the candidate is withheld or disqualified, or has no attempt.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamResult {
     /// The number on the admit card.
     pub candidate: CandidateId,
-    /// As their sheet has it.
+    /// The name on the candidate's answer sheet.
     pub name: String,
     /// Their roll number, or else their application number.
     pub roll: String,
-    /// In the board's own words.
+    /// The candidate's category, in the board's own words.
     pub category: String,
     /// Whether they have a disability.
     pub disability: bool,
@@ -383,40 +396,41 @@ pub struct ExamResult {
     /// The exam centre at which they sat, or else were to sit; empty without a seat.
     #[serde(default)]
     pub venue: String,
-    /// The code of a language.
+    /// The language code of the candidate's medium.
     pub medium: String,
-    /// What is declared of everybody.
+    /// The candidate's status, which is declared for every candidate, with or without marks.
     pub status: Status,
-    /// What the pass mark and the rank go by: the equated marks, if their paper was equated, with any award.
+    /// The marks that decide passing and rank. They are the equated marks if the candidate's paper was equated, and
+    /// include any award.
     pub marks: Option<OutOf>,
     /// The part of `marks` that orders have awarded.
     #[serde(default)]
     pub awarded: Option<Points>,
     /// The marks on their own paper.
     pub raw_marks: Option<OutOf>,
-    /// That paper, such as `1v1`.
+    /// The version of the candidate's paper, such as `1v1`.
     pub paper: Option<String>,
     /// The least total that passes.
     pub needed: Option<Points>,
-    /// From 1.
+    /// The candidate's rank, from 1.
     pub rank: Option<u32>,
-    /// With seven places.
+    /// The candidate's percentile, with seven decimal places.
     pub percentile: Option<String>,
-    /// Those that they had, in the paper's order.
+    /// The marks in each section that the candidate had, in the paper's order.
     pub sections: Vec<SectionResult>,
     /// The reason of an order or a cancellation, or a minimum that was missed; otherwise empty.
     pub remark: String,
 }
 
-/// What one section brought.
+/// A candidate's marks in one section.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SectionResult {
-    /// As the paper has it.
+    /// The section's name in the paper.
     pub name: String,
-    /// Out of the candidate's own maximum there.
+    /// The marks, out of the candidate's own maximum in this section.
     pub marks: OutOf,
-    /// The minimum that they have missed.
+    /// The section's minimum, if the candidate missed it. Otherwise null.
     pub missed: Option<Points>,
 }
 
@@ -424,14 +438,15 @@ pub struct SectionResult {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Explanation {
-    /// As the list has it.
+    /// The result, in the same form as in the list of results.
     pub result: ExamResult,
-    /// Of the attempt that counts.
+    /// The sitting of the attempt that counts.
     pub sitting: Option<SittingId>,
     /// Exam centre, hall and seat, as the answer sheet has them; each may be empty.
     #[serde(default)]
     pub seat: [String; 3],
-    /// From the sheet to the status, one sentence each, in English. They have the marks of a withheld result too.
+    /// The steps from the answer sheet to the status, one English sentence each. They show the marks even if the result
+    /// is withheld.
     pub steps: Vec<String>,
     /// Each question that they had, by its number in the paper.
     pub questions: Vec<ExplainedQuestion>,
@@ -441,21 +456,21 @@ pub struct Explanation {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExplainedQuestion {
-    /// Its number in the paper, and not the place at which the candidate saw it.
+    /// The question's number in the paper, not the position at which the candidate saw it.
     pub item: ItemNo,
-    /// May be empty.
+    /// The name of the question's section; may be empty.
     pub section: String,
-    /// How it begins, in their medium if the paper has that.
+    /// The beginning of the question, in the candidate's medium if the paper has it.
     pub question: String,
     /// What they answered, in the question's words; empty for nothing.
     pub answer: String,
-    /// The same as it is stored. There are several where devices disagree and nobody has decided.
+    /// The candidate's response as it is stored. There are several if devices disagree and nobody has decided.
     pub response: Vec<protocol::response::Response>,
-    /// What is right for their medium, with its worth.
+    /// The correct answer for the candidate's medium, with its marks.
     pub key: String,
     /// `right`, `wrong`, `partial`, `omitted`, `dropped`, `bonus`, `review` or `unmarked`.
     pub verdict: String,
-    /// What it brought, rounded like a total.
+    /// The marks that the answer earned, rounded like a total.
     pub marks: Points,
     /// Each correction of its key since the closing, and what people decided about this answer, in English.
     pub notes: Vec<String>,

@@ -15,13 +15,13 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum OrderKind {
-    /// Keeps results back.
+    /// Withholds candidates' results.
     Withhold,
     /// Gives candidates no result.
     Disqualify,
     /// Ends a withholding or a disqualification.
     Reinstate,
-    /// Makes attempts count for nobody.
+    /// Annuls attempts, so that they no longer count for anybody's result.
     Annul,
     /// Adds marks to the named candidates' totals, after equating.
     Award,
@@ -29,14 +29,14 @@ pub enum OrderKind {
     Revoke,
 }
 
-/// An annulment, an award or a revocation as the first officer asks for it.
+/// A request for an annulment, an award or a revocation.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewAdjustment {
     /// What the order is to do.
     pub effect: NewEffect,
-    /// One line of at most 390 bytes. Each of the candidates, and the auditor, may read it.
+    /// The reason, as one line of at most 390 bytes. Each of the candidates, and the auditor, may read it.
     pub reason: String,
 }
 
@@ -45,7 +45,7 @@ pub struct NewAdjustment {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum NewEffect {
-    /// Makes attempts count for nobody.
+    /// Annuls attempts, so that they no longer count for anybody's result.
     Annul(NewAnnulment),
     /// Adds marks after equating.
     Award(NewAward),

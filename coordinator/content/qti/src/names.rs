@@ -1,18 +1,18 @@
-//! One set of names inside: QTI 3.0 writes `qti-response-if` and `base-type`, QTI 2.x `responseIf` and `baseType`. The
-//! tree is turned into the 2.x spelling once, at reading; nothing behind this file knows of two spellings.
+//! Normalises element and attribute names. QTI 3.0 writes `qti-response-if` and `base-type`, where QTI 2.x writes
+//! `responseIf` and `baseType`. The tree is converted to the 2.x spelling once, after parsing, so no other code deals
+//! with two spellings.
 
 use crate::xml::{Attribute, Element, Node};
 
-/// A tree in one spelling.
+/// An XML tree whose names are all in the QTI 2.x spelling.
 #[derive(Debug)]
 pub(crate) struct Normalised {
-    /// The root, all names in QTI 2.x spelling.
     pub(crate) root: Element,
-    /// Whether the file was written in QTI 3.0: some defaults differ.
+    /// Whether the file was written in QTI 3.0, in which some defaults differ.
     pub(crate) is_version_3: bool,
 }
 
-/// Turns 3.0 names into those of 2.x; a file of 2.x stays as it is.
+/// Converts QTI 3.0 names to their 2.x spelling. A 2.x file is unchanged.
 pub(crate) fn normalise(root: Element) -> Normalised {
     Normalised {
         is_version_3: root.name.starts_with(PREFIX),
@@ -22,7 +22,8 @@ pub(crate) fn normalise(root: Element) -> Normalised {
 
 const PREFIX: &str = "qti-";
 
-/// In place: a tree may be large. As deep as the reader allows.
+/// Renames `given` and its descendants without copying, because a tree may be large. The XML parser's depth limit
+/// bounds the recursion.
 fn element(mut given: Element) -> Element {
     if let Some(kebab) = given.name.strip_prefix(PREFIX) {
         given.name = element_name(kebab);
@@ -36,7 +37,7 @@ fn element(mut given: Element) -> Element {
     given
 }
 
-/// Names that 2.x does not write in plain camel case.
+/// Converts a kebab-case element name to its 2.x spelling, which is camel case with two exceptions.
 fn element_name(kebab: &str) -> String {
     match kebab {
         "duration-lt" => "durationLT".to_owned(),

@@ -1,11 +1,11 @@
-//! A plain decimal number of any length, compared exactly. Keys of numeric items and the candidates' responses to them
-//! are compared as these: up to 40 digits, more than a machine decimal holds, so nothing is ever rounded.
+//! A plain decimal number of any length, compared exactly. It is used for the keys of numeric items and the responses
+//! to them. These may have up to 40 digits, more than a `Decimal` can store, and are never rounded.
 
 use std::{cmp::Ordering, fmt, str::FromStr};
 
 use protocol::response::is_number;
 
-/// A decimal number in its one normal form: no leading zeros, no trailing zeros of the fraction, no minus before zero.
+/// A decimal number in canonical form: no leading zeros, no trailing zeros in the fraction, and no negative zero.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Number {
     negative: bool,
@@ -13,13 +13,13 @@ pub struct Number {
     fraction: String,
 }
 
-/// A text that is not a plain decimal number.
+/// The error for text that is not a plain decimal number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("not a plain decimal number; write digits with an optional minus and decimal point, e.g. -3.5")]
 pub struct NotANumber;
 
 impl Number {
-    /// By how much the size (without the sign) of this number is above or below another's.
+    /// Compares the absolute values of the two numbers.
     fn compare_size(&self, other: &Self) -> Ordering {
         // Without leading zeros the longer whole part is the greater one; fractions compare as text.
         (self.whole.len(), &self.whole, &self.fraction).cmp(&(
@@ -101,7 +101,7 @@ mod tests {
     proptest! {
         #[test]
         fn the_order_is_that_of_the_values(left in -2_000_000i64..2_000_000, right in -2_000_000i64..2_000_000) {
-            // Thousandths, written with a point.
+            // Format an integer number of thousandths as a decimal.
             let text = |value: i64| {
                 let sign = if value < 0 { "-" } else { "" };
                 format!("{sign}{}.{:03}", value.abs() / 1000, value.abs() % 1000)

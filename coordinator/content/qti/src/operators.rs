@@ -1,6 +1,6 @@
-//! QTI's operators: one file a family, in each the operators, how they are read, and what they give. An operator is a pure
-//! function of values. A NULL that makes the result NULL, a division by zero, a value of the wrong type: the result is
-//! NULL; nothing here fails or panics.
+//! QTI's operators. Each family has one file, which defines its operators, parses them and evaluates them. An operator
+//! is a pure function of values. A NULL operand that propagates, a division by zero and a value of the wrong type all
+//! yield NULL; nothing here fails or panics.
 
 mod comparison;
 mod containers;
@@ -23,47 +23,47 @@ pub use random::Generator;
 use super::{fault::Fault, mapping::Table, shape::Shape, value::Value};
 use crate::tag::Tag;
 
-/// Any operator, with what its attributes fix.
+/// A QTI operator, with the settings from its attributes.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Operator {
-    /// Sums, roundings, greatest and smallest.
+    /// Arithmetic, rounding, maximum and minimum.
     Numeric(numeric::Numeric),
     /// A `mathOperator`, such as a sine or a logarithm.
     Function(functions::Function),
     /// A `statsOperator`, such as a mean.
     Statistic(statistics::Statistic),
-    /// Greater, smaller, equal.
+    /// A comparison, such as greater, less or equal.
     Comparison(comparison::Comparison),
-    /// And, or, not.
+    /// A Boolean operator, such as and, or and not.
     Logic(logic::Logic),
-    /// Containers and records.
+    /// An operator on containers or records.
     Container(containers::Containing),
     /// An operator that compares or cuts texts.
     Text(text::Text),
-    /// Whether a point lies in a shape.
+    /// Tests whether a point is inside a shape.
     Inside(Shape),
     /// An operator that draws from the seeded generator.
     Random(random::Random),
-    /// A table in place.
+    /// A lookup in an inline table.
     Lookup(Table),
 }
 
-/// What a family made of an element.
+/// An operator element as parsed by its family.
 pub(crate) struct Reading<'a> {
     pub(crate) operator: Operator,
-    /// Attributes that hold a number or name a variable; they become the first operands.
+    /// Attributes that contain a number or a variable's name. They become the first operands.
     pub(crate) parameters: Vec<Parameter<'a>>,
-    /// How many expressions may stand inside.
+    /// The allowed number of child expressions.
     pub(crate) operands: RangeInclusive<usize>,
 }
 
-/// An attribute that holds a number or names a variable.
+/// An attribute that contains a number or a variable's name.
 pub(crate) struct Parameter<'a> {
     pub(crate) attribute: &'static str,
     pub(crate) text: &'a str,
 }
 
-/// As many operands as a container may have members.
+/// The maximum number of operands of a variadic operator, equal to the maximum size of a container.
 const ANY: usize = super::value::MEMBERS_MAX;
 
 impl<'a> Reading<'a> {
@@ -84,12 +84,12 @@ impl<'a> Reading<'a> {
     }
 }
 
-/// `match`, for the templates.
+/// Returns the `match` operator.
 pub(crate) fn matches() -> Operator {
     Operator::Comparison(comparison::Comparison::Match)
 }
 
-/// `patternMatch` whose pattern is the second operand.
+/// Returns a `patternMatch` operator that takes its pattern from the second operand.
 pub(crate) fn pattern(case_sensitive: bool) -> Operator {
     Operator::Text(text::Text::Pattern {
         pattern: None,
@@ -97,17 +97,17 @@ pub(crate) fn pattern(case_sensitive: bool) -> Operator {
     })
 }
 
-/// `isNull`, for the templates.
+/// Returns the `isNull` operator.
 pub(crate) fn is_null() -> Operator {
     Operator::Logic(logic::Logic::IsNull)
 }
 
-/// A record of fields with these names.
+/// Returns an operator that builds a record with the fields `names`.
 pub(crate) fn record(names: Vec<String>) -> Operator {
     Operator::Container(containers::Containing::Record(names))
 }
 
-/// The operator that an element is; `None` if no family knows it.
+/// Parses `tag` as an operator. Returns `None` if no family recognises it.
 pub(crate) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
     type Family = for<'a> fn(Tag<'a>) -> Result<Option<Reading<'a>>, Fault>;
     const FAMILIES: [Family; 9] = [
@@ -130,7 +130,8 @@ pub(crate) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
 }
 
 impl Operator {
-    /// What it costs beside its operands, in steps: a pattern is compiled each time, and slow on long texts.
+    /// Returns the operator's cost in steps, excluding its operands. A pattern costs more, because it is compiled each
+    /// time and is slow on long texts.
     pub(crate) fn cost(&self, values: &[Value]) -> usize {
         const PATTERN: usize = 500;
         const PATTERN_BYTES_A_STEP: usize = 16;
@@ -144,12 +145,12 @@ impl Operator {
         }
     }
 
-    /// Whether it adds up.
+    /// Returns whether this is the `sum` operator.
     pub(crate) fn is_sum(&self) -> bool {
         matches!(self, Self::Numeric(numeric::Numeric::Sum))
     }
 
-    /// The operator's value on these.
+    /// Applies the operator to the operands `values`.
     pub(crate) fn apply(&self, values: &[Value], generator: &mut Generator) -> Value {
         match self {
             Self::Numeric(operator) => operator.apply(values),

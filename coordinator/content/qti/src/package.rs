@@ -1,4 +1,4 @@
-//! QTI packages: a zip, a folder that was zipped, or one item become a paper. The import calls [`assemble`].
+//! Converts a QTI package (a zip, a zipped folder, or a single item) into a paper. The import calls [`assemble`].
 
 mod assemble;
 mod manifest;

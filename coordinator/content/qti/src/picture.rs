@@ -1,27 +1,27 @@
-//! Pictures that questions bring with them, as a paper holds them. The kind is told by the first bytes alone, and the name
-//! in the paper says nothing of the file's: `answer-b.png` would say too much.
+//! Converts a question's picture into the form that a paper stores. The format is detected from the first bytes alone.
+//! The name in the paper is unrelated to the file name, because a name such as `answer-b.png` would reveal too much.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use protocol::{hash::Hash, paper::Picture};
 
-/// Bytes of one picture.
+/// The maximum size of one picture.
 pub const PICTURE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-/// Hex digits of a picture's name.
+/// The number of hexadecimal hash digits in a picture's name.
 const NAME_DIGITS: usize = 16;
 
-/// Why bytes are no picture of a paper.
+/// Why a file cannot be used as a picture in a paper.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotAPicture {
-    /// More than [`PICTURE_BYTES_MAX`] bytes; holds the length.
+    /// The file is larger than [`PICTURE_BYTES_MAX`]. Contains its size.
     #[error("has {0} bytes, at most {PICTURE_BYTES_MAX} are taken; make it smaller")]
     TooLarge(usize),
-    /// Of another kind.
+    /// The file is not PNG, JPEG, GIF or WebP.
     #[error("is neither PNG, JPEG, GIF nor WebP; save it as one of these")]
     Kind,
 }
 
-/// The picture and its name in the paper: the same for the same bytes.
+/// Returns the picture's name in the paper, which is derived from the hash of `bytes`, and its encoded form.
 pub fn picture(bytes: &[u8]) -> Result<(String, Picture), NotAPicture> {
     if bytes.len() > PICTURE_BYTES_MAX {
         return Err(NotAPicture::TooLarge(bytes.len()));

@@ -1,6 +1,6 @@
-//! An item's or a test's rules in compiled form: names resolved, types known, nothing left to look up in XML. Made once at
-//! import ([`super::compile`]), kept beside the answer key, run for each attempt ([`super::evaluate`]). It holds correct
-//! responses: it never leaves the coordinators.
+//! The compiled rules of an item or a test: names are resolved and types are known, so the XML is no longer needed. A
+//! program is made once at import ([`super::compile`]), stored with the answer key, and run for each attempt
+//! ([`super::evaluate`]). It contains correct responses, so it never leaves the coordinators.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,39 +12,39 @@ use super::{
     value::{BaseType, Cardinality, Value},
 };
 
-/// Variables of one program.
+/// The maximum number of variables in one program.
 pub const VARIABLES_MAX: usize = 1000;
-/// Expressions and rules of one program.
+/// The maximum number of expressions and rules in one program.
 pub const NODES_MAX: usize = 20_000;
-/// Expressions within each other.
+/// The maximum nesting depth of expressions.
 pub const EXPRESSION_DEPTH_MAX: usize = 24;
-/// Conditions within each other.
+/// The maximum nesting depth of conditions.
 pub const RULE_DEPTH_MAX: usize = 10;
 
-/// Which variable of the program.
+/// An index into [`Program::variables`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct VariableId(pub u16);
 
-/// Everything that decides what a response is worth.
+/// The compiled variables and rules that score an item or a test.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Program {
     /// The item's or test's identifier.
     pub identifier: String,
-    /// Its title; may be empty.
+    /// The item's or test's title; may be empty.
     pub title: String,
     /// All declared variables, indexed by [`VariableId`].
     pub variables: Vec<Variable>,
-    /// Run before the candidate sees the item.
+    /// The template processing, which runs before the candidate sees the item.
     pub template_rules: Vec<Rule>,
-    /// Run on the candidate's responses.
+    /// The response processing, which runs on the candidate's responses.
     pub response_rules: Vec<Rule>,
-    /// Run after them; in a test on the outcomes of its items.
+    /// The outcome processing, which runs after the response rules or, in a test, on the outcomes of its items.
     pub outcome_rules: Vec<Rule>,
     /// Modal feedback, or a test's feedback.
     pub feedback: Vec<Feedback>,
-    /// A test's items in their order; empty for an item.
+    /// A test's items in document order; empty for an item.
     pub items: Vec<ItemReference>,
-    /// Read, but not as QTI says it; a person should look.
+    /// Remarks on non-standard or suspicious constructs, for a person to review.
     pub remarks: Vec<Remark>,
 }
 
@@ -53,19 +53,19 @@ pub struct Program {
 pub struct Variable {
     /// The name under which the file declares it.
     pub identifier: String,
-    /// Whose it is.
+    /// Whether this is a response, outcome or template variable.
     pub role: Role,
-    /// How many values it holds.
+    /// Whether the variable contains one value, a container or a record.
     pub cardinality: Cardinality,
-    /// Their type; `None` for a record.
+    /// The type of its values; `None` for a record.
     pub base: Option<BaseType>,
-    /// What it holds before anything happened.
+    /// The variable's initial value.
     pub default: Value,
-    /// The correct response.
+    /// The correct response; NULL if none is declared.
     pub correct: Value,
-    /// What a response is worth by value.
+    /// The table that `mapResponse` consults.
     pub mapping: Option<Mapping>,
-    /// What a response is worth by place.
+    /// The table that `mapResponsePoint` consults.
     pub areas: Option<AreaMapping>,
     /// The table that `lookupOutcomeValue` consults.
     pub table: Option<Table>,
@@ -75,14 +75,14 @@ pub struct Variable {
     pub normal_minimum: Option<Real>,
 }
 
-/// Who gives a variable its value.
+/// The kind of a variable, which determines what sets its value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
-    /// The candidate sets it by answering.
+    /// The candidate sets the variable by answering.
     Response,
-    /// Response or outcome processing sets it.
+    /// Response or outcome processing sets the variable.
     Outcome,
-    /// The template rules.
+    /// Template processing sets the variable.
     Template,
 }
 
@@ -90,74 +90,75 @@ pub enum Role {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Rule {
-    /// Gives a variable a value.
+    /// Assigns a value to a variable.
     Set(VariableId, Expression),
-    /// Gives a response variable another correct response.
+    /// Replaces the correct response of a response variable.
     SetCorrect(VariableId, Expression),
-    /// Gives a variable another default and that value.
+    /// Replaces a variable's default and, except for a template variable, also its current value.
     SetDefault(VariableId, Expression),
-    /// Gives a variable its default again.
+    /// Resets a variable to its default.
     Reset(VariableId),
-    /// Gives an outcome what its table says of a value.
+    /// Looks a value up in an outcome's table, and assigns the result to that outcome.
     Lookup(VariableId, Expression),
-    /// The first branch whose condition holds.
+    /// Runs the first branch whose condition is true.
     Choose(Vec<Branch>),
-    /// Begins the template rules again unless it holds.
+    /// Restarts template processing unless the expression is true.
     Constraint(Expression),
-    /// Ends the processing.
+    /// Ends the current processing phase.
     Exit,
 }
 
-/// A condition (`None`: always) and what happens then.
+/// A condition and the rules that run if it is true. `None` is the `else` branch.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Branch(pub Option<Expression>, pub Vec<Rule>);
 
-/// Something that has a value.
+/// A compiled QTI expression.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Expression {
-    /// Always the same.
+    /// A constant.
     Literal(Value),
-    /// What a variable holds now.
+    /// The current value of a variable.
     Variable(VariableId),
-    /// Its correct response.
+    /// The correct response of a variable.
     Correct(VariableId),
     /// The default value that the variable's declaration gives.
     Default(VariableId),
-    /// What a response is worth by its mapping.
+    /// The score of a response by its variable's mapping.
     MapResponse(VariableId),
-    /// What a response is worth by its areas.
+    /// The score of a response by its variable's area mapping.
     MapResponsePoint(VariableId),
-    /// An operator on the values of these.
+    /// An operator applied to its operands.
     Apply(Operator, Vec<Expression>),
-    /// The first says how often the others are evaluated; all values in one ordered container.
+    /// Evaluates the list of expressions as many times as the first expression says, and collects all values in one
+    /// ordered container.
     Repeat(Box<Expression>, Vec<Expression>),
-    /// Something of a test's items.
+    /// A query on a test's items.
     Test(TestQuery),
 }
 
-/// Feedback that is shown if an outcome holds its identifier (or does not).
+/// Feedback that is shown or hidden depending on whether an outcome contains its identifier.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Feedback {
-    /// The outcome that decides.
+    /// The outcome that controls the feedback.
     pub outcome: VariableId,
-    /// What it must hold.
+    /// The identifier that is looked for in the outcome.
     pub identifier: String,
-    /// `false`: shown unless it holds that.
+    /// `true` to show the feedback if the outcome contains the identifier; `false` to show it if not.
     pub show: bool,
 }
 
-/// Something that was read otherwise than QTI says.
+/// A warning about a file that was accepted, such as a construct that is not standard QTI.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Remark {
-    /// The line in the file; 0 where it was seen while running.
+    /// The line in the file; 0 for something noticed during evaluation.
     pub line: u32,
-    /// How it was read instead, as a sentence for the importer's report.
+    /// The warning, as a sentence for the importer's report.
     pub text: String,
 }
 
 impl Program {
-    /// The variable of this name.
+    /// Finds the variable called `identifier`.
     pub fn find(&self, identifier: &str) -> Option<(VariableId, &Variable)> {
         let index = self
             .variables
@@ -166,7 +167,7 @@ impl Program {
         Some((VariableId(u16::try_from(index).ok()?), &self.variables[index]))
     }
 
-    /// The variable with this number; `None` only in a program that was not made here.
+    /// Returns the variable with this id. `None` is possible only in a program that the compiler did not produce.
     pub fn variable(&self, id: VariableId) -> Option<&Variable> {
         self.variables.get(usize::from(id.0))
     }

@@ -1,30 +1,30 @@
-//! QTI's float. QTI means a double; marks want decimals. So a number that is written with up to 20 digits is a decimal
-//! and stays one through sums, differences, products, roundings and divisions that come out even: 0.1 + 0.2 is 0.3. What
-//! no decimal holds exactly (thirds, roots, sines, very large numbers) is a double from then on. There is no infinity and
-//! no not-a-number: where QTI would have one, the value is NULL.
+//! QTI's `float`. QTI specifies a double, but marks need exact decimals. A number written with up to 20 digits is
+//! therefore a decimal, and stays one through sums, differences, products, rounding and exact divisions: 0.1 + 0.2 is
+//! 0.3. A value that no decimal represents exactly (thirds, roots, sines, very large numbers) is a double from then on.
+//! There is no infinity and no NaN: where QTI would have one, the value is NULL.
 
 use std::{cmp::Ordering, fmt, str::FromStr};
 
 use rust_decimal::{Decimal, RoundingStrategy, prelude::ToPrimitive};
 
-/// A number with a fraction.
+/// A real number: an exact decimal where possible, and otherwise a double.
 #[derive(Debug, Clone, Copy)]
 pub enum Real {
     /// An exact decimal, without binary rounding.
     Decimal(Decimal),
-    /// The nearest double; finite.
+    /// The nearest double, which is always finite.
     Double(Double),
 }
 
-/// A double that is neither infinite nor not-a-number; only [`Real::from_f64`] makes one.
+/// A double that is neither infinite nor NaN. Create one with [`Real::from_f64`].
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Double(f64);
 
-/// Digits that a number may be written with to be held as a decimal: products of two of them still fit the 28 digits of
-/// a decimal in most files, and where one does not, it becomes a double.
+/// The maximum number of digits for a number to be parsed as a decimal. In most files, products of such numbers still
+/// fit the 28 digits of a `Decimal`; a product that does not becomes a double.
 const DECIMAL_DIGITS: usize = 20;
 
-/// A text that is not a number.
+/// The error for text that is not a valid [`Real`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("not a number; write digits with an optional minus, decimal point and exponent")]
 pub struct NotReal;
@@ -33,26 +33,27 @@ impl Real {
     /// Zero, as an exact decimal.
     pub const ZERO: Self = Self::Decimal(Decimal::ZERO);
 
-    /// This double; `None` if it is infinite or not a number.
+    /// Wraps a double. Returns `None` if it is infinite or NaN.
     pub fn from_f64(value: f64) -> Option<Self> {
         value.is_finite().then_some(Self::Double(Double(value)))
     }
 
-    /// The nearest double.
+    /// Returns the nearest double.
     pub fn to_f64(self) -> f64 {
         match self {
-            // By its text: the nearest double, which a division of mantissa by power of ten is not always.
+            // Parsing the text yields the nearest double, which dividing the mantissa by a power of ten does not
+            // always.
             Self::Decimal(value) => value.to_string().parse().unwrap_or_default(),
             Self::Double(Double(value)) => value,
         }
     }
 
-    /// As an integer, if it is whole and fits.
+    /// Returns the value as an `i64`, if it is whole and fits.
     pub fn to_integer(self) -> Option<i64> {
         match self {
             Self::Decimal(value) => value.is_integer().then(|| value.to_i64()).flatten(),
             Self::Double(Double(value)) => {
-                // 2^53: beyond it a double no longer tells whole numbers apart.
+                // Beyond 2^53, a double cannot represent every integer.
                 let is_whole = value.fract() == 0.0 && value.abs() <= 9_007_199_254_740_992.0;
                 is_whole.then_some(value as i64)
             }
@@ -91,7 +92,7 @@ impl Real {
         Self::from_f64(self.to_f64() * other.to_f64())
     }
 
-    /// `None` for a division by zero.
+    /// Divides by `other`. Returns `None` for a division by zero.
     pub(crate) fn divide(self, other: Self) -> Option<Self> {
         if let (Self::Decimal(left), Self::Decimal(right)) = (self, other)
             && let Some(quotient) = left.checked_div(right)
@@ -123,12 +124,12 @@ impl Real {
         self.whole(Decimal::trunc, f64::trunc)
     }
 
-    /// The nearest whole number; a half goes up (6.5 to 7, -6.5 to -6), as QTI's `round` says.
+    /// Rounds to the nearest integer, with halves rounded up (6.5 to 7, -6.5 to -6), as QTI's `round` specifies.
     pub(crate) fn round(self) -> Option<Self> {
         self.add(Self::Decimal(Decimal::new(5, 1)))?.floor()
     }
 
-    /// Rounded to decimal places or significant figures, a half away from zero: as people round what they read.
+    /// Rounds to `figures` decimal places or significant figures, with halves away from zero, as people round by hand.
     pub(crate) fn round_to(self, figures: u32, significant: bool) -> Option<Self> {
         let rule = RoundingStrategy::MidpointAwayFromZero;
         let Some(value) = self.to_decimal() else {
@@ -142,7 +143,7 @@ impl Real {
         Some(Self::Decimal(rounded.normalize()))
     }
 
-    /// The decimal that a double is shown as.
+    /// Converts to a decimal. A double is converted through its shortest text form.
     pub(crate) fn to_decimal(self) -> Option<Decimal> {
         match self {
             Self::Decimal(value) => Some(value),
@@ -157,7 +158,7 @@ impl Real {
         }
     }
 
-    /// A number as people write it: digits, a point, an exponent.
+    /// Parses a number with an optional sign, decimal point and exponent.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
         let digits = text.bytes().filter(u8::is_ascii_digit).count();
@@ -174,7 +175,7 @@ impl Real {
         match decimal
             .filter(|value: &Decimal| digits <= DECIMAL_DIGITS && value.scale() <= DECIMAL_DIGITS as u32)
         {
-            // The form without an exponent must be one that `f64` reads too: no second sign, no second point.
+            // A number without an exponent must also be valid for `f64`, which rules out a second sign or point.
             Some(value) if is_scientific || text.parse::<f64>().is_ok() => Some(Self::Decimal(value)),
             _ => text.parse().ok().and_then(Self::from_f64),
         }

@@ -1,5 +1,5 @@
-//! What a candidate gave, typed as the item declares it. Texts that are not of the declared type, and empty ones, are NULL:
-//! a word where a number is asked for is no answer, and no reason to fail.
+//! A candidate's responses, converted to the types that the item declares. Empty texts and texts of the wrong type
+//! become NULL: a word where a number is expected counts as no answer, not as an error.
 
 use std::collections::BTreeMap;
 
@@ -12,26 +12,27 @@ use super::{
     value::{BaseType, Cardinality, MEMBERS_MAX, Scalar, Value},
 };
 
-/// Responses by the names of their variables. A variable that is absent keeps its default; one that is NULL was emptied.
+/// Responses keyed by variable name. An absent variable keeps its default, whereas an explicit NULL clears it.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Responses {
     values: BTreeMap<String, Value>,
 }
 
 impl Responses {
-    /// Nothing was given.
+    /// Creates an empty set of responses.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds a response.
+    /// Sets the response for the variable `identifier`.
     #[must_use]
     pub fn with(mut self, identifier: &str, value: Value) -> Self {
         self.values.insert(identifier.to_owned(), value);
         self
     }
 
-    /// Reads responses as JSON has them: texts, numbers, truths, `null`, and lists of these.
+    /// Converts JSON responses (strings, numbers, Booleans, `null`, and arrays of these) to the types that `program`
+    /// declares.
     pub fn from_json(program: &Program, given: &serde_json::Map<String, Json>) -> Self {
         let declared = program
             .variables
@@ -55,7 +56,7 @@ fn read(variable: &Variable, json: &Json) -> Value {
     match variable.cardinality {
         Cardinality::Record => record(json),
         Cardinality::Single => match json {
-            // One value in a list is that value.
+            // An array with one element counts as that element.
             Json::Array(members) if members.len() == 1 => scalar(variable.base, &members[0]),
             other => scalar(variable.base, other),
         }
@@ -87,7 +88,7 @@ fn scalar(base: Option<BaseType>, json: &Json) -> Option<Scalar> {
     }
 }
 
-/// Fields as an object gives them, or those that QTI derives from a number typed as text.
+/// Builds a record from a JSON object's fields, or from the fields that QTI derives from a typed number.
 fn record(json: &Json) -> Value {
     match json {
         Json::Object(given) => {
@@ -111,7 +112,7 @@ fn record(json: &Json) -> Value {
     }
 }
 
-/// The fields of a number as it was typed: its value, digits, decimal places, significant figures, exponent.
+/// Builds QTI's record for a typed number: its value, digits, decimal places, significant figures and exponent.
 fn typed_number(text: &str) -> Value {
     let text = text.trim();
     if text.is_empty() || text.len() > literal::TEXT_CHARS_MAX {
@@ -139,7 +140,7 @@ fn typed_number(text: &str) -> Value {
     }
     let all = format!("{left}{right}");
     let significant = all.trim_start_matches('0');
-    // Zeros at the end of a whole number say nothing of its precision.
+    // Trailing zeros of a whole number are not significant.
     let significant = if right.is_empty() {
         significant.trim_end_matches('0')
     } else {

@@ -1,4 +1,4 @@
-//! Shapes in an image, and whether a point lies in them. Borders belong to the shape.
+//! Shapes in an image, and point-in-shape tests. A point on the border is inside.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,25 +9,25 @@ use crate::{
     value::{Scalar, Value},
 };
 
-/// Corners of one polygon.
+/// The maximum number of corners of a polygon.
 const CORNERS_MAX: usize = 500;
 
-/// A region of an image, in its own coordinates.
+/// A region of an image, in the image's coordinates.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Shape {
-    /// The whole image: every point lies in it.
+    /// The whole image, which contains every point.
     Default,
-    /// Left, top, right, bottom.
+    /// A rectangle: left, top, right, bottom.
     Rect([Real; 4]),
-    /// Centre x, centre y, radius.
+    /// A circle: centre x, centre y, radius.
     Circle([Real; 3]),
-    /// Centre x, centre y, radius across, radius down.
+    /// An ellipse: centre x, centre y, horizontal radius, vertical radius.
     Ellipse([Real; 4]),
-    /// Corners in their order.
+    /// A polygon: its corners in order.
     Poly(Vec<(Real, Real)>),
 }
 
-/// The shape that the attributes of an element describe.
+/// Parses the `shape` and `coords` attributes of `tag`.
 pub(crate) fn of(tag: Tag<'_>) -> Result<Shape, Fault> {
     let shape = tag.required("shape")?;
     let coordinates = tag.attribute("coords").unwrap_or_default();
@@ -36,7 +36,8 @@ pub(crate) fn of(tag: Tag<'_>) -> Result<Shape, Fault> {
 }
 
 impl Shape {
-    /// The shape of this name with these coordinates.
+    /// Parses a QTI shape name and its coordinates. Returns `None` if the name is unknown or the coordinates do not fit
+    /// it.
     pub fn read(name: &str, coordinates: &str) -> Option<Self> {
         let numbers: Vec<Real> = coordinates
             .split([',', ' '])
@@ -58,7 +59,7 @@ impl Shape {
         }
     }
 
-    /// Its corners; four for a shape without.
+    /// Returns the number of corners, as a measure of cost. Shapes other than polygons count as four.
     pub(crate) fn corners(&self) -> usize {
         match self {
             Self::Poly(corners) => corners.len(),
@@ -66,7 +67,7 @@ impl Shape {
         }
     }
 
-    /// Whether the point lies in it.
+    /// Returns whether the point is inside the shape or on its border.
     pub fn holds(&self, x: Real, y: Real) -> bool {
         match self {
             Self::Default => true,
@@ -85,7 +86,7 @@ impl Shape {
         }
     }
 
-    /// Of one point: whether it lies in it; of several: whether any does.
+    /// Evaluates the `inside` operator: whether the point, or any point of a container, is in the shape.
     pub(super) fn apply(&self, values: &[Value]) -> Value {
         let Some(value) = values.first().filter(|value| !value.is_null()) else {
             return Value::Null;
@@ -101,7 +102,7 @@ impl Shape {
     }
 }
 
-/// (dx·b)² + (dy·a)² ≤ (a·b)²: exact for decimals, since nothing is divided.
+/// Tests (dx·b)² + (dy·a)² ≤ (a·b)² for the radii a and b. This is exact for decimals, since nothing is divided.
 fn in_ellipse(centre: (Real, Real), radii: (Real, Real), point: (Real, Real)) -> Option<bool> {
     let square = |value: Real| value.multiply(value);
     let across = square(point.0.subtract(centre.0)?.multiply(radii.1)?)?;
@@ -115,7 +116,8 @@ fn in_polygon(corners: &[(Real, Real)], point: (Real, Real)) -> bool {
     let ends = corners.iter().cycle().skip(1);
     let mut inside = false;
     for ((from_x, from_y), (to_x, to_y)) in corners.iter().zip(ends) {
-        // Twice the area of the triangle with the point: zero on the line through the side.
+        // Twice the signed area of the triangle formed by this side and the point. It is zero if the three points are
+        // collinear.
         let turn = (to_x - from_x) * (y - from_y) - (to_y - from_y) * (x - from_x);
         let within = x >= from_x.min(*to_x)
             && x <= from_x.max(*to_x)

@@ -1,4 +1,4 @@
-//! An element and its attributes, read with faults that name element, attribute and line.
+//! Typed access to an element's attributes, with faults that name the element, the attribute and the line.
 
 use crate::{
     fault::{Fault, Problem, excerpt},
@@ -7,7 +7,7 @@ use crate::{
     xml::Element,
 };
 
-/// An element that is being read.
+/// A wrapper around an [`Element`] that parses its attributes.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Tag<'a>(pub(crate) &'a Element);
 
@@ -58,7 +58,7 @@ impl<'a> Tag<'a> {
         }
     }
 
-    /// The value of one of these names; of the default where the attribute is absent.
+    /// Looks the attribute's text up in `names`. An absent attribute yields `default`, or a fault if there is none.
     pub(crate) fn one_of<T: Copy>(
         self,
         attribute: &'static str,

@@ -1,4 +1,5 @@
-//! What a test's outcome processing asks of its items: their outcomes, how many are right, how much could be had.
+//! The queries that a test's outcome processing makes on its items: their outcomes, the number of correct items, and
+//! the maximum possible score.
 
 use std::collections::BTreeMap;
 
@@ -11,91 +12,91 @@ use super::{
     value::{BaseType, Scalar, Value},
 };
 
-/// An item of a test.
+/// A test's reference to one of its items.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct ItemReference {
-    /// Its name in the test.
+    /// The item's identifier in the test.
     pub identifier: String,
-    /// The file, as the test names it.
+    /// The item's file, as the test references it.
     pub href: String,
-    /// The test part and the sections that it stands in, outermost first.
+    /// The identifiers of the enclosing test part and sections, outermost first.
     pub within: Vec<String>,
-    /// What it is about.
+    /// The item's categories, by which queries can select it.
     pub categories: Vec<String>,
-    /// Factors by name.
+    /// The item's weights, keyed by identifier.
     pub weights: BTreeMap<String, Real>,
 }
 
-/// What a test's rules see of one item.
+/// The result of one item, as a test's rules see it.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct ItemResult {
-    /// The item's name in the test.
+    /// The item's identifier in the test.
     pub identifier: String,
     /// The item's outcome variables, by identifier.
     pub values: BTreeMap<String, Value>,
-    /// `normalMaximum` of its outcomes, where declared.
+    /// The `normalMaximum` of each outcome that declares one.
     pub maxima: BTreeMap<String, Real>,
-    /// `normalMinimum` of its outcomes, where declared.
+    /// The `normalMinimum` of each outcome that declares one.
     pub minima: BTreeMap<String, Real>,
-    /// As in [`Outcomes`].
+    /// Whether the item was answered correctly, as in [`Outcomes`].
     pub is_correct: bool,
-    /// As in [`Outcomes`].
+    /// Whether the item was answered at all, as in [`Outcomes`].
     pub responded: bool,
-    /// Whether the candidate saw it.
+    /// Whether the item was shown to the candidate.
     pub presented: bool,
 }
 
-/// A question about a test's items.
+/// A query on the results of a test's items.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TestQuery {
-    /// One outcome of each item, in one container.
+    /// Collects the named outcome of each selected item in one container, optionally filtered by base type.
     Variables(Subset, String, Option<BaseType>),
-    /// The sum of what an outcome can be at most.
+    /// The sum of the named outcome's `normalMaximum` over the selected items.
     Maximum(Subset, String),
-    /// The sum of what an outcome can be at least.
+    /// The sum of the named outcome's `normalMinimum` over the selected items.
     Minimum(Subset, String),
-    /// How many items.
+    /// The number of selected items that meet a condition.
     Count(Subset, Counted),
     /// One outcome of one item.
     Item {
-        /// The item's name in the test.
+        /// The item's identifier in the test.
         item: String,
         /// The identifier of the outcome within the item.
         variable: String,
-        /// The name of a weight.
+        /// The identifier of a weight by which the value is multiplied.
         weight: Option<String>,
     },
 }
 
-/// Which items a query is about.
+/// Selects the items that a query covers.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Subset {
-    /// Those within this section or part.
+    /// If set, only items within this section or test part are selected.
     pub section: Option<String>,
-    /// Those with one of these categories; all if there is none.
+    /// If not empty, only items with one of these categories are selected.
     pub include: Vec<String>,
-    /// But none with one of these.
+    /// Items with any of these categories are excluded.
     pub exclude: Vec<String>,
-    /// The weight by which values are multiplied.
+    /// The identifier of a weight by which values are multiplied.
     pub weight: Option<String>,
 }
 
-/// What is counted.
+/// Which items a [`TestQuery::Count`] counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Counted {
     /// Items that were answered correctly.
     Correct,
-    /// Answered, but not right.
+    /// Items that were answered, but not correctly.
     Incorrect,
     /// Items that were shown to the candidate.
     Presented,
     /// Items that have a response, right or not.
     Responded,
-    /// In the test.
+    /// All selected items.
     Selected,
 }
 
-/// The query that an element is; `None` if it is none.
+/// Parses `tag` as a test query. Returns `None` for any other element.
 pub(super) fn read(tag: Tag<'_>) -> Result<Option<TestQuery>, Fault> {
     let subset = subset(tag);
     let query = match tag.name() {
@@ -115,7 +116,7 @@ pub(super) fn read(tag: Tag<'_>) -> Result<Option<TestQuery>, Fault> {
     Ok(Some(query))
 }
 
-/// The query for a `variable` whose identifier has the form `ITEM.OUTCOME`.
+/// Builds the query for a `variable` element whose identifier has the form `ITEM.OUTCOME`.
 pub(super) fn item_variable(tag: Tag<'_>, item: &str, variable: &str) -> TestQuery {
     TestQuery::Item {
         item: item.to_owned(),
@@ -152,7 +153,7 @@ impl Subset {
     }
 }
 
-/// A weight that the item does not have is one.
+/// Multiplies `value` by the item's named weight. A missing weight counts as 1.
 fn weigh(weight: Option<&str>, item: &ItemReference, value: Real) -> Option<Real> {
     match weight.and_then(|name| item.weights.get(name)) {
         Some(weight) => value.multiply(*weight),
@@ -161,7 +162,7 @@ fn weigh(weight: Option<&str>, item: &ItemReference, value: Real) -> Option<Real
 }
 
 impl TestQuery {
-    /// The answer for these items and what came of them (in the same order).
+    /// Evaluates the query. `results` must be in the same order as `items`.
     pub(super) fn answer(&self, items: &[ItemReference], results: &[ItemResult]) -> Value {
         let of = |subset: &Subset| -> Vec<(&ItemReference, &ItemResult)> {
             items
@@ -225,7 +226,7 @@ fn is_of(scalar: &Scalar, base: BaseType) -> bool {
     }
 }
 
-/// NULL if an item does not say its bound.
+/// Sums the weighted `bound` of each item. The result is NULL if any item does not declare that bound.
 fn extreme(
     of: &[(&ItemReference, &ItemResult)],
     bound: impl Fn(&ItemResult) -> Option<&Real>,

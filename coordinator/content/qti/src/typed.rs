@@ -1,8 +1,8 @@
-//! What somebody typed, in the form in which it is compared with what a key accepts: **what looks the same is the same**,
-//! whatever keyboard made it. One rule for every kind of question; `papers::scoring` and [`crate`] use it.
+//! Normalises typed text for comparison with a key: **what looks the same is the same**, whatever keyboard produced it.
+//! The same rule applies to every kind of question; `papers::scoring` and [`crate`] use it.
 //!
-//! Keyboards and programs write one word in several ways: a vowel sign in two pieces, a joiner more or less, curly quotes,
-//! digits of another script. Words that look different stay different, and capitals are the caller's to judge.
+//! Keyboards and programs encode one word in several ways: a vowel sign in two pieces, with or without a joiner, curly
+//! quotes, digits of another script. Words that look different stay different. Case is left to the caller.
 
 use unicode_normalization::{UnicodeNormalization as _, char::decompose_compatible};
 
@@ -11,14 +11,14 @@ const EYELASH_RA: char = 'ऱ';
 const VIRAMA: char = '\u{94d}';
 const JOINER: char = '\u{200d}';
 
-/// Where the ten digits of each script begin.
+/// The code point of the digit zero in each script. The other nine digits follow it.
 const ZEROS: [u32; 35] = [
     0x660, 0x6f0, 0x7c0, 0x966, 0x9e6, 0xa66, 0xae6, 0xb66, 0xbe6, 0xc66, 0xce6, 0xd66, 0xde6, 0xe50, 0xed0,
     0xf20, 0x1040, 0x1090, 0x17e0, 0x1810, 0x1946, 0x19d0, 0x1a80, 0x1a90, 0x1b50, 0x1bb0, 0x1c40, 0x1c50,
     0xa620, 0xa8d0, 0xa900, 0xa9d0, 0xa9f0, 0xaa50, 0xabf0,
 ];
 
-/// The text as it is compared; empty where nothing was typed that can be seen.
+/// Normalises `text` for comparison. The result is empty if the text has nothing visible.
 pub fn comparable(text: &str) -> String {
     let text = if text.is_ascii() && !text.contains('`') {
         text.to_owned()
@@ -28,7 +28,7 @@ pub fn comparable(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// A number with ASCII digits and separators, and without the direction marks around it; everything else stays.
+/// Converts a number's digits and separators to ASCII, and removes direction marks. All other characters are kept.
 pub fn plain_number(text: &str) -> String {
     text.chars()
         .filter(|character| !is_direction_mark(*character))
@@ -46,12 +46,13 @@ fn ascii_in_number(character: char) -> char {
     }
 }
 
-/// Without what cannot be seen, and with one character for those that look alike in every script.
+/// Removes invisible characters, and maps look-alike characters of every script to one form.
 fn plain(text: &str) -> String {
-    // With a joiner after it, this is how older keyboards write the र of दऱ्या; without, दर्या is another word.
+    // Older keyboards write the र of दऱ्या as ra, virama and joiner. Convert it before joiners are removed, because
+    // दर्या is a different word.
     let older: String = [RA, VIRAMA, JOINER].iter().collect();
     let text = text.replace(&older, &String::from_iter([EYELASH_RA, VIRAMA]));
-    // Bengali's khanda ta, from before it had a code of its own.
+    // The old encoding of Bengali khanda ta, from before it had its own code point.
     let text = text.replace("\u{9a4}\u{9cd}\u{200d}", "\u{9ce}");
     let mut plain = String::with_capacity(text.len());
     for character in text.chars().filter(|character| !is_invisible(*character)) {
@@ -59,7 +60,7 @@ fn plain(text: &str) -> String {
             '‘' | '’' | '‚' | '‛' | '′' | '´' | '`' => plain.push('\''),
             '“' | '”' | '„' | '‟' | '″' => plain.push('"'),
             '‐' | '‑' | '‒' | '–' | '—' | '―' | '−' => plain.push('-'),
-            // 10² is not 102, and 1½ not 11/2.
+            // Do not decompose these: 10² is not 102, and 1½ is not 11/2.
             _ if is_raised_or_fraction(character) => plain.push(character),
             _ => decompose_compatible(character, |part| plain.extend(arabic(ascii_in_number(part)))),
         }
@@ -67,8 +68,9 @@ fn plain(text: &str) -> String {
     plain.nfc().collect()
 }
 
-/// One code for the letters that Arabic, Urdu and Sindhi keyboards type differently; `None` for what a writer may leave out. Sindhi's
-/// swash kaf (U+06AA), and Urdu's yeh barree (U+06D2) and heh doachashmee (U+06BE), are letters of their own.
+/// Unifies the letters that Arabic, Urdu and Sindhi keyboards encode differently. Returns `None` for optional marks,
+/// which are dropped. Sindhi's swash kaf (U+06AA), and Urdu's yeh barree (U+06D2) and heh doachashmee (U+06BE), are
+/// distinct letters and are kept.
 fn arabic(character: char) -> Option<char> {
     Some(match character {
         // Tatweel and vowel marks. Madda and hamza (U+0653 to U+0655) are part of the spelling.
@@ -86,7 +88,8 @@ fn arabic(character: char) -> Option<char> {
     })
 }
 
-/// Joiners, direction marks, soft hyphens: keyboards and word processors add or leave them out, and nobody sees them.
+/// Returns whether `character` is invisible, like joiners, direction marks and soft hyphens, which keyboards and word
+/// processors add or omit freely.
 fn is_invisible(character: char) -> bool {
     is_direction_mark(character)
         || matches!(character, '\u{ad}' | '\u{34f}' | '\u{200b}'..='\u{200d}' | '\u{2060}'..='\u{2065}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}')
@@ -100,7 +103,7 @@ fn is_raised_or_fraction(character: char) -> bool {
     matches!(character, '²' | '³' | '¹' | '¼'..='¾' | '\u{2070}'..='\u{207f}' | '\u{2150}'..='\u{215f}' | '\u{2189}')
 }
 
-/// A digit of any script as an ASCII digit.
+/// Converts a digit of any script to its ASCII digit. Returns `None` for other characters.
 pub fn digit(character: char) -> Option<char> {
     if character.is_ascii() {
         return character.is_ascii_digit().then_some(character);
@@ -110,14 +113,15 @@ pub fn digit(character: char) -> Option<char> {
     char::from_digit(code - zero, 10)
 }
 
-/// Vowels and vowel signs that were typed in pieces, as one. What stands in two pieces here is what Unicode says not to write.
+/// Composes vowels and vowel signs that were typed in pieces. These are the sequences that Unicode says not to use.
 fn whole_letters(text: &str) -> String {
     let mut whole = String::with_capacity(text.len());
     text.chars().for_each(|character| add(&mut whole, character));
     whole
 }
 
-/// Adds a character to what is whole already. What two pieces make may join what stands before them.
+/// Appends `character` to the composed text `whole`. A newly composed character may in turn combine with the one before
+/// it.
 fn add(whole: &mut String, character: char) {
     let before = whole.chars().next_back();
     match before.and_then(|before| joined(before, character)) {
@@ -134,7 +138,7 @@ fn add(whole: &mut String, character: char) {
     }
 }
 
-/// The sign that looks like a colon in this letter's script.
+/// Returns the visarga, which looks like a colon, of the script that `letter` belongs to.
 fn visarga_after(letter: char) -> Option<char> {
     match letter {
         '\u{900}'..='\u{963}' => Some('\u{903}'),
@@ -146,7 +150,7 @@ fn visarga_after(letter: char) -> Option<char> {
     }
 }
 
-/// What two characters after one another look like, where that is another.
+/// Returns the standard spelling that the sequence `first`, `second` looks like, if there is one.
 fn joined(first: char, second: char) -> Option<&'static str> {
     Some(match (first, second) {
         ('अ', 'ा') => "आ",
@@ -160,7 +164,7 @@ fn joined(first: char, second: char) -> Option<&'static str> {
         ('ा', 'ॅ') | ('ॅ', 'ा') => "ॉ",
         ('ा', 'े') | ('े', 'ा') => "ो",
         ('ा', 'ै') | ('ै', 'ा') => "ौ",
-        // A crescent with a dot over it, as one sign and as two.
+        // A crescent with a dot above can be typed as one sign (candrabindu) or as two.
         ('ॅ', 'ं') => "ँ",
         ('ॉ', 'ं') => "ाँ",
         ('ॲ', 'ं') => "अँ",

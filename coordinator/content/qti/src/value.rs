@@ -1,5 +1,5 @@
-//! What a QTI variable holds: a typed value, a container of them, a record, or NULL. An empty container is NULL and an
-//! empty text is NULL, as QTI says; so there is one way to be nothing.
+//! The values of QTI variables: a typed scalar, a container, a record, or NULL. As QTI specifies, an empty container
+//! and an empty text are both NULL, so "no value" has a single representation.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -9,7 +9,7 @@ pub use super::base_type::{BaseType, Cardinality};
 use super::real::Real;
 use crate::typed::comparable;
 
-/// Values in one container.
+/// The maximum number of values in one container.
 pub const MEMBERS_MAX: usize = 1000;
 
 /// A single value of one of QTI's base types.
@@ -27,11 +27,11 @@ pub enum Scalar {
     Identifier(String),
     /// A URI, kept as text.
     Uri(String),
-    /// Two identifiers, either first.
+    /// An unordered pair of identifiers.
     Pair(String, String),
     /// Two identifiers, source first.
     DirectedPair(String, String),
-    /// A place in an image, in its own coordinates.
+    /// A point, in the coordinates of its image.
     Point(Real, Real),
     /// A length of time, in seconds.
     Duration(Real),
@@ -39,7 +39,7 @@ pub enum Scalar {
     File(String),
 }
 
-/// What a variable holds or an expression gives.
+/// The value of a variable or an expression.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub enum Value {
     /// QTI's NULL: no value, which is also what an empty container is.
@@ -53,15 +53,15 @@ pub enum Value {
     Record(BTreeMap<String, Scalar>),
 }
 
-/// Several values; never empty.
+/// A non-empty container of values.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Container {
-    /// Whether their order means something.
+    /// Whether the order of the members is significant.
     pub ordered: bool,
     /// At least one value; duplicates are allowed.
     pub members: Vec<Scalar>,
-    /// Whether a NULL was among what it was made of. QTI's `multiple` leaves NULLs out, and its `statsOperator` wants to
-    /// know of them.
+    /// Whether any operand that the container was built from was NULL. QTI's `multiple` drops NULLs, but
+    /// `statsOperator` must know about them.
     pub had_null: bool,
 }
 
@@ -72,7 +72,7 @@ impl PartialEq for Container {
 }
 
 impl Value {
-    /// A container, or NULL if it would be empty.
+    /// Creates a container, or NULL if `members` is empty.
     pub fn many(ordered: bool, members: Vec<Scalar>) -> Self {
         if members.is_empty() {
             return Self::Null;
@@ -84,22 +84,22 @@ impl Value {
         })
     }
 
-    /// A single value of base type `boolean`.
+    /// Creates a single value of base type `boolean`.
     pub fn boolean(value: bool) -> Self {
         Self::One(Scalar::Boolean(value))
     }
 
-    /// A whole number.
+    /// Creates a single value of base type `integer`.
     pub fn integer(value: i64) -> Self {
         Self::One(Scalar::Integer(value))
     }
 
-    /// A number, or NULL if there is none.
+    /// Creates a single value of base type `float`, or NULL for `None`.
     pub fn float(value: Option<Real>) -> Self {
         value.map_or(Self::Null, |value| Self::One(Scalar::Float(value)))
     }
 
-    /// Text, or NULL if it is empty.
+    /// Creates a single value of base type `string`, or NULL if `value` is empty.
     pub fn text(value: &str) -> Self {
         if value.is_empty() {
             return Self::Null;
@@ -107,12 +107,12 @@ impl Value {
         Self::One(Scalar::String(value.to_owned()))
     }
 
-    /// Whether there is nothing.
+    /// Returns whether the value is NULL.
     pub fn is_null(&self) -> bool {
         matches!(self, Self::Null)
     }
 
-    /// The values in it, of whatever cardinality; fields of a record are not among them.
+    /// Returns the scalars of a single value or a container. Empty for NULL and for a record.
     pub fn members(&self) -> &[Scalar] {
         match self {
             Self::Null | Self::Record(_) => &[],
@@ -121,7 +121,7 @@ impl Value {
         }
     }
 
-    /// How many values there are.
+    /// Returns the number of members, or of fields in a record.
     pub fn size(&self) -> usize {
         match self {
             Self::Record(fields) => fields.len(),
@@ -129,7 +129,7 @@ impl Value {
         }
     }
 
-    /// The one value.
+    /// Returns the scalar if this is a single value.
     pub fn one(&self) -> Option<&Scalar> {
         match self {
             Self::One(scalar) => Some(scalar),
@@ -137,12 +137,12 @@ impl Value {
         }
     }
 
-    /// The one number.
+    /// Returns the number if this is a single integer or float.
     pub fn number(&self) -> Option<Real> {
         self.one()?.number()
     }
 
-    /// The one whole number.
+    /// Returns the integer if this is a single whole number, of either numeric type.
     pub fn whole(&self) -> Option<i64> {
         match self.one()? {
             Scalar::Integer(value) => Some(*value),
@@ -151,13 +151,13 @@ impl Value {
         }
     }
 
-    /// The one text.
+    /// Returns the text if this is a single string, identifier, URI or file name.
     pub fn as_text(&self) -> Option<&str> {
         self.one()?.as_text()
     }
 
-    /// What a condition makes of it; `None` for NULL. QTI wants a boolean; authors also write numbers (true unless zero)
-    /// and other values (true unless NULL), and so do the engines that their files were made for.
+    /// Returns the value as a condition, or `None` for NULL. QTI requires a Boolean, but authors also use numbers (true
+    /// unless zero) and other values (always true), which the engines that they write for accept.
     pub fn truth(&self) -> Option<bool> {
         match self {
             Self::Null => None,
@@ -169,7 +169,7 @@ impl Value {
 }
 
 impl Scalar {
-    /// A number, whole or not.
+    /// Returns the value of an integer or a float.
     pub fn number(&self) -> Option<Real> {
         match self {
             Self::Integer(value) => Some(Real::from(*value)),
@@ -178,7 +178,7 @@ impl Scalar {
         }
     }
 
-    /// Text of any kind: also an identifier, an address, a file's name.
+    /// Returns the text of a string, identifier, URI or file name.
     pub fn as_text(&self) -> Option<&str> {
         match self {
             Self::String(text) | Self::Identifier(text) | Self::Uri(text) | Self::File(text) => Some(text),
@@ -186,8 +186,8 @@ impl Scalar {
         }
     }
 
-    /// Whether both mean the same: 1 and 1.0 do, `A B` and `B A` do as pairs but not as directed pairs, texts that look the
-    /// same do.
+    /// Compares by meaning: 1 equals 1.0, `A B` equals `B A` as a pair but not as a directed pair, and strings that
+    /// look the same are equal.
     pub fn same(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::String(left), Self::String(right)) => {

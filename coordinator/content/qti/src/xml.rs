@@ -1,6 +1,6 @@
-//! A bounded XML reader: bytes become a small tree of elements that keeps names, attributes, text, order and lines. The
-//! importers of QTI and Moodle XML call it. It never opens a file or an address, knows no entities but XML's five,
-//! the numeric ones and its caller's, and never panics on any bytes.
+//! A bounded XML parser. It builds a small tree of elements that keeps names, attributes, text, order and line numbers.
+//! The importers of QTI and Moodle XML call it. It never opens a file or URL, resolves only XML's five entities,
+//! numeric references and the caller's entities, and never panics on any input.
 //!
 //! ```ignore
 //! let root = crate::xml::parse(bytes)?;
@@ -24,27 +24,27 @@ pub use limits::Limits;
 pub use reader::{parse, parse_with_entities, parse_within};
 pub use root_name::{qti_name, root_name};
 
-/// One element with everything in it.
+/// An XML element with its attributes and content.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Element {
     /// The name without its prefix.
     pub name: String,
-    /// The namespace's address; `None` outside any namespace.
+    /// The namespace's URI; `None` outside any namespace.
     pub namespace: Option<Arc<str>>,
-    /// As written, without namespace declarations; each full name stands once.
+    /// The attributes in document order, without namespace declarations. Their full names are unique.
     pub attributes: Vec<Attribute>,
-    /// Texts and elements in their order; neighbouring pieces of text are one.
+    /// The texts and elements in document order. Adjacent pieces of text are merged.
     pub children: Vec<Node>,
-    /// The line on which its tag begins, from 1.
+    /// The line on which the start tag begins, counted from 1.
     pub line: u32,
 }
 
-/// What stands inside an element. Comments and processing instructions are left out.
+/// A child of an element. Comments and processing instructions are dropped.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Node {
     /// A child element, with all that it contains.
     Element(Element),
-    /// Text, entities and CDATA resolved, white space kept.
+    /// Text, with entities and CDATA resolved and white space kept.
     Text(String),
 }
 
@@ -53,18 +53,18 @@ pub enum Node {
 pub struct Attribute {
     /// The name as written, with its prefix (`xml:lang`).
     pub name: String,
-    /// The value, entities resolved, line ends and tabs as spaces.
+    /// The value, with entities resolved, and line ends and tabs replaced by spaces.
     pub value: String,
 }
 
 impl Element {
-    /// The value of the attribute with this full name.
+    /// Returns the value of the attribute with this full name.
     pub fn attribute(&self, name: &str) -> Option<&str> {
         let attribute = self.attributes.iter().find(|attribute| attribute.name == name)?;
         Some(&attribute.value)
     }
 
-    /// The elements directly inside.
+    /// Returns the direct child elements.
     pub fn elements(&self) -> impl Iterator<Item = &Element> {
         self.children.iter().filter_map(|node| match node {
             Node::Element(element) => Some(element),
@@ -72,24 +72,24 @@ impl Element {
         })
     }
 
-    /// The elements of this name directly inside.
+    /// Returns the direct child elements called `name`.
     pub fn elements_named<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a Element> {
         self.elements().filter(move |element| element.name == name)
     }
 
-    /// The first element of this name directly inside.
+    /// Returns the first direct child element called `name`.
     pub fn first(&self, name: &str) -> Option<&Element> {
         self.elements().find(|element| element.name == name)
     }
 
-    /// All text inside, also that of inner elements, in its order.
+    /// Returns the concatenated text of the element and all its descendants.
     pub fn text(&self) -> String {
         let mut text = String::new();
         self.collect_text(&mut text);
         text
     }
 
-    /// Whether there is text other than white space directly inside.
+    /// Returns whether a direct child is text other than white space.
     pub fn has_own_text(&self) -> bool {
         self.children
             .iter()

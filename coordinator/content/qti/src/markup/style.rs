@@ -1,4 +1,5 @@
-//! Declarations of CSS, by an allow-list: each one becomes emphasis, or is known to be layout, or is a loss.
+//! Interprets CSS declarations by an allow-list: each one becomes emphasis, is known to be mere layout, or is reported
+//! as a [`Loss`].
 
 use std::collections::BTreeMap;
 
@@ -9,11 +10,11 @@ use super::{
 };
 use crate::{fault::excerpt, xml::Element};
 
-/// The numbering of a list whose items have bullets or nothing before them.
+/// The numbering style of a list whose items have bullets or no markers.
 pub(super) const NO_NUMBERS: &str = "";
 
-/// Properties that only say where things stand and how large they are, or how they behave on a screen or a printer. An entry stands
-/// for its longhands too: `margin` for `margin-top`.
+/// Properties that affect only position, size, or behaviour on a screen or printer. An entry also covers its longhands:
+/// `margin` covers `margin-top`.
 const LAYOUT: &str = "margin padding width height min max line-height line-break letter-spacing word text-align text-indent \
     text-justify text-autospace text-rendering text-wrap text-size-adjust text-shadow text-overflow text-kashida text-kashida-space \
     text-decoration-color text-decoration-thickness text-decoration-skip text-underline-offset text-underline-position tab-stops tab-size \
@@ -24,26 +25,26 @@ const LAYOUT: &str = "margin padding width height min max line-height line-break
     text-stroke transition animation scroll scrollbar object aspect-ratio align justify gap row-gap column flex-wrap flex-grow \
     flex-shrink flex-basis color-scheme forced-color-adjust print-color-adjust touch-action language so-language nbsp-mode zoom";
 
-/// Values that leave a property as it would be without them.
+/// Values that are treated as leaving a property unchanged.
 const NEUTRAL: [&str; 7] = ["", "initial", "inherit", "unset", "revert", "normal", "auto"];
 
-/// What the declarations of one element amount to.
+/// The combined effect of the CSS declarations on one element.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Style {
     pub(super) is_hidden: bool,
-    /// The elements that say the same (`b`, `i`, `u`, `s`, `sup`, `sub`), and whether each is switched on or off.
+    /// The emphasis as equivalent elements (`b`, `i`, `u`, `s`, `sup`, `sub`), each explicitly switched on or off.
     pub(super) emphasis: BTreeMap<&'static str, bool>,
-    /// The `type` of a list.
+    /// The numbering style of a list, as its HTML `type`.
     pub(super) numbering: Option<&'static str>,
     pub(super) direction: Option<&'static str>,
     pub(super) text: TextStyle,
-    /// The loss of `top` or `bottom`, which move an element only together with `position`.
+    /// The pending loss for a `top` or `bottom` declaration. These move an element only together with `position`.
     offset: Option<Loss>,
     is_positioned: bool,
     has_no_border: bool,
 }
 
-/// The loss of one declaration.
+/// Builds the [`Loss`] for an unsupported declaration on `element`.
 pub(super) fn loss(element: &Element, property: &str, value: &str) -> Loss {
     Loss::Style {
         element: excerpt(&element.name),
@@ -52,7 +53,7 @@ pub(super) fn loss(element: &Element, property: &str, value: &str) -> Loss {
 }
 
 impl Style {
-    /// The style of an element that has no declarations.
+    /// Returns the style of `element` before any declarations, inheriting the text style `outer`.
     pub(super) fn within(outer: &TextStyle, element: &Element) -> Self {
         let mut text = outer.clone();
         if element.name == "pre" {
@@ -64,15 +65,15 @@ impl Style {
         }
     }
 
-    /// Adds declarations as a `style` attribute has them.
+    /// Applies `declarations`, written as in a `style` attribute.
     pub(super) fn declare_all(&mut self, element: &Element, declarations: &str) -> Result<(), Loss> {
         let declarations = without_comments(declarations);
-        // Browsers pass over what has no colon too.
+        // Skip anything without a colon, as browsers do.
         let mut pairs = declarations.split(';').filter_map(|one| one.split_once(':'));
         pairs.try_for_each(|(property, value)| self.declare(element, property, value))
     }
 
-    /// Adds one declaration.
+    /// Applies one declaration. Fails if it is not understood, or adds emphasis to a formula.
     pub(super) fn declare(&mut self, element: &Element, property: &str, value: &str) -> Result<(), Loss> {
         let written = value.split('!').next().unwrap_or_default().trim();
         let (property, value) = (property.trim().to_ascii_lowercase(), written.to_ascii_lowercase());
@@ -98,7 +99,8 @@ impl Style {
         }
     }
 
-    // Each of the next four says whether it understood the value, or `None` for a property that is not its own.
+    // `of_font`, `of_lines`, `of_place` and `of_text` each return whether they understood the value, or `None` for a
+    // property that they do not handle.
 
     fn of_font(&mut self, declaration: &Declaration<'_>) -> Option<bool> {
         let is_bold =
@@ -132,7 +134,7 @@ impl Style {
         Some(true)
     }
 
-    /// Lines over, under and through a text.
+    /// Handles text decorations and borders: lines over, under and through a text.
     fn of_lines(&mut self, declaration: &Declaration<'_>) -> Option<bool> {
         let has = |word: &str| declaration.words().any(|one| one == word);
         match declaration.property {
@@ -165,7 +167,7 @@ impl Style {
         }
     }
 
-    /// Whether and where something is drawn.
+    /// Handles visibility and position.
     fn of_place(&mut self, declaration: &Declaration<'_>) -> Option<bool> {
         let kind = Kind::of(declaration.element);
         let is_script = matches!(declaration.element.name.as_str(), "sup" | "sub");
@@ -173,7 +175,7 @@ impl Style {
             ("display", "none") | ("mso-hide", "all" | "screen") => self.is_hidden = true,
             ("display", value) => {
                 self.is_hidden = false;
-                // Spans that stand above each other are how fractions are drawn.
+                // Stacked spans are a common way to draw fractions, so an inline element must stay inline.
                 let stays_in_line = matches!(value, "inline" | "inline-block" | "contents");
                 return Some(kind != Kind::Inline || stays_in_line || NEUTRAL.contains(&value));
             }
@@ -193,7 +195,7 @@ impl Style {
                 }
             }
             ("position", "relative") => self.is_positioned = true,
-            // Viewers of PDF stretch each line to its width.
+            // PDF viewers use `scaleX` to stretch each line to its width, which is harmless.
             ("transform", value) if value.starts_with("scalex(") => return Some(!value.contains(['-', ' '])),
             ("float", value) => return Some(kind != Kind::Inline || value == "none"),
             ("opacity", value) => return Some(!is_zero(value)),
@@ -206,7 +208,7 @@ impl Style {
         Some(true)
     }
 
-    /// Colours, capitals, spaces, the direction of writing, the marks of lists.
+    /// Handles colours, letter case, white space, writing direction and list markers.
     fn of_text(&mut self, declaration: &Declaration<'_>) -> Option<bool> {
         match (declaration.property, declaration.value) {
             ("color", "inherit" | "unset") | ("text-transform", "capitalize") => {}
@@ -242,7 +244,7 @@ impl Style {
         Some(true)
     }
 
-    /// Takes a word of `list-style`; `false` for a numbering that HTML has no `type` for.
+    /// Applies one word of a `list-style` value. Returns `false` for a numbering style that has no HTML `type`.
     fn count_by(&mut self, word: &str) -> bool {
         self.numbering = match word {
             "decimal" | "decimal-leading-zero" => Some("1"),
@@ -269,17 +271,18 @@ impl Style {
     }
 }
 
-/// A property and its value in small letters, on an element.
+/// One CSS declaration on an element, with its property and value in lower case.
 struct Declaration<'a> {
     element: &'a Element,
     property: &'a str,
     value: &'a str,
-    /// The value with its capitals.
+    /// The value in its original case.
     written: &'a str,
 }
 
 impl Declaration<'_> {
-    /// The words of the value, without what stands in brackets: the zeros of `rgb(0 0 0)` are no widths.
+    /// Returns the words of the value, without anything in brackets, so that the zeros of `rgb(0 0 0)` are not taken
+    /// for widths.
     fn words(&self) -> impl Iterator<Item = &str> {
         let outside = self.value.split(')').filter_map(|piece| piece.split('(').next());
         outside.flat_map(str::split_whitespace)
@@ -290,7 +293,8 @@ impl Declaration<'_> {
             let rest = self.property.strip_prefix(entry);
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
         };
-        // No browser reads the properties of Word and other editors, and a variable does nothing until a declaration uses it.
+        // Browsers ignore the private properties of Word and other editors, and a CSS variable has no effect until a
+        // declaration uses it.
         let is_private = self.property.starts_with("mso-") || self.property.starts_with('-');
         let does_nothing = self.value == "none" || NEUTRAL.contains(&self.value);
         is_private || does_nothing || LAYOUT.split(' ').any(is_entry)
@@ -301,13 +305,13 @@ impl Declaration<'_> {
     }
 }
 
-/// Whether a value is the number 0, with or without a unit.
+/// Returns whether `value` is the number 0, with or without a unit.
 fn is_zero(value: &str) -> bool {
     let number = value.trim_end_matches(|c: char| c.is_ascii_alphabetic() || c == '%');
     number.contains('0') && number.chars().all(|c| matches!(c, '0' | '.' | '-'))
 }
 
-/// The two parts of the shorthand `font`: what stands before the size, and the families after it.
+/// Splits the `font` shorthand into the part before the size and the font families after it.
 fn split_font(value: &str) -> (&str, &str) {
     let is_size = |word: &str| {
         let word = word.split('/').next().unwrap_or_default();
@@ -319,13 +323,13 @@ fn split_font(value: &str) -> (&str, &str) {
     let Some((before, after)) = size.and_then(|size| value.split_once(size)) else {
         return (value, "");
     };
-    // The height of a line may follow: `14px / 20px Arial`.
+    // A line height may follow the size: `14px / 20px Arial`.
     let height = after.trim_start().strip_prefix('/').map(str::trim_start);
     let family = height.map_or(after, |height| height.split_once(' ').unwrap_or_default().1);
     (before, family)
 }
 
-/// CSS without its comments.
+/// Removes the comments from `css`.
 pub(super) fn without_comments(css: &str) -> String {
     let mut kept = String::with_capacity(css.len());
     let mut rest = css;

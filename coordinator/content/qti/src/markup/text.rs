@@ -1,4 +1,4 @@
-//! The part of a style that text inherits, and what it does to the characters.
+//! The inherited part of a style, and its effect on the characters of a text.
 
 use super::{
     Loss,
@@ -6,10 +6,10 @@ use super::{
 };
 use crate::fault::excerpt;
 
-/// The colour of the page, in the form that colours are compared in.
+/// The page's background colour, in the canonical form that [`colour`] returns.
 const WHITE: &str = "#ffffff";
 
-/// What `text-transform` does.
+/// The effect of `text-transform`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Case {
     #[default]
@@ -26,16 +26,18 @@ pub(super) struct TextStyle {
     pub(super) colour: Option<String>,
     pub(super) background: Option<String>,
     pub(super) has_no_size: bool,
-    /// Word writes the bullet of a list as a character of a font of signs.
+    /// Whether this is a list bullet from Word, which writes it as a character of a symbol font.
     pub(super) is_bullet: bool,
-    /// The loss if any text stands here: a shifted picture means the same, a shifted digit does not.
+    /// The loss to report if this element contains any text. A shifted picture means the same, but a shifted digit does
+    /// not.
     pub(super) if_text: Option<Loss>,
-    /// The loss if the text here has several lines.
+    /// The loss to report if the text has several lines, because its line breaks would be collapsed.
     pub(super) if_lines: Option<Loss>,
 }
 
 impl TextStyle {
-    /// The characters that a reader sees.
+    /// Returns the characters that a reader sees when `text` is drawn in this style. Fails if they cannot be
+    /// reproduced.
     pub(super) fn rewrite(&self, text: &str) -> Result<String, Loss> {
         let words = text.trim();
         if words.is_empty() {
@@ -66,7 +68,7 @@ impl TextStyle {
     }
 }
 
-/// A colour of CSS in a form in which the usual spellings of one colour are equal.
+/// Normalises a CSS colour, so that the common spellings of the same colour compare equal.
 pub(super) fn colour(value: &str) -> String {
     let numbers = value
         .strip_prefix("rgb")

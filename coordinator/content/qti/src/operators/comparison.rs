@@ -1,4 +1,5 @@
-//! Greater, smaller, equal: numbers exactly, within a tolerance or after rounding; durations; values of any type.
+//! Comparison operators: for numbers (exactly, within a tolerance or after rounding), for durations, and for values of
+//! any type.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,35 +17,36 @@ use crate::{
 /// An operator that compares two values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Comparison {
-    /// First below second.
+    /// Whether the first number is less than the second.
     Lt,
-    /// First above second.
+    /// Whether the first number is greater than the second.
     Gt,
-    /// First at most second.
+    /// Whether the first number is at most the second.
     Lte,
-    /// First at least second.
+    /// Whether the first number is at least the second.
     Gte,
-    /// The same number.
+    /// Whether two numbers are exactly equal.
     Equal,
-    /// Operands: tolerance below, tolerance above, centre, number.
+    /// Whether a number is within a tolerance. The operands are the lower tolerance, the upper tolerance, the central
+    /// value and the number.
     EqualWithin {
-        /// The tolerances are per cent of the centre.
+        /// Whether the tolerances are percentages of the central value.
         relative: bool,
-        /// Whether the lower bound counts.
+        /// Whether the lower bound is inclusive.
         lower: bool,
-        /// Whether the upper bound counts.
+        /// Whether the upper bound is inclusive.
         upper: bool,
     },
-    /// Operands: figures, and two numbers that are the same after rounding.
+    /// Whether two numbers are equal after rounding. The operands are the number of digits and the two numbers.
     EqualRounded {
-        /// Significant figures, else decimal places.
+        /// Whether the digits are significant figures rather than decimal places.
         significant: bool,
     },
-    /// First shorter than second.
+    /// Whether the first duration is shorter than the second.
     DurationLt,
-    /// First at least as long as second.
+    /// Whether the first duration is at least as long as the second.
     DurationGte,
-    /// The same value, container or record.
+    /// Whether two values, containers or records are equal.
     Match,
 }
 
@@ -133,7 +135,7 @@ impl Comparison {
             (Self::Gte, [left, right]) => Some(left.number()? >= right.number()?),
             (Self::DurationLt, [left, right]) => Some(seconds(left)? < seconds(right)?),
             (Self::DurationGte, [left, right]) => Some(seconds(left)? >= seconds(right)?),
-            // QTI's `equal` takes numbers; authors compare other values with it too, and mean `match`.
+            // QTI's `equal` is for numbers, but authors also use it for other values, and mean `match`.
             (Self::Match | Self::Equal, [left, right]) => same(left, right),
             (Self::EqualRounded { significant }, [figures, left, right]) => {
                 let rounded = |value: &Value| round_to(figures.number()?, value.number()?, significant);
@@ -169,7 +171,7 @@ impl Comparison {
             centre.subtract(tolerance(below)?)?,
             centre.add(tolerance(above)?)?,
         );
-        // Per cent of a negative centre turn the bounds around.
+        // A relative tolerance around a negative value reverses the bounds.
         let (from, to) = (from.min(to), from.max(to));
         let is_above = number > from || (lower && number == from);
         let is_below = number < to || (upper && number == to);
@@ -184,7 +186,7 @@ fn seconds(value: &Value) -> Option<Real> {
     }
 }
 
-/// Whether two values are the same; `None` if either is NULL.
+/// Returns whether two values are equal, or `None` if either is NULL.
 fn same(left: &Value, right: &Value) -> Option<bool> {
     match (left, right) {
         (Value::Null, _) | (_, Value::Null) => None,

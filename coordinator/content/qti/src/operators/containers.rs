@@ -1,4 +1,4 @@
-//! Containers and records: made, counted, searched, shortened.
+//! Operators that build, count, search and filter containers and records.
 
 use std::collections::BTreeMap;
 
@@ -14,23 +14,23 @@ use crate::{
 /// An operator on containers.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Containing {
-    /// All values in one container without an order.
+    /// Collects all operands into an unordered container.
     Multiple,
-    /// All values in one container in their order.
+    /// Collects all operands into an ordered container.
     Ordered,
-    /// A record of fields with these names.
+    /// Builds a record from the operands, with these field names.
     Record(Vec<String>),
-    /// How many values.
+    /// The number of values in a container.
     Size,
-    /// Operands: place from 1, container.
+    /// The member at a position. The operands are the position, counted from 1, and the container.
     Index,
-    /// One field of a record.
+    /// The named field of a record.
     Field(String),
-    /// Operands: value, container; the container without that value.
+    /// The container without a value. The operands are the value and the container.
     Delete,
-    /// Operands: value, container; whether it is among them.
+    /// Whether a container has a value. The operands are the value and the container.
     Member,
-    /// Whether the second container's values are among the first's.
+    /// Whether the first container contains the values of the second.
     Contains,
 }
 
@@ -48,7 +48,7 @@ pub(super) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
         ),
         "index" => {
             let operator = Operator::Container(Containing::Index);
-            // QTI has the place as an attribute; some engines' files have it as a second expression.
+            // QTI gives the position as an attribute, but some engines' files give it as a second expression.
             return Ok(Some(match tag.attribute("n") {
                 Some(text) => Reading::with(operator, vec![Parameter { attribute: "n", text }], 1..=1),
                 None => Reading::plain(operator, 2..=2),
@@ -77,7 +77,7 @@ impl Containing {
             }
             (Self::Size, [container]) => Value::integer(i64::try_from(container.size()).ok()?),
             (Self::Index, [one, other]) => {
-                // As an attribute the place comes first, as an expression second.
+                // The position is the first operand if it came from the attribute, and the second otherwise.
                 let (place, container) = if matches!(one, Value::Many(_)) {
                     (other, one)
                 } else {
@@ -104,7 +104,7 @@ impl Containing {
     }
 }
 
-/// All members of all values; NULLs are left out but remembered.
+/// Flattens `values` into one container. NULL operands are skipped, and recorded in `had_null`.
 fn gather(ordered: bool, values: &[Value]) -> Value {
     let mut members = Vec::new();
     for value in values {
@@ -120,7 +120,7 @@ fn gather(ordered: bool, values: &[Value]) -> Value {
     })
 }
 
-/// In an ordered container the part stands in a row; in another each member as often as asked for.
+/// Returns whether `whole` contains `part`: as a contiguous run if `whole` is ordered, and otherwise as a multiset.
 fn contains(whole: &Value, part: &Value) -> bool {
     let (members, wanted) = (whole.members(), part.members());
     if matches!(whole, Value::Many(container) if container.ordered) && wanted.len() > 1 {

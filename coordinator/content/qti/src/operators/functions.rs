@@ -1,4 +1,5 @@
-//! `mathOperator`: the functions of a pocket calculator, on doubles. What has no finite value is NULL.
+//! `mathOperator`: the functions of a scientific calculator, computed with doubles. A result that is not finite is
+//! NULL.
 
 use std::f64::consts::{E, PI};
 
@@ -7,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::{Operator, Reading, numeric::numbers};
 use crate::{fault::Fault, real::Real, tag::Tag, value::Value};
 
-/// A function; angles in radians.
+/// A function of `mathOperator`. Angles are in radians.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Function {
     Sin,
@@ -80,7 +81,7 @@ pub(super) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
     Ok(Some(Reading::plain(Operator::Function(function), operands)))
 }
 
-/// The value of `mathConstant`.
+/// Returns the value of the `mathConstant` called `name`.
 pub(crate) fn constant(name: &str) -> Option<Value> {
     let value = match name {
         "pi" => PI,
@@ -100,7 +101,7 @@ impl Function {
         let first = *numbers.all.first()?;
         let whole = |number: Option<Real>| Some(Value::integer(number?.to_integer()?));
         match self {
-            // These stay exact.
+            // `floor`, `ceil`, `signum` and `abs` are computed exactly, without doubles.
             Self::Floor => whole(first.floor()),
             Self::Ceil => whole(first.ceiling()),
             Self::Signum => Some(Value::integer(first.cmp(&Real::ZERO) as i64)),

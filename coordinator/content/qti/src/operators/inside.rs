@@ -1,4 +1,4 @@
-//! `inside`: whether a point lies in a shape.
+//! The `inside` operator, which tests whether a point is inside a shape.
 
 use super::{Operator, Reading};
 use crate::{fault::Fault, shape, tag::Tag};

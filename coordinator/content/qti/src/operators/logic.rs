@@ -1,4 +1,5 @@
-//! And, or, not, a number of conditions, and whether there is a value at all. NULL is neither true nor false.
+//! The logical operators `and`, `or`, `not` and `anyN`, and the tests `isNull` and `isTypeOf`. The logic is
+//! three-valued: NULL is neither true nor false.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,20 +10,21 @@ use crate::{
     value::{BaseType, Scalar, Value},
 };
 
-/// An operator on truths.
+/// An operator that yields a Boolean from conditions, or tests a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Logic {
     /// True if all operands are true.
     And,
     /// True if at least one operand is true.
     Or,
-    /// It does not hold.
+    /// True if the operand is false.
     Not,
-    /// Operands: at least, at most, conditions.
+    /// Whether the number of true conditions is within a range. The operands are the minimum, the maximum and the
+    /// conditions.
     AnyN,
-    /// There is no value.
+    /// True if the operand is NULL.
     IsNull,
-    /// Operands: a value, the name of a base type.
+    /// Whether a value has a base type. The operands are the value and the type's name.
     IsTypeOf,
 }
 
@@ -72,7 +74,7 @@ impl Logic {
     }
 }
 
-/// False if one is false, else NULL if one is NULL, else true.
+/// Three-valued AND: false if any operand is false, otherwise NULL if any is NULL, otherwise true.
 fn all(truths: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     let mut result = Some(true);
     for truth in truths {
@@ -85,7 +87,7 @@ fn all(truths: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     result
 }
 
-/// NULL where the conditions that are NULL could still decide it.
+/// Evaluates `anyN`. The result is NULL if it depends on the conditions that are NULL.
 fn any_n(min: i64, max: i64, conditions: &[Value]) -> Option<bool> {
     let count =
         |wanted: Option<bool>| conditions.iter().filter(|value| value.truth() == wanted).count() as i64;

@@ -1,4 +1,4 @@
-//! Sums, products, roundings, whole-number arithmetic, greatest and smallest.
+//! Numeric operators: sums, products, rounding, integer arithmetic, maximum and minimum.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,28 +17,28 @@ pub enum Numeric {
     Sum,
     /// The product of all operands.
     Product,
-    /// First less second.
+    /// The first operand minus the second.
     Subtract,
-    /// First by second, always a float.
+    /// The first operand divided by the second, always as a float.
     Divide,
-    /// First to the second.
+    /// The first operand raised to the power of the second.
     Power,
-    /// First by second, rounded down to an integer.
+    /// The first operand divided by the second, rounded down to an integer.
     IntegerDivide,
-    /// What that division leaves.
+    /// The remainder of [`Self::IntegerDivide`].
     IntegerModulus,
-    /// The same for numbers with a fraction.
+    /// Like [`Self::IntegerModulus`], but also for numbers with a fraction.
     Modulus,
-    /// Towards zero, an integer.
+    /// Rounds towards zero, to an integer.
     Truncate,
-    /// To the nearest, a half up, an integer.
+    /// Rounds to the nearest integer, with halves rounded up.
     Round,
-    /// Operands: figures, number.
+    /// Rounds to a number of digits. The operands are the number of digits and the value.
     RoundTo {
-        /// Significant figures, else decimal places.
+        /// Whether the digits are significant figures rather than decimal places.
         significant: bool,
     },
-    /// The same number as a float.
+    /// Converts an integer to a float.
     IntegerToFloat,
     /// The greatest of all operands.
     Max,
@@ -50,7 +50,8 @@ pub enum Numeric {
     Lcm,
 }
 
-/// `roundingMode`: whether figures count from the first digit. Both spellings of the plural are in use.
+/// Parses `roundingMode`: `true` for significant figures, `false` for decimal places. Files write the former in both
+/// the plural and the singular.
 pub(super) fn significant(tag: Tag<'_>) -> Result<bool, Fault> {
     let modes = [
         ("significantFigures", true),
@@ -98,7 +99,7 @@ pub(super) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
     Ok(Some(Reading::plain(Operator::Numeric(operator), operands)))
 }
 
-/// All numbers in these values; `None` if there is a NULL or something else among them.
+/// Flattens `values` into numbers. Returns `None` if any is NULL or not a number.
 pub(super) fn numbers(values: &[Value]) -> Option<Numbers> {
     let mut all = Vec::new();
     let mut all_whole = true;
@@ -116,7 +117,7 @@ pub(super) fn numbers(values: &[Value]) -> Option<Numbers> {
 
 pub(super) struct Numbers {
     pub(super) all: Vec<Real>,
-    /// Whether each is of base type integer; then so is their sum.
+    /// Whether every number has the base type integer. If so, their sum is an integer too.
     pub(super) all_whole: bool,
 }
 
@@ -145,7 +146,7 @@ impl Numbers {
         }
     }
 
-    /// All of them as whole numbers.
+    /// Returns all numbers as integers, or `None` if any is not a whole number.
     fn whole(&self) -> Option<Vec<i64>> {
         self.all.iter().map(|number| number.to_integer()).collect()
     }
@@ -187,7 +188,8 @@ impl Numeric {
         Some(value)
     }
 
-    /// Rounded down, so that what is left has the sign of the divisor.
+    /// Evaluates integer division or modulus. The quotient is rounded down, so the remainder has the sign of the
+    /// divisor.
     fn divided(self, numbers: &Numbers) -> Option<Value> {
         let [left, right] = numbers.whole()?[..] else {
             return None;
@@ -204,7 +206,8 @@ impl Numeric {
     }
 }
 
-/// Rounded to decimal places or significant figures; `None` where the figures make no sense.
+/// Rounds `number` to `figures` decimal places or significant figures. Returns `None` if `figures` is not a whole
+/// number in the valid range.
 pub(super) fn round_to(figures: Real, number: Real, significant: bool) -> Option<Real> {
     const FIGURES_MAX: i64 = 28;
     let figures = figures

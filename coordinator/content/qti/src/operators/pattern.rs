@@ -1,23 +1,23 @@
-//! Patterns of `patternMatch`: XML Schema's regular expressions, turned into those of the `regex` crate, which match in
-//! time that grows with the text alone.
+//! Translates the patterns of `patternMatch`, which are XML Schema regular expressions, into those of the `regex`
+//! crate, which matches in linear time.
 //!
-//! XML Schema has no anchors: a pattern is of the whole text, `^` and `$` are plain characters. Authors write them as
-//! anchors all the same, so one at the very beginning or end is taken as meant.
+//! XML Schema has no anchors: a pattern matches the whole text, and `^` and `$` are literal characters. Authors use
+//! them as anchors anyway, so one at the very beginning or end is treated as an anchor.
 
 use std::fmt::Write as _;
 
 use regex::{Regex, RegexBuilder};
 
-/// Bytes of a pattern.
+/// The maximum length of a pattern.
 const PATTERN_BYTES_MAX: usize = 2000;
-/// Bytes of a pattern in compiled form: a thousandfold `{1000}` says no here.
+/// The maximum size of a compiled pattern. It rejects nested repetitions such as a thousand times `{1000}`.
 const COMPILED_BYTES_MAX: usize = 1 << 20;
 
-/// What XML Schema calls an initial name character, and a name character.
+/// XML Schema's initial name characters (`\i`), and the further characters allowed within a name (`\c`).
 const NAME_START: &str = r"_:A-Za-z\u{C0}-\u{D6}\u{D8}-\u{F6}\u{F8}-\u{2FF}\u{370}-\u{37D}\u{37F}-\u{1FFF}\u{200C}\u{200D}\u{2070}-\u{218F}\u{2C00}-\u{2FEF}\u{3001}-\u{D7FF}\u{F900}-\u{FDCF}\u{FDF0}-\u{FFFD}";
 const NAME_MORE: &str = r"\-.0-9\u{B7}\u{300}-\u{36F}\u{203F}\u{2040}";
 
-/// The pattern, ready to match whole texts; or why it cannot be read.
+/// Compiles `pattern` to match whole texts. The error is the reason why it is invalid.
 pub(super) fn compile(pattern: &str, case_sensitive: bool) -> Result<Regex, String> {
     if pattern.len() > PATTERN_BYTES_MAX {
         return Err(format!(
@@ -31,11 +31,11 @@ pub(super) fn compile(pattern: &str, case_sensitive: bool) -> Result<Regex, Stri
         .dfa_size_limit(COMPILED_BYTES_MAX)
         .nest_limit(50)
         .build()
-        // The library explains over several lines, the reason last.
+        // The library's message has several lines, with the reason in the last.
         .map_err(|error| error.to_string().lines().last().unwrap_or_default().trim().to_owned())
 }
 
-/// The same pattern as the `regex` crate writes it, anchored.
+/// Translates `pattern` into the syntax of the `regex` crate, anchored at both ends.
 fn translate(pattern: &str) -> String {
     let inner = pattern.strip_prefix('^').unwrap_or(pattern);
     let inner = match inner.strip_suffix('$') {
@@ -43,7 +43,7 @@ fn translate(pattern: &str) -> String {
         _ => inner,
     };
     let mut regex = String::from(r"\A(?:");
-    // Open classes; XML Schema nests them by subtraction only: [a-z-[aeiou]].
+    // The number of open character classes. XML Schema nests them only for subtraction: [a-z-[aeiou]].
     let mut classes = 0usize;
     let mut characters = inner.chars().peekable();
     while let Some(character) = characters.next() {
@@ -62,7 +62,7 @@ fn translate(pattern: &str) -> String {
                 classes = classes.saturating_sub(1);
                 regex.push(']');
             }
-            // Set operations that XML Schema does not have; and its plain characters.
+            // Escape the characters that are literal in XML Schema but special in `regex`.
             '&' | '~' | '#' if classes > 0 => {
                 regex.push('\\');
                 regex.push(character);
@@ -71,7 +71,7 @@ fn translate(pattern: &str) -> String {
                 regex.push('\\');
                 regex.push(character);
             }
-            // The dot leaves out line ends; `regex` leaves out \n alone.
+            // XML Schema's dot excludes both \n and \r, whereas that of `regex` excludes only \n.
             '.' if classes == 0 => regex.push_str(r"[^\n\r]"),
             other => regex.push(other),
         }
@@ -99,7 +99,8 @@ fn escape(escaped: Option<char>, in_class: bool, regex: &mut String) {
         Some('I') => class(regex, "^", &[NAME_START]),
         Some('c') => class(regex, "", &[NAME_START, NAME_MORE]),
         Some('C') => class(regex, "^", &[NAME_START, NAME_MORE]),
-        // A back reference or a look-around would be refused by `regex`; letters it does not know as well.
+        // `regex` itself rejects back references and unknown escapes. Its anchors, which XML Schema lacks, are made
+        // literal.
         Some(letter) => {
             let anchor = !in_class && matches!(letter, 'A' | 'z' | 'b' | 'B');
             regex.push_str(if anchor { r"\\" } else { r"\" });

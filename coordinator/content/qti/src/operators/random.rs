@@ -1,4 +1,5 @@
-//! Chance that can be repeated: the same seed gives the same item, on every machine, today and at a rescore.
+//! Reproducible randomness: the same seed gives the same item on every machine, including when it is scored again
+//! later.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,33 +11,33 @@ use crate::{
     value::{Scalar, Value},
 };
 
-/// An operator of chance.
+/// An operator that draws a random value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Random {
-    /// Operands: smallest, greatest, step.
+    /// A random integer. The operands are the minimum, the maximum and the step.
     Integer,
-    /// Operands: smallest, greatest.
+    /// A random float. The operands are the minimum and the maximum.
     Float,
-    /// One value of a container.
+    /// A random member of a container.
     Pick,
 }
 
-/// A sequence of numbers that its seed decides: the published generator "mulberry32". It is small and even, and other
-/// engines of QTI seed with it, so that their cases can be repeated here. It must not guard a secret.
+/// The published pseudo-random generator "mulberry32". It is small and uniform, and other QTI engines use it too, so
+/// their test cases can be reproduced here. It must not be used for secrets.
 #[derive(Debug, Clone)]
 pub struct Generator {
     state: u32,
 }
 
 impl Generator {
-    /// The sequence of this seed; seeds below 2^32 are all different.
+    /// Creates a generator. All seeds below 2^32 give different sequences.
     pub fn new(seed: u64) -> Self {
         Self {
             state: (seed as u32) ^ ((seed >> 32) as u32),
         }
     }
 
-    /// The next number, at least 0 and below 1.
+    /// Returns the next number, which is at least 0 and below 1.
     pub fn next_unit(&mut self) -> f64 {
         self.state = self.state.wrapping_add(0x6D2B_79F5);
         let mut mixed = (self.state ^ (self.state >> 15)).wrapping_mul(self.state | 1);
@@ -44,7 +45,7 @@ impl Generator {
         f64::from(mixed ^ (mixed >> 14)) / 4_294_967_296.0
     }
 
-    /// The next whole number below a count.
+    /// Returns the next whole number below `count`.
     fn below(&mut self, count: u64) -> u64 {
         let drawn = (self.next_unit() * count as f64) as u64;
         drawn.min(count.saturating_sub(1))

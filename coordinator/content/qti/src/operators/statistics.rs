@@ -5,16 +5,16 @@ use serde::{Deserialize, Serialize};
 use super::{Operator, Reading, numeric::numbers};
 use crate::{fault::Fault, real::Real, tag::Tag, value::Value};
 
-/// A figure of many numbers.
+/// A statistic of a container of numbers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Statistic {
-    /// The sum by the count.
+    /// The arithmetic mean.
     Mean,
-    /// Squared distances from the mean by the count less one.
+    /// The sum of squared distances from the mean, divided by the count minus one.
     SampleVariance,
     /// The square root of the sample variance.
     SampleSd,
-    /// Squared distances from the mean by the count.
+    /// The sum of squared distances from the mean, divided by the count.
     PopVariance,
     /// The square root of the population variance.
     PopSd,
@@ -28,7 +28,7 @@ const NAMES: [(&str, Statistic); 5] = [
     ("popSD", Statistic::PopSd),
 ];
 
-/// `statsOperator name="mean"`, and `mean` itself, as some engines' files have it.
+/// Parses `statsOperator name="mean"`, and also a bare `mean` element, as some engines' files write it.
 pub(super) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
     let statistic = match NAMES.iter().find(|(name, _)| *name == tag.name()) {
         Some((_, statistic)) => *statistic,

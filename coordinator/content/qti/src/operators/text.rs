@@ -1,4 +1,4 @@
-//! Texts: equal, within each other, of a pattern, a piece of one.
+//! Text operators: equality, containment, pattern matching and substrings.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,25 +13,25 @@ use crate::{
 /// An operator on texts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Text {
-    /// The same text.
+    /// `stringMatch`: whether two texts are equal.
     Same {
-        /// Whether small and capital letters differ.
+        /// Whether case matters.
         case_sensitive: bool,
-        /// Whether the second within the first is enough.
+        /// Whether it is enough that the first text contains the second.
         substring: bool,
     },
-    /// Whether the first stands within the second.
+    /// QTI's `substring`: whether the first text occurs within the second.
     Within {
-        /// Whether small and capital letters differ.
+        /// Whether case matters.
         case_sensitive: bool,
     },
-    /// Operands: text, place from 1, length.
+    /// Extracts a substring. The operands are the text, the start position counted from 1, and the length.
     Piece,
-    /// The whole text is of this pattern.
+    /// `patternMatch`: whether the whole text matches a pattern.
     Pattern {
-        /// The pattern; `None`: the second operand.
+        /// The pattern, or `None` if the second operand supplies it.
         pattern: Option<String>,
-        /// Whether small and capital letters differ.
+        /// Whether case matters.
         case_sensitive: bool,
     },
 }
@@ -46,7 +46,7 @@ pub(super) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
             };
             (text, 2..=2)
         }
-        // With three expressions it is what other languages call so; QTI's has two.
+        // With three operands, `substring` extracts text as in other languages. QTI's own has two operands.
         "substring" if tag.operand_count() == 3 => (Text::Piece, 3..=3),
         "substring" => {
             let case_sensitive = case_sensitive?;
@@ -113,7 +113,7 @@ impl Text {
                     None => text(1)?,
                 };
                 let (pattern, given) = (pattern::compile(pattern, *case_sensitive).ok()?, text(0)?);
-                // As it was typed, for patterns that ask for a sign that is compared as another.
+                // Also try the text as typed, because a pattern may require a character that `comparable` replaces.
                 pattern.is_match(given) || pattern.is_match(&comparable(given))
             }
         };

@@ -1,4 +1,5 @@
-//! A package becomes a paper: items in the test's order with the test's weights, pictures and shared texts once each.
+//! Assembles a paper from a package: items in the test's order with the test's weights, and each picture and shared
+//! text stored once.
 
 use std::collections::BTreeMap;
 
@@ -25,26 +26,27 @@ use crate::{
     xml::Element,
 };
 
-/// Bytes of a paper's pictures together, as text: so that the paper sealed is a blob that nodes take.
+/// The maximum total size of a paper's pictures in Base64. It keeps the sealed paper within the blob size that nodes
+/// accept.
 pub const PICTURES_BYTES_MAX: usize = 12 * 1024 * 1024;
-/// Warnings of one import.
+/// The maximum number of warnings kept for one import.
 const WARNINGS_MAX: usize = 1_000;
 
-/// What a package brings: a paper, and apart from it who judges its items.
+/// The result of importing a package: a paper and, separately, the scoring of its items.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Assembled {
-    /// What candidates see; its number is 0v0.
+    /// The paper as candidates see it. Its number is the placeholder 0v0.
     pub paper: Paper,
-    /// Who judges each item: stays at the centre.
+    /// How each item is scored. This stays at the centre.
     pub judged: BTreeMap<ItemNo, Judged>,
-    /// What is allowed but looks like a slip; each names its file.
+    /// Warnings about things that are valid but look like mistakes. Each names its file.
     pub warnings: Vec<Remark>,
-    /// The items that cannot be delivered; none for a faultless package.
+    /// The items that cannot be delivered. Empty for a faultless package.
     pub refused: Refusals,
 }
 
-/// Assembles the items that can be delivered and lists the others. Fails when there is none, or the test is wrong as a whole.
-/// The language is that of the files; the given one where they name none. Without a title it has the test's.
+/// Assembles the items that can be delivered, and lists the others. Fails if no item can be delivered, or the test as a
+/// whole is invalid. `language` is used only if the files declare none. If `title` is empty, the test's title is used.
 pub fn assemble(package: &Package, language: &str, title: &str) -> Result<Assembled, Refusals> {
     let mut builder = Builder::new(package);
     match beginning(package)? {
@@ -68,12 +70,12 @@ struct Builder<'a> {
     refused: Refusals,
 }
 
-/// An item to be added.
+/// An item to be added to the paper, with its context in the test.
 struct ItemOptions<'a> {
     path: &'a str,
     section: &'a str,
     weight: Real,
-    /// The rubrics above it, and the folder that they stand in.
+    /// The rubrics that are shown above the item. `rubrics_folder` is the folder of the file that contains them.
     rubrics: &'a [&'a Element],
     rubrics_folder: &'a str,
 }
@@ -157,7 +159,7 @@ impl<'a> Builder<'a> {
         Ok(())
     }
 
-    /// The paper's language and title.
+    /// Determines the paper's language and title.
     fn begin<'p>(
         &mut self,
         root: &Element,
@@ -241,7 +243,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// What stands above an item: the sections' rubrics, then its shared stimuli.
+    /// Converts the content that is shown above an item: the sections' rubrics, then its shared stimuli.
     fn above(
         &self,
         options: &ItemOptions<'_>,
@@ -285,7 +287,8 @@ impl<'a> Builder<'a> {
         Ok(content)
     }
 
-    /// The place of a text that stands above items; the same text has one place.
+    /// Adds `nodes` to the paper's stimuli unless they are already there, and returns their index. `None` if `nodes` is
+    /// empty.
     fn stimulus(&mut self, nodes: Vec<protocol::paper::Node>) -> Option<u16> {
         if nodes.is_empty() {
             return None;

@@ -1,4 +1,5 @@
-//! Where a package begins: its test, or its items, by the manifest; without one by what its files are.
+//! Finds a package's entry point, which is its test or else its items. It uses the manifest or, without one, the root
+//! elements of all files.
 
 use super::refusal::Refusal;
 use crate::{
@@ -7,21 +8,21 @@ use crate::{
     xml::{self, Element, qti_name, root_name},
 };
 
-/// The list of a package's files.
+/// The name of the file that lists a package's files.
 const MANIFEST: &str = "imsmanifest.xml";
-/// Bytes of a manifest.
+/// The maximum size of a manifest.
 const MANIFEST_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Bytes of a file in which its root element is looked for.
+/// The number of bytes at the start of a file that are searched for its root element.
 const HEAD_BYTES: usize = 64 * 1024;
-/// Resources that are looked at.
+/// The maximum number of resources in a manifest.
 const RESOURCES_MAX: usize = 5_000;
 
-/// What a paper is made of.
+/// The files from which a paper is assembled.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum EntryPoint {
-    /// A test's file.
+    /// The path of a test's file.
     Test(String),
-    /// Items' files, in the order of the manifest or of their names.
+    /// The paths of the item files, in the order of the manifest or else of their names.
     Items(Vec<String>),
 }
 
@@ -67,7 +68,8 @@ enum Root {
     Item,
 }
 
-/// What a file's root element is. A file that is no XML is told so when it is read as an item.
+/// Classifies a file by the name of its root element. The rest is not parsed, so malformed XML is reported only when
+/// the file is read.
 fn root_of(path: &str, bytes: &[u8]) -> Option<Root> {
     let ending = path
         .rsplit('/')
@@ -84,7 +86,7 @@ fn root_of(path: &str, bytes: &[u8]) -> Option<Root> {
     }
 }
 
-/// The manifest that stands highest.
+/// Returns the path of the manifest that is nearest to the root. Fails if there are several at that depth.
 fn manifest(package: &Package) -> Result<Option<&str>, Refusal> {
     let depth = |path: &str| path.split('/').count();
     let is_one = |path: &&str| path.rsplit('/').next() == Some(MANIFEST);
@@ -101,7 +103,7 @@ fn manifest(package: &Package) -> Result<Option<&str>, Refusal> {
     }
 }
 
-/// The files of the manifest's resources, each once, in its order.
+/// Returns the files of the manifest's QTI resources, in its order and without duplicates.
 fn resources(package: &Package, path: &str) -> Result<Vec<String>, Refusal> {
     let refused = |line: u32, why: String| Refusal {
         line: u64::from(line),

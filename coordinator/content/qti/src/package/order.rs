@@ -1,15 +1,15 @@
-//! Whether a test's items may be shuffled. A paper knows three orders, a test knows more; where a test is between two of
-//! them its own order is kept, and that is said.
+//! Determines whether a test's items may be shuffled. A paper supports three kinds of order, and a QTI test more. If a
+//! test fits none of them exactly, its own order is kept, with a warning.
 
 use protocol::paper::PaperOrder;
 
-/// What was seen of a test's order.
+/// Collects the shuffling settings found in a test.
 #[derive(Debug, Default)]
 pub(super) struct Ordering {
     shuffled: usize,
     fixed: usize,
     are_sections_shuffled: bool,
-    /// Sections in the order in which their items come, without neighbours that are the same.
+    /// The items' sections in document order, with consecutive duplicates removed.
     sections: Vec<String>,
 }
 
@@ -29,8 +29,8 @@ impl Ordering {
         self.are_sections_shuffled = true;
     }
 
-    /// The paper's order: items are shuffled within their sections only if all of them may be, and every section's items
-    /// stand together.
+    /// Returns the paper's order. Items are shuffled within their sections only if all of them may be shuffled, and
+    /// each section's items are contiguous.
     pub(super) fn order(&self) -> PaperOrder {
         let mut distinct = self.sections.clone();
         distinct.sort();
@@ -43,7 +43,7 @@ impl Ordering {
         }
     }
 
-    /// What of the test's order is not kept.
+    /// Returns a warning if `order` loses some of the test's shuffling.
     pub(super) fn lost(&self, order: PaperOrder) -> Option<&'static str> {
         if self.shuffled > 0 && order == PaperOrder::Fixed {
             return Some("only some items may be shuffled: the paper keeps the test's order for everybody");

@@ -1,4 +1,4 @@
-//! A file of a package as it is read: its tree, its language, its title.
+//! Reads one file of a package: its XML tree, its language and its title.
 
 use std::cell::Cell;
 
@@ -10,15 +10,15 @@ use crate::{
     xml::{self, Element},
 };
 
-/// Characters of a paper's title.
+/// The maximum length of a paper's title.
 const TITLE_CHARS_MAX: usize = 200;
 
-/// Bytes of one item, test or shared text; real ones have some thousands.
+/// The maximum size of one item, test or shared text. Real files have a few thousand bytes.
 const FILE_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// Bytes that are read of one package: a file counts as often as it is named.
+/// The maximum number of bytes read from one package. A file counts each time it is referenced.
 const READ_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// Reads files of a package, within bounds: a test may name the same file many times.
+/// Reads files of a package within a total budget, because a test may reference the same file many times.
 pub(super) struct Reader<'a> {
     pub(super) package: &'a Package,
     left: Cell<usize>,
@@ -57,14 +57,14 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// The language of a file: the first part of its tag (`en` of `en-IN`).
+/// Returns the primary subtag of the language that `root` declares, such as `en` for `en-IN`.
 pub(super) fn language_of(root: &Element) -> Option<String> {
     let tag = root.attribute("xml:lang").or(root.attribute("lang"))?.trim();
     let first = tag.split('-').next()?;
     (is_language(tag) && (2..=3).contains(&first.len())).then(|| first.to_ascii_lowercase())
 }
 
-/// The paper's title: the one that was given, or the file's own.
+/// Returns the paper's title: `given`, or the file's own title if that is empty.
 pub(super) fn title_of(root: &Element, given: &str) -> Result<String, Refusal> {
     let title = match given.trim() {
         "" => root.attribute("title").unwrap_or_default().trim(),

@@ -1,4 +1,4 @@
-//! What an importer of questions did not take: which file, where, what, why, and what to do.
+//! Reports what an importer of questions refused: the file, the line, the subject, the reason and the remedy.
 
 use std::fmt;
 
@@ -7,29 +7,30 @@ use serde::{Deserialize, Serialize};
 
 use crate::fault::{Fault, Faults};
 
-/// Refusals that one file or package lists; more are only counted.
+/// The maximum number of refusals listed for one file or package. Further refusals are only counted.
 pub const REFUSALS_MAX: usize = 200;
 
-/// Something that was refused.
+/// One thing that an importer refused.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Refusal {
-    /// The file's path in its package, or the cell of a workbook; empty where a text file was read by itself.
+    /// The file's path in its package, or the cell of a workbook. Empty for a text file that was read alone.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub file: String,
-    /// The line, from 1; 0 for the file as a whole.
+    /// The line, counted from 1; 0 for the file as a whole.
     pub line: u64,
     /// What is refused: `the file`, `the test`, or the question by its title.
     pub what: String,
-    /// Why, and what to do.
+    /// The reason, and how to fix it.
     pub why: String,
 }
 
 /// Everything that was refused.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Refusals {
-    /// In the order of the paper. Beyond 200 only the first of each file, so that every item that is left out is named.
+    /// The refusals in the order of the paper. Beyond 200, only the first of each file is listed, so that every omitted
+    /// item is still named.
     pub refused: Vec<Refusal>,
-    /// How many more there are.
+    /// The number of further refusals that are not listed.
     pub more: usize,
 }
 
@@ -50,7 +51,7 @@ impl Refusals {
         }
     }
 
-    /// Whether nothing was refused.
+    /// Returns whether nothing was refused.
     pub fn is_empty(&self) -> bool {
         self.refused.is_empty()
     }

@@ -1,5 +1,6 @@
-//! A test's parts, sections and items as a paper has them: one list of items with the names of their sections, the texts
-//! that stand above them, and whether they may be shuffled. What would change which items a candidate gets is refused.
+//! Flattens a test's parts and sections into the form of a paper: one list of items with their section names, the
+//! rubrics shown above them, and whether they may be shuffled. Anything that would change which items a candidate gets
+//! is refused.
 
 use protocol::paper::PaperOrder;
 
@@ -12,21 +13,21 @@ use crate::{
     xml::Element,
 };
 
-/// Remarks of one test.
+/// The maximum number of remarks kept for one test.
 const REMARKS_MAX: usize = 100;
 
-/// An item as a test lists it.
+/// A test's reference to one item.
 #[derive(Debug, Clone)]
 pub(super) struct Listed<'a> {
-    /// Its name in the test.
+    /// The item's identifier in the test.
     pub(super) identifier: String,
-    /// Its file, as the test names it.
+    /// The item's file, as the test references it.
     pub(super) href: String,
-    /// Where the test names it.
+    /// The line of the reference in the test's file.
     pub(super) line: u32,
-    /// The section's name.
+    /// The name of the item's section.
     pub(super) section: String,
-    /// Rubrics for candidates of the sections around it, outermost first.
+    /// The candidates' rubrics of the enclosing sections, outermost first.
     pub(super) rubrics: Vec<&'a Element>,
 }
 
@@ -36,12 +37,12 @@ pub(super) struct Structure<'a> {
     pub(super) order: PaperOrder,
     pub(super) remarks: Vec<Remark>,
     pub(super) faults: Faults,
-    /// Names that sections have, so that two of the same name stay two.
+    /// The section names used so far. A duplicate gets a numeric suffix, so that two sections are not merged.
     names: Vec<String>,
     orderings: Ordering,
 }
 
-/// Where in the test one is.
+/// The settings that the enclosing parts and sections pass down.
 #[derive(Clone, Default)]
 struct Scope<'a> {
     section: String,

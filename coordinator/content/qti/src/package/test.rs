@@ -1,4 +1,4 @@
-//! A test by itself: its items in their order, their weights, and what a person should look at.
+//! Analyses a test without reading its item files: the items' order, their weights, and remarks for a person to review.
 
 use super::{structure::Structure, total};
 use crate::{
@@ -9,7 +9,7 @@ use crate::{
     xml::Element,
 };
 
-/// A test as it is delivered.
+/// A test, reduced to what a paper needs.
 pub(super) struct Test<'a> {
     pub(super) structure: Structure<'a>,
     pub(super) weights: Vec<Real>,
@@ -43,12 +43,12 @@ impl<'a> Test<'a> {
     }
 }
 
-/// Checks a test by itself; what a person should look at.
+/// Checks a test without its item files, and returns the remarks for a person to review.
 pub(crate) fn check_test(test: &Element, program: &Program) -> Result<Vec<Remark>, Faults> {
     Test::of(test, program).map(|test| test.remarks)
 }
 
-/// Whether the compiler remarked on something that is looked at here.
+/// Returns whether `remark` is the compiler's note on a delivery element, which [`Structure`] handles itself.
 fn is_about_delivery(remark: &Remark) -> bool {
     remark.text.ends_with(NO_PART_IN_SCORING)
 }

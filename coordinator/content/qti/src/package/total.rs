@@ -1,5 +1,6 @@
-//! What a test makes of its items' scores. A paper's result is the sum of its items; a test is delivered if its rules say
-//! the same: nothing, a sum of all SCOREs, or a weighted sum. Another rule is refused, since results would differ from it.
+//! Derives the items' weights from a test's outcome processing. A paper's result is the sum of its items, so a test is
+//! delivered only if it has no rules, or its rules are a plain or weighted sum of all `SCORE`s. Any other rule is
+//! refused, since results would differ from it.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,8 @@ use crate::{
 
 const SCORE: &str = "SCORE";
 
-/// The weight of each item of the test, in its order.
+/// Returns the weight of each of the test's items, in test order, with remarks. `line` is where faults and remarks are
+/// reported.
 pub(super) fn weights(program: &Program, line: u32) -> Result<(Vec<Real>, Vec<Remark>), Fault> {
     let mut remarks = Vec::new();
     let mut remark = |text: &str| {
@@ -56,7 +58,7 @@ pub(super) fn weights(program: &Program, line: u32) -> Result<(Vec<Real>, Vec<Re
         .map_err(refused)
 }
 
-/// Each item's weight; the sum must have each once.
+/// Orders the weights in `terms` like the test's items. Each item must occur exactly once, with a positive weight.
 fn in_order(program: &Program, terms: &[(String, Real)]) -> Result<Vec<Real>, String> {
     let mut by_item: BTreeMap<&str, Real> = BTreeMap::new();
     for (item, weight) in terms {
@@ -79,7 +81,8 @@ fn in_order(program: &Program, terms: &[(String, Real)]) -> Result<Vec<Real>, St
         .collect()
 }
 
-/// The outcome that a rule gives the sum of scores: SCORE if it is one of them.
+/// Finds the outcome that is set to a sum of item scores, and returns it with the (item, weight) terms. If the test
+/// sets `SCORE`, only that outcome qualifies.
 fn sum_of_scores(program: &Program) -> Option<(VariableId, Vec<(String, Real)>)> {
     let sums = program.outcome_rules.iter().filter_map(|rule| match rule {
         Rule::Set(id, expression) => {
@@ -93,7 +96,7 @@ fn sum_of_scores(program: &Program) -> Option<(VariableId, Vec<(String, Real)>)>
     sums.into_iter().find(|(id, _)| !is_set || Some(*id) == score)
 }
 
-/// The items that an expression adds up, with their weights; `None` if it is no such sum.
+/// Returns the items that `expression` adds up, with their weights, or `None` if it is not a sum of item scores.
 fn terms(program: &Program, expression: &Expression) -> Option<Vec<(String, Real)>> {
     let one = Real::from(1);
     let weight_of = |item: &crate::ItemReference, name: Option<&String>| {

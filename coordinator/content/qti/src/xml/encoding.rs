@@ -1,5 +1,5 @@
-//! From a file's bytes to its text: UTF-8 and UTF-16, told apart by the byte order mark or the first bytes. Another
-//! encoding is refused by name, never guessed, unless the file holds nothing but ASCII.
+//! Decodes an XML file's bytes as UTF-8 or UTF-16, detected by the byte order mark or the first bytes. Any other
+//! declared encoding is refused by name, never guessed, unless the file is pure ASCII.
 
 use std::borrow::Cow;
 
@@ -7,7 +7,7 @@ use super::fault::XmlFault;
 
 const UTF8_MARK: &[u8] = &[0xEF, 0xBB, 0xBF];
 
-/// The file's text without a byte order mark.
+/// Decodes `bytes` to text, without the byte order mark.
 pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, XmlFault> {
     let text = match bytes {
         [0xFF, 0xFE, 0, 0, ..] | [0, 0, 0xFE, 0xFF, ..] => {
@@ -32,7 +32,8 @@ fn utf8(bytes: &[u8]) -> Result<Cow<'_, str>, XmlFault> {
     Ok(Cow::Borrowed(text))
 }
 
-/// UTF-8; or one of the encodings that say the same as long as every character is ASCII.
+/// Returns whether the declared encoding `name` can be read as UTF-8: it is UTF-8 or ASCII, or a superset of ASCII
+/// while `bytes` is pure ASCII.
 fn is_read(name: &str, bytes: &[u8]) -> bool {
     let name = name.to_ascii_lowercase();
     let own = ["utf-8", "utf8", "us-ascii", "ascii"];
@@ -40,7 +41,7 @@ fn is_read(name: &str, bytes: &[u8]) -> bool {
     own.contains(&name.as_str()) || (bytes.is_ascii() && others.iter().any(|other| name.starts_with(other)))
 }
 
-/// The encoding that the XML declaration names.
+/// Returns the encoding that the XML declaration names.
 fn declared(bytes: &[u8]) -> Option<String> {
     const DECLARATION_BYTES: usize = 200;
     const NAME_CHARS: usize = 40;

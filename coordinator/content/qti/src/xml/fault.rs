@@ -1,33 +1,33 @@
 //! Why a file could not be read as XML, where, and what to do.
 
-/// A fault and where it is.
+/// An XML fault with its line number.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {fault}")]
 pub struct XmlError {
-    /// The line, from 1; 0 where the whole file is meant.
+    /// The line, counted from 1; 0 if the fault concerns the whole file.
     pub line: u32,
     /// What is wrong.
     pub fault: XmlFault,
 }
 
-/// What can be wrong with a file of XML.
+/// Why a file cannot be parsed as XML.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum XmlFault {
-    /// Nothing but white space.
+    /// The file contains only white space.
     #[error("the file is empty; nothing to read")]
     Empty,
     /// The file is longer than [`super::Limits::bytes_max`].
     #[error("the file has {bytes} bytes, at most {max} are read; split it")]
     TooLarge {
-        /// Of the file.
+        /// The file's size in bytes.
         bytes: usize,
         /// The limit, in bytes.
         max: usize,
     },
-    /// Another encoding than UTF-8 or UTF-16.
+    /// The file uses the named encoding, which is not supported.
     #[error("the file says that it is encoded in `{0}`; save it as UTF-8")]
     Encoding(String),
-    /// The bytes are not what they say they are.
+    /// The bytes are not valid in the named encoding.
     #[error("the text is not {0}; save the file as UTF-8")]
     NotText(&'static str),
     /// Elements are nested deeper than [`super::Limits::depth_max`].
@@ -45,27 +45,27 @@ pub enum XmlFault {
     /// A name is longer than [`super::Limits::name_bytes_max`].
     #[error("a name is longer than {0} bytes; shorten it")]
     NameTooLong(usize),
-    /// A document type that declares things of its own.
+    /// The DOCTYPE has an internal subset, with its own declarations.
     #[error(
         "the DOCTYPE declares entities or elements of its own, which are never read; remove the part in [ ]"
     )]
     OwnDeclarations,
-    /// An entity that XML does not know.
+    /// The named entity is unknown.
     #[error("the entity `&{0};` is not one of XML's own; write the character itself or its number (&#160;)")]
     UnknownEntity(String),
-    /// A character that XML text cannot hold.
+    /// The character with this code is not allowed in XML.
     #[error("the character with code {0} cannot stand in XML; remove it")]
     Character(u32),
-    /// Text or a second root outside the root element.
+    /// There is text, or a second root, outside the root element.
     #[error("{0} stands outside the root element; an XML file has one root element")]
     OutsideRoot(&'static str),
-    /// The file ends too early.
+    /// The file ends inside the named element.
     #[error("the file ends inside `<{0}>`; it was cut off, or a closing tag is missing")]
     Unclosed(String),
-    /// A prefix without a declaration.
+    /// The named namespace prefix is not declared.
     #[error("the prefix `{0}` is not declared; add xmlns:{0}=\"…\" or remove the prefix")]
     UnknownPrefix(String),
-    /// Anything else that makes it no XML.
+    /// The file is not well-formed for any other reason.
     #[error("this is not well-formed XML ({0}); correct it")]
     Malformed(String),
 }

@@ -1,19 +1,19 @@
-//! How much XML is read before the reader says no. The defaults are far above what exam boards' files hold.
+//! The limits beyond which the XML parser refuses a file. The defaults are far above what exam boards' files need.
 
-/// The bounds of one file.
+/// The limits for parsing one file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {
-    /// Bytes of the file as it is stored.
+    /// The maximum size of the file before decoding.
     pub bytes_max: usize,
-    /// Elements within each other. Also bounds every recursion over the tree.
+    /// The maximum nesting depth of elements. It also bounds every recursion over the tree.
     pub depth_max: usize,
-    /// Elements in the file.
+    /// The maximum number of elements in the file.
     pub elements_max: usize,
-    /// Attributes of one element, namespace declarations counted.
+    /// The maximum number of attributes of one element, including namespace declarations.
     pub attributes_max: usize,
-    /// Attributes in the file.
+    /// The maximum number of attributes in the whole file.
     pub all_attributes_max: usize,
-    /// Bytes of one name.
+    /// The maximum length of an element's or attribute's name.
     pub name_bytes_max: usize,
 }
 

@@ -1,4 +1,5 @@
-//! From events to the tree: one pass, no recursion, every bound checked before something is kept.
+//! Builds the element tree from parser events in one pass, without recursion. Every limit is checked before anything is
+//! stored.
 
 use std::sync::Arc;
 
@@ -18,17 +19,17 @@ use super::{
     limits::Limits,
 };
 
-/// Reads a file within the default [`Limits`].
+/// Parses a file within the default [`Limits`].
 pub fn parse(bytes: &[u8]) -> Result<Element, XmlError> {
     parse_within(bytes, Limits::default())
 }
 
-/// Reads a file within these limits.
+/// Parses a file within `limits`.
 pub fn parse_within(bytes: &[u8], limits: Limits) -> Result<Element, XmlError> {
     decode_and_read(bytes, limits, |_| None)
 }
 
-/// Like [`parse`], with further entities in text. What `entities` gives for a name is never read as markup.
+/// Like [`parse`], but `entities` resolves additional entities in text. Its replacement text is never parsed as markup.
 pub fn parse_with_entities(bytes: &[u8], entities: fn(&str) -> Option<String>) -> Result<Element, XmlError> {
     decode_and_read(bytes, Limits::default(), entities)
 }
@@ -56,7 +57,7 @@ fn decode_and_read(bytes: &[u8], limits: Limits, entities: Entities) -> Result<E
     read(&text, limits, entities)
 }
 
-/// The characters that XML 1.0 text may hold.
+/// Returns whether XML 1.0 allows `character`.
 fn allowed(character: char) -> bool {
     !matches!(character, '\0'..='\u{8}' | '\u{b}' | '\u{c}' | '\u{e}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}')
 }
@@ -101,14 +102,14 @@ fn read(text: &str, limits: Limits, entities: Entities) -> Result<Element, XmlEr
     }
 }
 
-/// The tree while it grows.
+/// The tree under construction.
 struct Tree {
     limits: Limits,
     elements: usize,
     attributes: usize,
     open: Vec<Element>,
     root: Option<Element>,
-    /// The last namespace's address, shared by all elements in it.
+    /// The most recent namespace URI, cached so that consecutive elements share one allocation.
     namespace: Option<Arc<str>>,
 }
 
@@ -239,7 +240,8 @@ impl Tree {
     }
 }
 
-/// Most elements have one child: a place for four, which a list begins with, would be most of the tree.
+/// Appends `child`, allocating exactly one slot at first. Most elements have one child, and a `Vec`'s default of four
+/// slots would take most of the tree's memory.
 fn add(parent: &mut Element, child: Node) {
     if parent.children.is_empty() {
         parent.children.reserve_exact(1);
@@ -255,7 +257,7 @@ fn namespace(resolved: &ResolveResult<'_>) -> Result<Option<String>, XmlFault> {
     }
 }
 
-/// What an entity or a numbered character in text means.
+/// Resolves an entity or a numeric character reference in text.
 fn resolve(reference: &BytesRef<'_>, entities: Entities) -> Result<String, XmlFault> {
     let numbered = reference
         .resolve_char_ref()
@@ -291,7 +293,7 @@ fn malformed(error: &Quick, tree: &Tree) -> XmlFault {
     }
 }
 
-/// Counts lines from where it last looked.
+/// Converts byte offsets to line numbers incrementally, counting on from the last offset.
 struct Lines<'a> {
     text: &'a str,
     position: usize,
@@ -307,7 +309,7 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// Goes on to this byte; never back.
+    /// Advances to the byte offset `position`. It never moves backwards.
     fn at(&mut self, position: usize) -> &Self {
         let position = position.clamp(self.position, self.text.len());
         let passed = &self.text.as_bytes()[self.position..position];

@@ -1,4 +1,5 @@
-//! What plain text says, whatever file it comes from: digits of several scripts, questions' numbers, and words that depend on an order.
+//! Analysis of plain text from any format: digits of several scripts, question numbers, and wording that depends on the
+//! order of options or questions.
 
 pub mod digits;
 pub(crate) mod numbering;

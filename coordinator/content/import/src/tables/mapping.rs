@@ -1,11 +1,11 @@
-//! What a person says the columns of a table are: `--column "Prashna=stem"`.
+//! The user's mapping of a table's headers to the importer's column names, as in `--column "Prashna=stem"`.
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use super::vocabulary::words;
 use crate::fault::excerpt;
 
-/// The name for a column that is not to be read.
+/// The column name that makes the importer ignore a column.
 pub const SKIP: &str = "skip";
 
 /// The line of a mapping that skips every unknown column.
@@ -16,34 +16,34 @@ pub const SHEETS_AS_SECTIONS: &str = "#sheet=section";
 
 const REMARKS: [&str; 7] = ["remark", "comment", "note", "शेरा", "टीप", "टिप्पणी", "अभिप्राय"];
 
-/// The importer's names for some of a table's columns. As text it has a line `HEADER=NAME` for each. `#3` as a header means the
-/// third column, and of two lines for one header the later counts.
+/// Maps some of a table's headers to the importer's column names. Its text form has one line `HEADER=NAME` for each.
+/// The header `#3` means the third column. If two lines have the same header, the later one counts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ColumnMapping(BTreeMap<String, String>);
 
-/// A line that is not `HEADER=NAME`.
+/// The error for a line that is not of the form `HEADER=NAME`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` does not say what a column is; write HEADER=NAME, such as \"Prashna=stem\" or \"Level=skip\"")]
 pub struct InvalidMapping(String);
 
 impl ColumnMapping {
-    /// Whether nothing was said.
+    /// Returns whether the mapping has no lines.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Whether some column was given this name.
+    /// Returns whether any column is mapped to `name`.
     pub fn gives(&self, name: &str) -> bool {
         self.0.values().any(|own| own == name)
     }
 
-    /// Whether it has a line such as [`SKIP_UNKNOWN`].
+    /// Returns whether the mapping contains `line`, such as [`SKIP_UNKNOWN`].
     pub fn has(&self, line: &str) -> bool {
         line.split_once('=')
             .is_some_and(|(header, name)| self.0.get(header).is_some_and(|own| own == name))
     }
 
-    /// The greatest `N` of its lines `#N=NAME`, or 0.
+    /// Returns the greatest `N` among the lines `#N=NAME`, or 0 if there are none.
     pub(crate) fn last_position(&self) -> usize {
         self.0
             .keys()
@@ -52,7 +52,7 @@ impl ColumnMapping {
             .unwrap_or(0)
     }
 
-    /// The name that was given to the column at this place, from 0.
+    /// Returns the name given to the column at index `place` (from 0), by its position or else by its `header`.
     pub(crate) fn name_of(&self, place: usize, header: &str) -> Option<&str> {
         let found = self
             .0
@@ -61,7 +61,8 @@ impl ColumnMapping {
         found.map(String::as_str)
     }
 
-    /// The part by which a row of headers can be recognised: positions fit every row.
+    /// Returns the mapping without its `#N` lines. Use it to find the header row, because positions would match every
+    /// row.
     pub(crate) fn without_positions(&self) -> Self {
         let mut names = self.0.clone();
         names.retain(|header, _| {
@@ -72,7 +73,7 @@ impl ColumnMapping {
         Self(names)
     }
 
-    /// What was said about columns that are not among these.
+    /// Returns the headers and positions in the mapping that match none of `headers`.
     pub(crate) fn unused(&self, headers: &[String]) -> Vec<String> {
         let mut names = self.0.clone();
         for (place, header) in headers.iter().enumerate() {
@@ -86,9 +87,10 @@ impl ColumnMapping {
     }
 }
 
-/// Whether a header is that of a column of remarks, which every table may have: `Notes`, `Remarks, if any`, `Officer's comment`.
+/// Returns whether `header` names a column of remarks, which any table may have: `Notes`, `Remarks, if any`,
+/// `Officer's comment`.
 pub fn is_remark(header: &str) -> bool {
-    // `New key (see note)` and `Key / Remarks` say more than a remark.
+    // Look only at the first part, because `New key (see note)` and `Key / Remarks` contain more than remarks.
     let words = words(header.split(['(', '/', '&']).next().unwrap_or_default());
     [words.first(), words.last()]
         .into_iter()
@@ -96,12 +98,13 @@ pub fn is_remark(header: &str) -> bool {
         .any(|word| REMARKS.contains(&word.trim_end_matches('s')))
 }
 
-/// How a mapping names the column at this place, from 0.
+/// Returns the `#N` by which a mapping refers to the column at index `place` (from 0).
 pub(crate) fn position(place: usize) -> String {
     format!("#{}", place + 1)
 }
 
-/// Signs within a header stay, because they may be all that tells `Marks +` from `Marks -`.
+/// Normalises a header's case and spacing. Punctuation is kept, because it may be all that distinguishes `Marks +` from
+/// `Marks -`.
 pub(crate) fn folded(header: &str) -> String {
     let words: Vec<&str> = header.split_whitespace().collect();
     words.join(" ").to_lowercase()

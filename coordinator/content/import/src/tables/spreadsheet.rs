@@ -1,8 +1,8 @@
-//! Texts in files that people open with a spreadsheet. One that begins like a formula (`=HYPERLINK(…)`) would be computed
-//! there, and could send what stands beside it away; so it gets an apostrophe before it, by which spreadsheets know text.
+//! Writes CSV that is safe to open in a spreadsheet. A text that begins like a formula (`=HYPERLINK(…)`) would be
+//! evaluated there, and could leak neighbouring cells. Such a text gets a leading apostrophe, which marks it as text.
 //!
-//! Every CSV file for people is written by a [`Writer`]; whoever reads such a file takes the apostrophe off with [`read`].
-//! Other texts and numbers are written as they are.
+//! Every CSV file meant for people is written by a [`Writer`]. Code that reads such a file removes the apostrophe with
+//! [`read`]. Other texts and numbers are written unchanged.
 
 use std::{
     borrow::Cow,
@@ -10,13 +10,14 @@ use std::{
     io,
 };
 
-/// What spreadsheets take for the beginning of a formula, in its full-width form too: East Asian versions do.
+/// The characters that begin a formula, including the full-width forms that East Asian spreadsheet versions accept.
 const SIGNS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
 
-/// What a spreadsheet reads text by.
+/// The prefix that makes a spreadsheet treat a cell as text.
 const MARK: char = '\'';
 
-/// Whether a spreadsheet would take a text for a formula. Signed numbers are none, nor are dashes that stand for "nothing".
+/// Returns whether a spreadsheet would take `text` for a formula. Signed numbers do not count, nor do dashes that mean
+/// "nothing".
 pub fn is_formula(text: &str) -> bool {
     let text = text.trim_start_matches(is_skipped);
     let Some(rest) = text.strip_prefix(SIGNS) else {
@@ -27,7 +28,7 @@ pub fn is_formula(text: &str) -> bool {
     !(is_dashes || is_signed && is_number(rest))
 }
 
-/// A text as it is written to such a file.
+/// Escapes `text` for such a file, by adding an apostrophe if it looks like a formula.
 pub fn written(text: &str) -> Cow<'_, str> {
     if is_formula(text.trim_start_matches(MARK)) {
         Cow::Owned(format!("{MARK}{text}"))
@@ -36,7 +37,7 @@ pub fn written(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// The text that [`written`] was given.
+/// Reverses [`written`].
 pub fn read(cell: &str) -> &str {
     match cell.strip_prefix(MARK) {
         Some(text) if is_formula(text.trim_start_matches(MARK)) => text,
@@ -44,7 +45,7 @@ pub fn read(cell: &str) -> &str {
     }
 }
 
-/// Rows of cells as CSV, without a header line of its own.
+/// Serialises rows of cells as CSV. It adds no header line of its own.
 pub fn rows<Row>(rows: impl IntoIterator<Item = Row>) -> Result<Vec<u8>, csv::Error>
 where
     Row: IntoIterator<Item: AsRef<str>>,
@@ -59,10 +60,10 @@ where
     csv.finish()
 }
 
-/// Writes CSV without an allocation for each cell: a state's export has a billion of them.
+/// Writes CSV without an allocation for each cell, because a state's export has a billion cells.
 #[derive(Default)]
 pub struct Writer {
-    /// Each cell is followed by a comma, which the end of its row replaces.
+    /// The output so far. Each cell is followed by a comma, and [`Self::end_row`] replaces the last one.
     csv: Vec<u8>,
     row_start: usize,
     cells_in_row: usize,
@@ -70,11 +71,11 @@ pub struct Writer {
     formatted: String,
 }
 
-/// A text that is escaped once, for a cell that many rows have.
+/// A cell that is escaped in advance, for a value that many rows share.
 pub struct EscapedCell(Vec<u8>);
 
 impl EscapedCell {
-    /// Escapes it as [`Writer::text`] does.
+    /// Escapes `text` as [`Writer::text`] does.
     pub fn new(text: &str) -> Self {
         let mut csv = Vec::new();
         push_cell(&mut csv, text);
@@ -83,7 +84,7 @@ impl EscapedCell {
 }
 
 impl Writer {
-    /// Has room for so many bytes before it must grow.
+    /// Creates a writer with a buffer preallocated to `bytes`.
     pub fn with_capacity(bytes: usize) -> Self {
         Self {
             csv: Vec::with_capacity(bytes),
@@ -112,7 +113,7 @@ impl Writer {
         self
     }
 
-    /// Appends a text without reading it again.
+    /// Appends a cell that is already escaped.
     #[inline]
     pub fn escaped(&mut self, cell: &EscapedCell) -> &mut Self {
         self.csv.extend_from_slice(&cell.0);
@@ -136,7 +137,7 @@ impl Writer {
         self
     }
 
-    /// Fails if the row is not as long as the first one.
+    /// Ends the current row. Fails if it has a different number of cells than the first row.
     #[inline]
     pub fn end_row(&mut self) -> csv::Result<()> {
         let cells = std::mem::take(&mut self.cells_in_row);
@@ -147,7 +148,7 @@ impl Writer {
         if cells > 0 {
             self.csv.pop();
         }
-        // Readers skip an empty line.
+        // Readers skip an empty line, so write an explicit empty cell.
         if self.csv.len() == self.row_start {
             self.csv.extend_from_slice(b"\"\"");
         }
@@ -156,7 +157,7 @@ impl Writer {
         Ok(())
     }
 
-    /// All rows.
+    /// Returns the CSV of all rows.
     pub fn finish(mut self) -> csv::Result<Vec<u8>> {
         if self.cells_in_row > 0 {
             self.csv.pop();
@@ -165,7 +166,7 @@ impl Writer {
     }
 }
 
-/// Fails with [`csv::ErrorKind::UnequalLengths`], which only that crate can make.
+/// Fails with [`csv::ErrorKind::UnequalLengths`], which only that crate can construct.
 fn unequal_lengths(lengths: [usize; 2]) -> csv::Result<()> {
     let mut csv = csv::Writer::from_writer(io::sink());
     lengths
@@ -194,14 +195,14 @@ fn push_cell(csv: &mut Vec<u8>, text: &str) {
     csv.push(b',');
 }
 
-/// What does not show at the beginning of a cell, and may be left out when it is read.
+/// Returns whether `letter` is invisible at the beginning of a cell, so that a spreadsheet may skip it.
 fn is_skipped(letter: char) -> bool {
     letter.is_whitespace()
         || letter.is_control()
         || matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}')
 }
 
-/// Digits with at most one point, in groups or not: a mark, a telephone number.
+/// Returns whether `text` has only digits, spaces and at most one decimal point, like a mark or a telephone number.
 fn is_number(text: &str) -> bool {
     let is_digit = |letter: char| letter.is_ascii_digit();
     text.contains(is_digit)

@@ -1,13 +1,13 @@
-//! The one way into a table that a person brings: bytes become rows of cells as the person sees them, each with the line it
-//! begins on. All importers of tables build on it; it knows nothing of what the columns mean, only asks whether a row names
-//! them.
+//! The single entry point for reading an imported table. It turns bytes into rows of cells as the user sees them, each
+//! with the line on which it begins. All table importers build on it. It knows nothing about the meaning of columns,
+//! and only asks its caller whether a row is the header.
 //!
-//! | what a file may have | what becomes of it |
+//! | what a file may have | what happens |
 //! |---|---|
 //! | UTF-8 or UTF-16, commas, semicolons or tabs, `sep=`, any line ends | read |
-//! | a title above the columns' names | passed over |
-//! | in a workbook: hidden sheets, sheets without the columns | passed over |
-//! | two sheets with the columns; hidden rows; struck cells; text that was lost when it was saved | refused, with what to do |
+//! | a title above the header | skipped |
+//! | in a workbook: hidden sheets, sheets without the columns | skipped |
+//! | two sheets with the columns; hidden rows; struck cells; text that was lost when it was saved | refused, with advice |
 
 mod batches;
 mod drawings;
@@ -31,19 +31,20 @@ pub(crate) use lost::{date_instead, has_lost_letters, is_shortened_number, legac
 pub(crate) use text::{decoded, has_columns, read as read_text};
 pub(crate) use workbook::read as read_workbook;
 
-/// The greatest file that is imported.
+/// The maximum size of an imported file.
 pub const IMPORT_BYTES_MAX: usize = 32 * 1024 * 1024;
 
-/// Characters of one cell, whatever it means; each importer has smaller bounds for its own columns.
+/// The maximum length of any cell. Each importer has smaller limits for its own columns.
 const CELL_CHARS_MAX: usize = 20_000;
 
-/// Cells of one row: a paper in nine languages with 26 options each has 273, one in 16 with 14 options 284.
+/// The maximum number of cells in one row. A paper in nine languages with 26 options each needs 273, and one in 16
+/// languages with 14 options needs 284.
 pub(crate) const ROW_CELLS_MAX: usize = 300;
 
-/// Rows that may stand above the columns' names.
+/// The number of rows at the top of a table that are searched for the header.
 const TITLE_ROWS_MAX: usize = 10;
 
-/// What people write instead of what stands in the cell above.
+/// The ditto marks with which people repeat the cell above.
 const DITTO: [&str; 13] = [
     "\"",
     "\"\"",
@@ -60,53 +61,54 @@ const DITTO: [&str; 13] = [
     "तदेव",
 ];
 
-/// Compound files: what Excel 97 saved, and workbooks with a password.
+/// The signature of a compound file, which is the format of Office 97 files and of password-protected ones.
 pub(crate) const COMPOUND: [u8; 8] = [0xd0, 0xcf, 0x11, 0xe0, 0xa1, 0xb1, 0x1a, 0xe1];
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Row {
-    /// The line it begins on, from 1.
+    /// The line on which the row begins, from 1.
     pub(crate) line: u64,
-    /// Its cells, trimmed, lines within them ended by `\n`.
+    /// The row's cells, trimmed, and with line ends normalised to `\n`.
     pub(crate) cells: Vec<String>,
-    /// Cells with formatting within them, as HTML, by their place.
+    /// The HTML of the cells that have formatting within their text, by column index.
     pub(crate) formatted: BTreeMap<usize, String>,
-    /// Numbers without what their format adds (`1,250` is 1250), by their place.
+    /// The plain values of formatted numbers (`1,250` is 1250), by column index.
     pub(crate) numbers: BTreeMap<usize, String>,
-    /// Year, month and day of a workbook's dates, by their place, even where their format cannot be shown.
+    /// The column index, year, month and day of each workbook date, even if its format cannot be rendered.
     pub(crate) dates: Vec<(usize, (u16, u8, u8))>,
-    /// What is wrong with single cells, by their place. They count where their column is read.
+    /// The faults of single cells, with their column indices. A fault counts only if its column is read.
     pub(crate) faults: Vec<(usize, Problem)>,
-    /// Whether a person does not see it.
+    /// Whether the row is hidden in the workbook.
     pub(crate) is_hidden: bool,
-    /// Pictures that lie on it.
+    /// The pictures anchored to the row.
     pub(crate) laid: Vec<AnchoredPicture>,
-    /// What lies on it and is no picture, or not a whole one. It counts where questions are read.
+    /// The faults of objects on the row that are not usable pictures. They count only in tables of questions.
     pub(crate) drawn: Vec<Problem>,
 }
 
-/// A picture that lies on a cell.
+/// A picture that is anchored to a cell.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct AnchoredPicture {
-    /// The cell's place in its row.
+    /// The cell's column index.
     pub(crate) column: usize,
-    /// A name of its own in the file.
+    /// A generated name that is unique within the sheet.
     pub(crate) name: String,
-    /// What it shows, for those who do not see it.
+    /// The alternative text, for candidates who cannot see the picture.
     pub(crate) words: String,
     pub(crate) content: Arc<[u8]>,
 }
 
-/// Whether a row names the columns that an importer looks for.
+/// A predicate for whether a row is the header that an importer is looking for.
 pub(crate) type IsHeader<'a> = &'a dyn Fn(&Row) -> bool;
 
 impl Row {
-    /// A cell; empty where the row is shorter than the header, as spreadsheets write it.
+    /// Returns the cell at `index`. It is empty beyond the end of the row, because spreadsheets omit trailing empty
+    /// cells.
     pub(crate) fn cell(&self, index: usize) -> &str {
         self.cells.get(index).map_or("", String::as_str)
     }
 
-    /// Whether it is a sum below the table.
+    /// Returns whether any cell begins with a word such as `Total`.
     pub(crate) fn is_total(&self) -> bool {
         self.cells.iter().any(|cell| {
             let lower = cell.to_lowercase();
@@ -115,12 +117,12 @@ impl Row {
         })
     }
 
-    /// The pictures that lie on a cell.
+    /// Returns the pictures anchored to the cell in `column`.
     pub(crate) fn laid_on(&self, column: usize) -> impl Iterator<Item = &AnchoredPicture> {
         self.laid.iter().filter(move |laid| laid.column == column)
     }
 
-    /// The pictures of the first of these cells on which some lie.
+    /// Returns the pictures of the first of `columns` that has any.
     pub(crate) fn laid_first(&self, columns: [Option<usize>; 2]) -> Vec<&AnchoredPicture> {
         let mut laid = columns
             .into_iter()
@@ -130,14 +132,14 @@ impl Row {
             .unwrap_or_default()
     }
 
-    /// A cell of a column that holds numbers, in ASCII digits.
+    /// Returns a numeric cell in ASCII digits, without a workbook's formatting.
     pub(crate) fn number(&self, index: usize) -> String {
         let number = self.numbers.get(&index);
         digits::plain(number.map_or_else(|| self.cell(index), String::as_str))
     }
 
-    /// Whether the row can be taken as it was read; else says why not. A cell counts where its column is read: where it has a
-    /// name.
+    /// Returns whether the row is usable, and otherwise adds the reasons to `errors`. A cell's fault counts only if
+    /// `name_at` returns a name for its column.
     pub(crate) fn check<'a>(
         &self,
         errors: &mut ImportErrors,
@@ -155,7 +157,7 @@ impl Row {
         errors.count() == before
     }
 
-    /// A cell that counts things, also as `25.0` or `1,200`. `1.000` and `1,20` are ambiguous, and so no counts.
+    /// Parses a cell as a count, also accepting `25.0` and `1,200`. `1.000` and `1,20` are ambiguous, and give `None`.
     pub(crate) fn count(&self, index: usize) -> Option<u64> {
         let number = self.number(index);
         let whole = number
@@ -175,30 +177,30 @@ impl Row {
     }
 }
 
-/// A file's rows that could be read, blank ones left out, and what could not be read.
+/// A table's readable, non-blank rows, and the errors of the unreadable ones.
 #[derive(Debug, Default)]
 pub(crate) struct Table {
-    /// The sheet's name, in a workbook.
+    /// The sheet's name. `None` for a text file.
     pub(crate) sheet: Option<String>,
     pub(crate) rows: Vec<Row>,
-    /// Columns that a person does not see, by their places.
+    /// The indices of the columns that are hidden in the workbook.
     pub(crate) hidden_columns: Vec<usize>,
-    /// The cells above the columns' names.
+    /// The cells of the rows above the header.
     pub(crate) titles: Vec<String>,
-    /// The line and the places of each cell that is merged over several columns.
+    /// The line and the column range of each cell that is merged across several columns.
     pub(crate) spans: Vec<(u64, std::ops::Range<usize>)>,
-    /// What lies on the sheet without a cell. It counts where questions are read.
+    /// The faults of objects on the sheet that are anchored to no cell. They count only in tables of questions.
     unplaced: Vec<Problem>,
     pub(crate) errors: ImportErrors,
 }
 
-/// What a row of a long workbook takes unpacked: of nine columns some 900 bytes.
+/// The unpacked size allowed for each row of a long workbook. A row of nine columns takes about 900 bytes.
 const ROW_BYTES: usize = 1_400;
 
-/// What a workbook may unpack to, however long its table may be.
+/// The maximum unpacked size of a workbook, however many rows are allowed.
 const UNPACKED_BYTES_MAX: usize = 256 << 20;
 
-/// Reads a whole file. Fails only when no row of it can be trusted. The first row is the one that names the columns, where
+/// Reads a whole file. Fails only if none of its rows can be trusted. The first row of the result is the header, if
 /// there is one.
 pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Result<Table, ImportErrors> {
     let refused = |problem: &Problem| ImportErrors::only(0, problem);
@@ -211,7 +213,7 @@ pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Re
     read_workbook(open(bytes, rows_max)?, rows_max, is_header)
 }
 
-/// As [`read`], but gives every sheet that has the columns, and the names of the other sheets that have rows.
+/// Like [`read`], but returns every sheet that has the header, and the names of the other non-empty sheets.
 pub(crate) fn read_sheets(
     bytes: &[u8],
     rows_max: usize,
@@ -223,7 +225,7 @@ pub(crate) fn read_sheets(
     Ok((vec![read(bytes, rows_max, is_header)?], Vec::new()))
 }
 
-/// Opens a workbook, or another archive that a table may come in. Only a workbook may be long.
+/// Opens a workbook, or another archive that may contain a table. Only a workbook's size limit grows with `rows_max`.
 pub(crate) fn open(bytes: &[u8], rows_max: usize) -> Result<Archive, ImportErrors> {
     let is_workbook = Archive::lists(bytes, workbook::WORKBOOK);
     let mut limits = ArchiveLimits::default();
@@ -239,7 +241,8 @@ pub(crate) fn open(bytes: &[u8], rows_max: usize) -> Result<Archive, ImportError
     })
 }
 
-/// What a compound file is: its streams' names are UTF-16.
+/// Returns the error for a compound file: it is either encrypted or an old workbook. The names of its streams are in
+/// UTF-16.
 pub(crate) fn compound(bytes: &[u8]) -> Problem {
     let name: Vec<u8> = "EncryptedPackage"
         .encode_utf16()
@@ -253,7 +256,8 @@ pub(crate) fn compound(bytes: &[u8]) -> Problem {
 }
 
 impl Table {
-    /// The first row; an error where a line before it could not be read, for that was meant to be the first.
+    /// Returns the first row and the rest. Fails if that row has a fault, or if an earlier line could not be read,
+    /// because that line was meant to be the first.
     pub(crate) fn first(&self) -> Result<(&Row, &[Row]), ImportErrors> {
         let unread = self.errors.errors.first().map(|error| error.line);
         match self.rows.split_first() {
@@ -272,7 +276,8 @@ impl Table {
         }
     }
 
-    /// Pads the header to `width` cells as far as any row is that wide, so that `#6` can name a last column without a header.
+    /// Pads the header to `width` cells, or to the widest row if that is shorter, so that `#6` can name a last column
+    /// that has no header.
     pub(crate) fn pad_header(&mut self, width: usize) {
         let widest = self.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
         if let Some(header) = self.rows.first_mut() {
@@ -282,7 +287,7 @@ impl Table {
         }
     }
 
-    /// Where a row stands in a workbook, as [`crate::RowError::place`] says it.
+    /// Returns a row's location in a workbook, in the form of [`crate::RowError::place`]. Empty for a text file.
     pub(crate) fn place_of(&self, row: &Row) -> String {
         let place = self
             .sheet
@@ -291,7 +296,7 @@ impl Table {
         place.unwrap_or_default()
     }
 
-    /// Refuses a sheet on which something lies that may belong to any row.
+    /// Refuses a sheet with an object that is anchored to no cell, because it could belong to any row.
     pub(crate) fn check_unplaced(&self) -> Result<(), ImportErrors> {
         let Some(problem) = self.unplaced.first() else {
             return Ok(());
@@ -303,7 +308,8 @@ impl Table {
         Err(errors)
     }
 
-    /// Finds what was typed in these columns for a font that shows other letters; they are in one language.
+    /// Adds a fault to the cells in `columns` that seem to be typed for a legacy font. The columns must all be in one
+    /// language.
     pub(crate) fn check_fonts(&mut self, columns: &[usize]) {
         let cells = (0..self.rows.len()).flat_map(|row| columns.iter().map(move |column| (row, *column)));
         let texts = cells.clone().map(|(row, column)| self.rows[row].cell(column));
@@ -315,7 +321,7 @@ impl Table {
         }
     }
 
-    /// Gives each cell of these columns that only says `as above` what stands there.
+    /// Replaces each ditto mark in `columns` with the content of the cell above.
     pub(crate) fn repeat(&mut self, columns: &[usize]) {
         for place in 1..self.rows.len() {
             let (above, below) = self.rows.split_at_mut(place);
@@ -340,7 +346,8 @@ impl Table {
         }
     }
 
-    /// Tells of each error where it stands, as the person's own program names it. `place_of` knows the columns by their names.
+    /// For a workbook, sets each error's location as the user's program shows it, such as `D7`. `place_of` maps a
+    /// column's name to its index.
     pub(crate) fn place(&self, errors: &mut ImportErrors, place_of: impl Fn(&str) -> Option<usize>) {
         let Some(sheet) = &self.sheet else { return };
         for error in &mut errors.errors {
@@ -352,7 +359,7 @@ impl Table {
         }
     }
 
-    /// Keeps a row unless it is blank.
+    /// Appends a row unless it is blank.
     fn keep(&mut self, row: Option<Row>) {
         if let Some(mut row) = row.filter(|row| !row.is_blank()) {
             row.cells.shrink_to_fit();
@@ -360,7 +367,8 @@ impl Table {
         }
     }
 
-    /// Leaves out what stands above the columns' names. Whether they were found.
+    /// Moves the rows above the header into `titles`, and removes repetitions of the header. Returns whether a header
+    /// was found.
     fn begin_with(&mut self, is_header: IsHeader<'_>) -> bool {
         let found = self.rows.iter().take(TITLE_ROWS_MAX).position(is_header);
         self.titles = self
@@ -368,7 +376,7 @@ impl Table {
             .drain(..found.unwrap_or(0))
             .flat_map(|row| row.cells)
             .collect();
-        // Long tables have the names of their columns again on each page.
+        // Long tables repeat their header on each printed page.
         if let (Some(header), true) = (self.rows.first().map(|row| row.cells.clone()), found.is_some()) {
             let mut place = 0;
             self.rows.retain(|row| {
@@ -379,7 +387,7 @@ impl Table {
         found.is_some()
     }
 
-    /// Refuses more rows than these; the message speaks of those that are taken, with one for the columns' names.
+    /// Fails if the table has more than `held_max` rows. The message quotes `rows_max` less one, for the header.
     fn check_length(&self, held_max: usize, rows_max: usize) -> Result<(), ImportErrors> {
         if self.rows.len() > held_max {
             return Err(ImportErrors::only(0, &Problem::TooManyRows(rows_max - 1)));
@@ -395,7 +403,7 @@ impl Table {
     }
 }
 
-/// A column as spreadsheets name it: A, B, …, AA.
+/// Returns a column's name as spreadsheets show it: A, B, …, AA.
 pub(crate) fn column_letters(column: usize) -> String {
     let mut letters = Vec::new();
     let mut rest = column + 1;
@@ -406,7 +414,8 @@ pub(crate) fn column_letters(column: usize) -> String {
     letters.iter().rev().collect()
 }
 
-/// A cell's text as it is kept: trimmed, with plain line ends, without signs that nobody sees, not too long, not lost.
+/// Normalises a cell's text: trims white space and invisible marks, and converts line ends. Fails if it is too long,
+/// has control characters, or was damaged on saving.
 fn bounded_text(text: &str) -> Result<String, Problem> {
     let text = text.trim_matches(|c: char| c.is_whitespace() || is_invisible(c));
     // A cell can be as long as the file, so it is measured before it is copied. CRLF counts as one character.
@@ -435,7 +444,8 @@ fn bounded_text(text: &str) -> Result<String, Problem> {
     Ok(text)
 }
 
-/// Marks of direction and blanks without width, as phones put them around numbers. Joiners within a word have a meaning.
+/// Returns whether `letter` is a direction mark or a zero-width space, which phones put around numbers. Joiners are not
+/// included, because they have a meaning within words.
 fn is_invisible(letter: char) -> bool {
     matches!(letter, '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }

@@ -1,31 +1,31 @@
-//! Understands a header by its words, whatever their order, case, spacing or language. `Name of the Teacher`, `studentName` and
-//! `शिक्षकाचे नाव` all reduce to the terms `person` and `name`. A header with a word that is not known has no meaning: the person
-//! is asked.
+//! Recognises a header by its words, regardless of their order, case, spacing or language. `Name of the Teacher`,
+//! `studentName` and `शिक्षकाचे नाव` all reduce to the terms `person` and `name`. A header with any unknown word has no
+//! meaning, and the user is asked about it.
 
 use std::collections::{BTreeSet, HashMap};
 
 use crate::digits::digit;
 
-/// A longer cell is a sentence.
+/// The maximum size of a header. A longer cell is a sentence.
 const HEADER_BYTES_MAX: usize = 200;
 
-/// Words that may make one entry together, as `hall ticket` does.
+/// The maximum number of words that form one vocabulary entry, as `hall ticket` does.
 const PHRASE_WORDS_MAX: usize = 3;
 
-/// The English plural, and Marathi's possessive endings.
+/// The suffixes that are ignored: the English plural, and Marathi's possessive endings.
 const ENDINGS: [&str; 11] = ["", "s", "चे", "चा", "ची", "ाचे", "ाचा", "ाची", "ांचे", "ांचा", "ेचे"];
 
-/// A term, and its synonyms with spaces between them. A phrase is written as one word.
+/// A term and its space-separated synonyms. A phrase is written as one word.
 pub(crate) type Synonyms = (&'static str, &'static str);
 
-/// A column's name, the terms that its header must have, and those that it may have besides.
+/// A column's name, the terms that its header must have, and the further terms that it may have.
 pub(crate) type Rule = (&'static str, &'static str, &'static str);
 
-/// Words of every kind of table. The empty term is for those that say nothing.
+/// The synonyms shared by every kind of table. The empty term is for filler words.
 const COMMON: [Synonyms; 6] = [
     ("", "of the for in your का की के"),
     ("no", "number num nr क्र क्रं क्रमांक संख्या सं नंबर नं نمبر"),
-    // `No. of students` is nobody's number.
+    // `No. of students` is a count, not a person's number.
     ("count", "noof numberof"),
     ("serial", "sr sl s sn अ अनु क्रम"),
     ("id", "आयडी आईडी"),
@@ -51,7 +51,7 @@ impl Vocabulary {
         }
     }
 
-    /// The name of the first rule that fits these [`words`].
+    /// Returns the column name of the first rule that matches these [`words`].
     pub(crate) fn name_of(&self, words: &[String]) -> Option<&'static str> {
         let terms = self.terms_of(words)?;
         let fits = |(_, required, optional): &&Rule| {
@@ -87,17 +87,18 @@ impl Vocabulary {
             .find_map(|ending| self.terms.get(word.strip_suffix(ending)?).copied())
     }
 
-    /// Two words without a space: `correctanswer`.
+    /// Splits a word that is two known words without a space, such as `correctanswer`.
     fn compound(&self, word: &str) -> Option<[&'static str; 2]> {
         let halves = word.char_indices().map(|(at, _)| word.split_at(at));
         halves
             .filter_map(|(first, second)| Some([self.term(first)?, self.term(second)?]))
-            // `incorrect` is not `in correct`.
+            // Neither half may be a filler word: `incorrect` is not `in correct`.
             .find(|terms| !terms.contains(&""))
     }
 }
 
-/// A header's words in lower case, with ASCII digits. Signs, spaces, capitals and digits divide them.
+/// Splits a header into lower-case words with ASCII digits. It splits at punctuation, spaces, camel case and the edges
+/// of numbers.
 pub(crate) fn words(header: &str) -> Vec<String> {
     if header.len() > HEADER_BYTES_MAX {
         return Vec::new();
@@ -121,7 +122,8 @@ pub(crate) fn words(header: &str) -> Vec<String> {
     spaced.split_whitespace().map(str::to_owned).collect()
 }
 
-/// A header, then the same without its last remark in brackets, then without any: `Marks (each)` is `Marks`.
+/// Returns the forms of a header to try: all of it, then without its last bracketed remark, then without any.
+/// `Marks (each)` thus also reads as `Marks`.
 pub(crate) fn readings(header: &str) -> impl Iterator<Item = &str> {
     let shorter = [header.rsplit_once('('), header.split_once('(')];
     std::iter::once(header).chain(shorter.into_iter().flatten().map(|(start, _)| start))

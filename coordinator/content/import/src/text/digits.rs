@@ -1,4 +1,5 @@
-//! Digits of the scripts that people write here: `४९` is 49. The rule is the one by which typed answers are scored.
+//! Converts the digits of Indian and Arabic scripts to ASCII, so that `४९` is 49. It is the same rule by which typed
+//! answers are scored.
 
 pub(crate) use qti::typed::digit;
 pub use qti::typed::plain_number as plain;

@@ -1,40 +1,42 @@
-//! The numbers that printed papers put before their questions. They are taken off, because each candidate gets another order.
+//! Detects the numbers that printed papers put before their questions. They are removed, because each candidate gets
+//! the questions in a different order.
 
 use crate::digits;
 
-/// What may stand before the number, in small letters; of two that begin alike, the longer first.
+/// The lower-case words that may precede the number. If one is a prefix of another, the longer comes first.
 const LABELS: [&str; 7] = ["question", "ques", "que", "q", "प्रश्न", "प्र", "सवाल"];
 
-/// What may stand between the label and the number.
+/// The words that may appear between the label and the number.
 const NUMBER_WORDS: [&str; 4] = ["no", "क्रमांक", "क्र", "संख्या"];
 
 /// A question that begins with a number.
 struct Numbered<'a> {
     number: u32,
-    /// Whether it can be nothing but the question's number: `Q1.` is, while `1.` may begin a list and `Q1:` name a quartile.
+    /// Whether the number can only be a question number. `Q1.` is certain, whereas `1.` may begin a list and `Q1:` may
+    /// name a quartile.
     is_certain: bool,
     question: &'a str,
 }
 
-/// The number before a question: `1. Which`, `Q. 2) Which`, `प्र. ३. कोणती`.
+/// Returns the number before a question, as in `1. Which`, `Q. 2) Which` and `प्र. ३. कोणती`.
 pub(crate) fn number_of(stem: &str) -> Option<u32> {
     numbered(stem).map(|numbered| numbered.number)
 }
 
-/// Whether every question begins with a number and the numbers rise. A section may begin again at 1.
+/// Returns whether every stem begins with a number and the numbers ascend. A section may start again at 1.
 pub(crate) fn are_numbered<'a>(stems: impl Iterator<Item = &'a str>) -> bool {
     let numbers: Vec<u32> = stems.map(number_of).collect::<Option<_>>().unwrap_or_default();
     let rises = |pair: &[u32]| pair[0] < pair[1];
     numbers.windows(2).any(rises) && numbers.windows(2).all(|pair| rises(pair) || pair[1] == 1)
 }
 
-/// The question without a number that is certainly its own, as `Q1.` is.
+/// Strips the leading number from `stem` only if it is certainly a question number, as `Q1.` is.
 pub(crate) fn without_certain_number(stem: &str) -> &str {
     let numbered = numbered(stem).filter(|numbered| numbered.is_certain);
     numbered.map_or(stem, |numbered| numbered.question)
 }
 
-/// The question without its number, for a file whose questions are known to have numbers.
+/// Strips the leading number from `stem`. Use it for a file whose questions are known to be numbered.
 pub(crate) fn without_number(stem: &str) -> &str {
     numbered(stem).map_or(stem, |numbered| numbered.question)
 }
@@ -45,7 +47,7 @@ fn numbered(stem: &str) -> Option<Numbered<'_>> {
     let begins_sentence =
         |text: &str| text.starts_with(|first: char| first.is_alphabetic() && !first.is_lowercase());
     let (question, is_certain) = if let Some(rest) = rest.strip_prefix(['.', ')']) {
-        // `1.5 kg` is no number of a question.
+        // `1.5 kg` does not begin with a question number.
         let is_apart = rest.starts_with(char::is_whitespace) || begins_sentence(rest);
         (is_apart.then_some(rest)?, labelled.is_some())
     } else {
@@ -67,7 +69,7 @@ fn numbered(stem: &str) -> Option<Numbered<'_>> {
     })
 }
 
-/// What follows one of these words and the point or space behind it.
+/// Returns the text after one of `words`, and after any full stops and spaces that follow it.
 fn after_word<'a>(text: &'a str, words: &[&str]) -> Option<&'a str> {
     let is_first = |word: &&&str| {
         text.get(..word.len())
@@ -77,7 +79,7 @@ fn after_word<'a>(text: &'a str, words: &[&str]) -> Option<&'a str> {
     Some(text[word.len()..].trim_start_matches(['.', ' ']))
 }
 
-/// The number at the beginning of a text, also behind an opening bracket, and what follows it.
+/// Parses the number at the beginning of `text`, optionally after an opening bracket, and returns it with the rest.
 fn leading_number(text: &str) -> Option<(u32, &str)> {
     let text = text.strip_prefix('(').unwrap_or(text);
     let end = text.find(|letter| digits::digit(letter).is_none())?;

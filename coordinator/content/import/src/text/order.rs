@@ -1,5 +1,6 @@
-//! Texts whose meaning depends on what stands before them: `None of these`, `Both A and B`, `Read the passage and answer
-//! questions 1 to 3`. Candidates get options and questions in an order of their own, but for these.
+//! Detects texts whose meaning depends on what comes before them: `None of these`, `Both A and B`,
+//! `Read the passage and answer questions 1 to 3`. Options and questions are shuffled for each candidate, except where
+//! such a text occurs.
 
 mod phrases;
 
@@ -7,8 +8,9 @@ use qti::typed::comparable;
 
 use self::phrases::{BESIDE, LETTERS, NUMBER, NUMBERED, ONLY, POINTING, QUESTIONS};
 
-/// Whether an option may refer to others: it has a word such as `above`, `these`, `all` or `none`, or names labels as in `A and C` or
-/// `only 2`. This errs towards yes, because a kept order harms nobody and a shuffled `All above` has no right answer.
+/// Returns whether an option may refer to others: it has a word such as `above`, `these`, `all` or `none`, or names
+/// labels as in `A and C` or `only 2`. This errs towards `true`, because a fixed order harms nobody, whereas a shuffled
+/// `All above` has no right answer.
 pub(crate) fn may_refer_to_others(option: &str) -> bool {
     let text = comparable(option).to_lowercase();
     let text = text.replace([',', '&', '\u{60c}'], " and ");
@@ -25,7 +27,7 @@ pub(crate) fn may_refer_to_others(option: &str) -> bool {
     POINTING.are_among(&words) || words.windows(2).any(is_singled_out) || words.windows(3).any(are_joined)
 }
 
-/// Whether an option is made of others' letters: `Both A and B`, `(a) & (c) only`.
+/// Returns whether an option consists of other options' letters, as in `Both A and B` and `(a) & (c) only`.
 pub(crate) fn names_letters(option: &str) -> bool {
     let named = named(option);
     let lower = comparable(option).to_lowercase();
@@ -33,7 +35,8 @@ pub(crate) fn names_letters(option: &str) -> bool {
     !named.is_empty() && named.iter().all(|word| is_letter(word)) && (named.len() > 1 || is_one())
 }
 
-/// What is left of an option without the words that join others.
+/// Returns an option's words in lower case, without connecting words such as `both` and `and`. Empty if it has no such
+/// word and no comma.
 pub(crate) fn named(option: &str) -> Vec<String> {
     let text = comparable(option).to_lowercase().replace(',', " ");
     let words = text
@@ -48,7 +51,7 @@ fn is_letter(word: &str) -> bool {
     matches!(word.as_bytes(), [b'a'..=b'f']) || LETTERS.has(word)
 }
 
-/// The number of an option or a question.
+/// Returns whether `word` is a number, or a range such as `1-3`.
 fn is_number(word: &str) -> bool {
     let mut letters = word.chars();
     letters
@@ -57,7 +60,7 @@ fn is_number(word: &str) -> bool {
         && letters.all(|letter| super::digits::digit(letter).is_some() || matches!(letter, '-' | '–'))
 }
 
-/// Whether a question speaks of others by their numbers or their place.
+/// Returns whether a stem refers to other questions, by their numbers or their position.
 pub(crate) fn is_about_questions(stem: &str) -> bool {
     let text = comparable(&stem.replace(':', " ")).to_lowercase();
     let signs =

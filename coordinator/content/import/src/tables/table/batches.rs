@@ -1,4 +1,4 @@
-//! A long text file as one table after another, so that memory does not grow with the number of its cells.
+//! Reads a long text file in batches of rows, so that memory use does not grow with its number of cells.
 
 use super::{
     IsHeader, Table,
@@ -6,13 +6,14 @@ use super::{
 };
 use crate::fault::{ImportErrors, Problem};
 
-/// A printed list repeats its header on each page, and no page has fewer rows than these.
+/// The minimum number of rows on a printed page. A printed list repeats its header on each page, so this limits the
+/// number of repetitions.
 const PAGE_ROWS_MIN: usize = 10;
 
-/// The rest of a file.
+/// The unread remainder of a file.
 pub(crate) struct Batches<'a> {
     rows: Rows<'a>,
-    /// Empty if no row names the columns.
+    /// The cells of the header row. Empty if there is none.
     header: Vec<String>,
     rows_max: usize,
     rows_read: usize,
@@ -20,10 +21,10 @@ pub(crate) struct Batches<'a> {
 }
 
 impl<'a> Batches<'a> {
-    /// Rows of one batch.
+    /// The number of rows in one batch.
     pub(crate) const ROWS: usize = 10_000;
 
-    /// The first batch of a decoded text, from its header on. `rows_max` does not count the header.
+    /// Reads the first batch of a decoded text, starting at its header. `rows_max` does not count the header.
     pub(crate) fn first(
         text: &'a [u8],
         rows_max: usize,
@@ -46,7 +47,8 @@ impl<'a> Batches<'a> {
         Ok((table.not_empty()?, batches))
     }
 
-    /// Replaces a batch by the next, and says whether there was one. The last row stays in the header's place, for ditto marks.
+    /// Replaces the rows of `table` with the next batch, and returns whether there was one. The previous last row is
+    /// kept in the header's position, so that ditto marks can refer to it.
     pub(crate) fn advance(
         &mut self,
         table: &mut Table,

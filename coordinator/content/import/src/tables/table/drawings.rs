@@ -1,5 +1,5 @@
-//! What lies on a workbook's sheets: pictures, with the words that describe them, and what is no picture but shows something all the
-//! same, such as text boxes, charts and equations. Only comments and controls are passed over.
+//! Reads the objects on a workbook's sheets: pictures with their alternative texts, and other visible objects such as
+//! text boxes, charts and equations. Only comments and controls are ignored.
 
 mod objects;
 #[cfg(test)]
@@ -19,43 +19,42 @@ use crate::{
     fault::{Problem, excerpt},
 };
 
-/// The height of a row whose sheet does not say it.
+/// The default height of a row, if its sheet gives none.
 const ROW_POINTS: f64 = 15.0;
-/// What begins below this part of a row belongs to the next.
+/// An object that begins below this fraction of a row's height belongs to the next row.
 const ROW_PART_MIN: f64 = 0.75;
 /// Drawings are measured in units of 1/12,700 of a point.
 const UNITS_A_POINT: f64 = 12_700.0;
 
-/// Everything on one sheet.
+/// All objects on one sheet.
 #[derive(Default)]
 pub(super) struct Drawings {
     pub(super) on_cells: Vec<Drawing>,
-    /// What is tied to no cell.
+    /// The faults of objects that are anchored to no cell.
     pub(super) unplaced: Vec<Problem>,
 }
 
-/// Something that lies on a cell; both places from 0.
+/// An object that is anchored to a cell. Rows and columns count from 0.
 pub(super) struct Drawing {
     pub(super) row: u32,
-    /// The last row that it reaches, as far as the drawing says it.
+    /// The last row that the object covers. It equals `row` if the drawing does not say.
     pub(super) last_row: u32,
     pub(super) column: usize,
     pub(super) what: DrawingKind,
 }
 
-/// What it is.
 pub(super) enum DrawingKind {
-    /// A picture: its bytes, the words for those who do not see it, the ending of its name.
+    /// A picture, with its bytes, its alternative text and its file extension.
     Picture {
         content: Arc<[u8]>,
         words: String,
         ending: String,
     },
-    /// Something that is not read.
+    /// An object that cannot be imported.
     Other(Problem),
 }
 
-/// Everything on the sheets, by their names.
+/// Returns the objects of each sheet, by the sheet's name.
 pub(super) fn read(archive: &Archive) -> Result<BTreeMap<String, Drawings>, Problem> {
     let mut drawn = BTreeMap::new();
     let mut media = Media {
@@ -112,7 +111,8 @@ fn of_sheet(part: &str, media: &mut Media<'_>) -> Result<Drawings, Problem> {
     Ok(found)
 }
 
-/// The anchors of a drawing. Excel wraps those that its older versions do not know, with a substitute for these versions.
+/// Returns the anchors of a drawing. Excel wraps those that its older versions do not know in `AlternateContent`,
+/// together with a fallback.
 fn anchors(parent: &Element) -> Vec<&Element> {
     let mut found = Vec::new();
     for element in parent.elements() {
@@ -130,7 +130,7 @@ fn parsed(part: &[u8]) -> Result<Element, Problem> {
     xml::parse(part).map_err(|error| Problem::Sheet(error.fault.to_string()))
 }
 
-/// The parts that another one names, by the names that it has for them.
+/// Returns the paths of the parts that `part` refers to, by relationship id.
 fn relations(archive: &Archive, part: &str) -> Result<BTreeMap<String, String>, Problem> {
     let (folder, name) = part.rsplit_once('/').unwrap_or(("", part));
     let Some(list) = archive.get(&format!("{folder}/_rels/{name}.rels")) else {
@@ -144,7 +144,7 @@ fn relations(archive: &Archive, part: &str) -> Result<BTreeMap<String, String>, 
     Ok(list.elements().filter_map(relation).collect())
 }
 
-/// The path of a part as one in this folder names it.
+/// Resolves a relationship's `target` relative to `folder`.
 fn resolved(folder: &str, target: &str) -> String {
     let mut path: Vec<&str> = match target.strip_prefix('/') {
         Some(_) => Vec::new(),
@@ -160,13 +160,13 @@ fn resolved(folder: &str, target: &str) -> String {
     path.join("/")
 }
 
-/// An attribute by the end of its name: prefixes differ.
+/// Finds an attribute by the end of its name, because namespace prefixes vary.
 fn by_id<'a>(element: &'a Element, ending: &str) -> Option<&'a str> {
     let found = element.attributes.iter().find(|one| one.name.ends_with(ending));
     found.map(|one| one.value.as_str())
 }
 
-/// The first element of this name, however deep.
+/// Returns the first element called `name` at any depth, including `element` itself.
 fn within<'a>(element: &'a Element, name: &str) -> Option<&'a Element> {
     if element.name == name {
         return Some(element);
@@ -175,7 +175,8 @@ fn within<'a>(element: &'a Element, name: &str) -> Option<&'a Element> {
 }
 
 impl Drawing {
-    /// What begins at the very end of a row lies on the next one: hands are not so exact.
+    /// Moves an object that begins near the bottom of a row to the next row, because people do not place objects
+    /// exactly.
     fn on_row_below(mut self, offset: f64, heights: &Heights) -> Self {
         if offset > heights.of_row(self.row) * ROW_PART_MIN {
             self.row += 1;
@@ -184,7 +185,7 @@ impl Drawing {
     }
 }
 
-/// A workbook's pictures; each is held once, however often it lies on a sheet.
+/// A cache of a workbook's pictures, so that each is stored once however often it is used.
 struct Media<'a> {
     archive: &'a Archive,
     held: BTreeMap<String, Arc<[u8]>>,
@@ -203,7 +204,7 @@ impl Media<'_> {
 
 /// The heights of a sheet's rows in points.
 struct Heights {
-    /// Those that the sheet says, by the row's place.
+    /// The explicit heights, by row index.
     own: BTreeMap<u32, f64>,
     usual: f64,
 }
@@ -237,7 +238,7 @@ impl Heights {
     }
 }
 
-/// What lies on a cell, and how many points below its upper edge it begins.
+/// Reads the object of an anchor. Also returns how many points below the top of its cell it begins.
 fn of(
     anchor: &Element,
     pictures: &BTreeMap<String, String>,
@@ -292,7 +293,7 @@ fn of_picture(
         return DrawingKind::Other(Problem::PictureCut(cell.to_owned()));
     }
     let words = within(picture, "cNvPr").and_then(|named| named.attribute("descr"));
-    // Excel writes the name of the file there.
+    // Ignore a description that is just a file name, which Excel writes by default.
     let words = words.filter(|words| !is_picture(words.trim()));
     DrawingKind::Picture {
         content,
@@ -305,7 +306,7 @@ fn of_picture(
     }
 }
 
-/// How many shapes an element shows: a group has several, and its picture alone is not what a person sees.
+/// Counts the shapes in `element`. A group has several, and then its picture alone is not what the author sees.
 fn shapes_in(element: &Element) -> usize {
     match element.name.as_str() {
         "pic" | "sp" | "cxnSp" | "graphicFrame" | "contentPart" => 1,
@@ -314,7 +315,7 @@ fn shapes_in(element: &Element) -> usize {
     }
 }
 
-/// What is no picture; `None` for what shows nothing.
+/// Returns the fault for an object that is not a picture, or `None` if it shows nothing.
 fn other(anchor: &Element, cell: String) -> Option<Problem> {
     if within(anchor, "oMath").is_some() {
         return Some(Problem::Object(EQUATION, cell));

@@ -1,19 +1,19 @@
-//! Text that was lost or changed before the file came here: by a program that saved it, or by a font that is no Unicode. What
-//! is lost cannot be brought back, so it is refused, with how to save it again.
+//! Detects text that was damaged before the import, by the program that saved it or by a legacy font. The damage cannot
+//! be undone, so the text is refused with advice on how to save it again.
 
 use crate::fault::Problem;
 
-/// Question marks that stand for a text: fewer may be meant.
+/// The minimum number of question marks that indicate lost text. Fewer may be intended.
 const QUESTION_MARKS_MIN: usize = 3;
 
-/// How letters in UTF-8 begin when they were opened as Windows-1252: Devanagari, Bengali, Gujarati, Telugu, Kannada, and the
-/// commonest of Urdu and Sindhi (alef, waw and yeh).
+/// How UTF-8 letters begin when they are decoded as Windows-1252. It covers Devanagari, Bengali, Gujarati, Telugu,
+/// Kannada, and the most common letters of Urdu and Sindhi (alef, waw and yeh).
 const WRONG_LETTERS: [&str; 10] = ["à¤", "à¥", "à¦", "àª", "à°", "à²", "Ø§", "Ùˆ", "ÙŠ", "ÛŒ"];
 
-/// What the other bytes of such letters look like, beside those from U+00A0 to U+00BF.
+/// The characters that UTF-8 continuation bytes become in Windows-1252, other than U+00A0 to U+00BF.
 const WRONG_SIGNS: &str = "€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ";
 
-/// The beginnings of fonts' names that show Indian scripts, Greek or signs by Latin letters.
+/// The name prefixes of fonts that draw Indian scripts, Greek or symbols in place of Latin letters.
 const LEGACY_FONTS: [&str; 34] = [
     "symbol",
     "wingdings",
@@ -51,12 +51,13 @@ const LEGACY_FONTS: [&str; 34] = [
     "nudi akshar",
 ];
 
-/// Pieces of words that such fonts need and no language in Latin letters has: half letters before their stem.
+/// Character sequences that are common in text for such fonts, but rare in any Latin-script language. Most are a half
+/// letter followed by its vertical stem.
 const LEGACY_PIECES: [&str; 14] = [
     "'k", "/k", ";k", "[k", "{k", "?k", "\"k", "Hk", "Fk", "kS", "fn", "Zk", "D;", "bZ",
 ];
 
-/// Refuses a cell of which nothing is left.
+/// Refuses a cell whose text was lost to question marks or decoded with the wrong encoding.
 pub(super) fn check(text: &str) -> Result<(), Problem> {
     if !text.contains(['?', 'à', 'Â', 'Ã', 'â', 'Ø', 'Ù', 'Û']) {
         return Ok(());
@@ -74,7 +75,7 @@ pub(super) fn check(text: &str) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Whether single signs of a text in UTF-8 were read as Windows-1252: `â€™` for `’`, `Â°` for `°`, `Ã©` for `é`.
+/// Returns whether single UTF-8 symbols were decoded as Windows-1252: `â€™` for `’`, `Â°` for `°`, `Ã©` for `é`.
 fn has_wrong_signs(text: &str) -> bool {
     let is_sign = |letter: Option<char>| {
         letter.is_some_and(|letter| matches!(letter, '\u{a0}'..='\u{bf}') || WRONG_SIGNS.contains(letter))
@@ -89,7 +90,7 @@ fn has_wrong_signs(text: &str) -> bool {
     })
 }
 
-/// Whether question marks stand in a name where letters were: nobody's name has one.
+/// Returns whether `name` has question marks in place of lost letters. No real name contains one.
 pub(crate) fn has_lost_letters(name: &str) -> bool {
     let is_beside_a_letter = |place: usize| {
         let before = name[..place].chars().next_back();
@@ -103,19 +104,20 @@ pub(crate) fn has_lost_letters(name: &str) -> bool {
         .any(|(place, _)| is_beside_a_letter(place))
 }
 
-/// Whether a font shows other letters than its text has.
+/// Returns whether `font` is known to draw other characters than its text contains.
 pub(super) fn is_legacy(font: &str) -> bool {
     let font = font.to_lowercase();
     LEGACY_FONTS.iter().any(|legacy| font.starts_with(legacy))
 }
 
-/// Texts of one column, or of one language: the places of those that were typed for such a font, where some surely were.
+/// Returns the indices of the texts that seem to be typed for a legacy font. `texts` are one column or one language. If
+/// enough of its Latin-only texts have [`LEGACY_PIECES`], all of them are returned, and otherwise none.
 pub(crate) fn legacy_font<'a>(texts: impl Iterator<Item = &'a str> + Clone) -> Vec<usize> {
     let is_latin = |text: &str| text.is_ascii() && text.contains(|letter: char| letter.is_ascii_alphabetic());
     let is_sure = |text: &&str| LEGACY_PIECES.iter().any(|piece| text.contains(piece));
     let latin = texts.clone().filter(|text| is_latin(text));
     let (held, sure) = (latin.clone().count(), latin.filter(is_sure).count());
-    // A name may have such a piece by chance.
+    // Require several matches, because a name may contain such a sequence by chance.
     if sure < 2 || sure * 3 < held {
         return Vec::new();
     }
@@ -123,7 +125,8 @@ pub(crate) fn legacy_font<'a>(texts: impl Iterator<Item = &'a str> + Clone) -> V
     places.map(|(place, _)| place).collect()
 }
 
-/// Whether a text is what a spreadsheet leaves of a long number: `1.23457E+11` in Excel, `1.23456789012346E+017` in LibreOffice.
+/// Returns whether `text` is a long number that a spreadsheet has shortened: `1.23457E+11` in Excel,
+/// `1.23456789012346E+017` in LibreOffice.
 pub(crate) fn is_shortened_number(text: &str) -> bool {
     let Some((digits, power)) = text.split_once("E+") else {
         return false;
@@ -132,7 +135,7 @@ pub(crate) fn is_shortened_number(text: &str) -> bool {
     !digits.is_empty() && matches!(power.len(), 2 | 3) && is_number(digits) && is_number(power)
 }
 
-/// The day of a date as Excel writes it where `1/2` or `2-1` was typed: `01-Feb`.
+/// If `text` is a date such as `01-Feb`, which Excel makes of `1/2` or `2-1`, returns its day.
 pub(crate) fn date_instead(text: &str) -> Option<u8> {
     const MONTHS: [&str; 12] = [
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
@@ -142,8 +145,8 @@ pub(crate) fn date_instead(text: &str) -> Option<u8> {
     day.parse().ok().filter(|_| is_date)
 }
 
-/// The same as LibreOffice writes it: `01/02/26`. Which of them is the day depends on the computer; the greater is given. Only for texts
-/// of which none looks so by nature: a roll number may.
+/// Like [`date_instead`], but for LibreOffice's form `01/02/26`. Which part is the day depends on the computer, so the
+/// greater is returned. Use it only where no real value looks like this, as a roll number might.
 pub(crate) fn short_date_instead(text: &str) -> Option<u8> {
     let parts: Vec<u8> = text
         .split('/')

@@ -1,6 +1,5 @@
-//! A number as a spreadsheet shows it, by the code of its number format (ECMA-376 part 1, 18.8.31). What a person sees in a
-//! cell is what they mean: `20%`, `007`, `1/2`, `₹ 1,250`, `15-08-1947`. A code that is not known here is refused, never
-//! guessed.
+//! Renders a number as a spreadsheet shows it, from its number format code (ECMA-376 part 1, 18.8.31). People mean what
+//! they see in a cell: `20%`, `007`, `1/2`, `₹ 1,250`, `15-08-1947`. An unsupported code is refused, never guessed.
 
 mod date;
 mod digits;
@@ -12,7 +11,7 @@ use rust_decimal::Decimal;
 use self::pieces::{Piece, pieces};
 use crate::fault::Problem;
 
-/// A number that cannot be told as it is shown.
+/// Why a number cannot be rendered as its author saw it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum NotShown {
     #[error(
@@ -39,15 +38,15 @@ impl From<NotShown> for Problem {
     }
 }
 
-/// From here on spreadsheets have lost digits.
+/// From this magnitude on, spreadsheets have lost digits.
 const TOO_LONG: f64 = 1e15;
 
-/// A number that is no date. `General` is the format of cells that have none.
+/// Renders a number that is not a date. `General` is the code of cells without a format.
 pub(crate) fn number(value: f64, code: &str) -> Result<String, NotShown> {
     if value.abs() >= TOO_LONG {
         return Err(NotShown::TooLong);
     }
-    // Spreadsheets keep 15 digits: 3 * 1.1 is 3.3 there.
+    // Round to 15 significant digits as spreadsheets do, so that 3 * 1.1 is 3.3.
     let exact = format!("{value:.14e}");
     let exact = Decimal::from_scientific(&exact).unwrap_or_default().normalize();
     if code == "General" {
@@ -60,9 +59,9 @@ pub(crate) fn number(value: f64, code: &str) -> Result<String, NotShown> {
     Ok(shown.trim().to_owned())
 }
 
-/// A date, a time or a duration.
+/// Renders a date, a time or a duration.
 pub(crate) fn date(value: &calamine::ExcelDateTime, code: &str, id: Option<u32>) -> Result<String, NotShown> {
-    // These are the computer's own short date, and codes that say so.
+    // Formats 14 and 22, and codes with `[$-F`, follow the computer's regional settings.
     let is_of_the_computer = matches!(id, Some(14 | 22)) || code.contains("[$-F");
     if is_of_the_computer {
         return Err(NotShown::OfTheComputer);
@@ -74,15 +73,15 @@ pub(crate) fn date(value: &calamine::ExcelDateTime, code: &str, id: Option<u32>)
     Ok(shown)
 }
 
-/// One of the up to four parts of a code.
+/// One of the up to four `;`-separated sections of a format code.
 #[derive(Default)]
 struct Section {
-    /// For which numbers it is, where it says so: `[<100]`.
+    /// The operator and bound of a condition such as `[<100]`, which selects the numbers that the section applies to.
     condition: Option<(String, Decimal)>,
     pieces: Vec<Piece>,
 }
 
-/// The section for a number, and whether the number keeps its sign in it.
+/// Returns the section that applies to `value`, and whether the number keeps its sign in it.
 fn section_of(sections: &[Section], value: Decimal) -> (&[Piece], bool) {
     let fits = |section: &Section| match &section.condition {
         Some((sign, bound)) => match sign.as_str() {

@@ -1,7 +1,6 @@
-//! What [`calamine`] does not tell of a workbook: formatting within a cell, rows that are hidden, and formulas without a
-//! result. It is written into the
-//! workbook's own texts before calamine reads them, by signs that no text has (of Unicode's private use area), and taken out
-//! of each cell afterwards.
+//! Recovers what [`calamine`] does not report about a workbook: formatting within a cell, hidden rows and columns, and
+//! formulas without a result. Before calamine reads the workbook, these facts are inserted into its texts as marker
+//! characters from Unicode's private use area. The markers are removed from each cell afterwards.
 
 use quick_xml::{
     Reader, Writer,
@@ -11,7 +10,7 @@ use quick_xml::{
 use super::{ROW_CELLS_MAX, lost};
 use crate::fault::Problem;
 
-/// Signs before formatted text, and the HTML element that each stands for.
+/// The markers that begin formatted text, each with the HTML element that it represents.
 const ELEMENTS: [(char, &str); 6] = [
     ('\u{e0f1}', "sup"),
     ('\u{e0f2}', "sub"),
@@ -20,18 +19,18 @@ const ELEMENTS: [(char, &str); 6] = [
     ('\u{e0f5}', "i"),
     ('\u{e0f6}', "s"),
 ];
-/// After formatted text.
+/// The marker that ends formatted text.
 const END: char = '\u{e0ff}';
-/// Before text in a font that shows other letters.
+/// The marker that begins text in a legacy font.
 const LEGACY_FONT: char = '\u{e0fe}';
-/// The only text of a cell that is added to a hidden row.
+/// The whole text of an extra cell that marks its row as hidden.
 const HIDDEN_ROW: &str = "\u{e0fd}";
-/// Before the places of hidden columns, in a cell that is added to the first row.
+/// The marker before the ranges of hidden columns, in an extra cell of the first row.
 const HIDDEN_COLUMNS: char = '\u{e0fb}';
-/// The only text of a cell with a formula that nobody has computed.
+/// The whole text of a cell whose formula has no stored result.
 const NO_RESULT: &str = "\u{e0fc}";
 
-/// Letters that Unicode has above and below the line.
+/// The characters that have a superscript form in Unicode, with that form.
 const ABOVE: [(char, char); 15] = [
     ('0', '⁰'),
     ('1', '¹'),
@@ -66,13 +65,14 @@ const BELOW: [(char, char); 14] = [
     (')', '₎'),
 ];
 
-/// A cell's text, and the same as HTML where it is formatted.
+/// A cell's text, and its HTML if it has formatting.
 pub(super) struct Formatted {
     pub(super) text: String,
     pub(super) html: Option<String>,
 }
 
-/// A part of a workbook with signs, where it needs some. What is no XML is left to calamine to refuse.
+/// Returns a workbook part with markers inserted, or `None` if it needs none. Invalid XML also gives `None`, and is
+/// left for calamine to refuse.
 pub(super) fn written(path: &str, part: &[u8]) -> Option<Vec<u8>> {
     let xml = std::str::from_utf8(part).ok()?;
     let has_runs = xml.contains("rPr>");
@@ -115,28 +115,28 @@ pub(super) fn written(path: &str, part: &[u8]) -> Option<Vec<u8>> {
     }
 }
 
-/// Where in a part the reader is.
+/// The parser's state within a part.
 #[derive(Default)]
 struct State {
-    /// Of the piece of text that is being read.
+    /// The markers for the run of text that is being read.
     signs: Vec<char>,
     is_in_format: bool,
     is_row_hidden: bool,
-    /// The first and the last of those that follow each other, from 1.
+    /// The ranges of hidden columns as `first-last`, counted from 1.
     hidden_columns: Vec<String>,
     is_in_value: bool,
     cell: Cell,
 }
 
-/// What is known of the cell that is being read.
+/// What is known about the cell that is being read.
 #[derive(Default)]
 enum Cell {
-    /// It has a value, or may be empty.
+    /// The cell has a value, or is allowed to be empty.
     #[default]
     Whole,
-    /// It has no value yet.
+    /// The cell has no value so far.
     Empty,
-    /// It has a formula and no value yet.
+    /// The cell has a formula, and no value so far.
     Formula,
 }
 
@@ -146,7 +146,7 @@ impl State {
             "r" | "si" | "is" => self.signs.clear(),
             "rPr" => self.is_in_format = true,
             "row" => self.is_row_hidden = is_on(start, "hidden", false),
-            // A text may be an empty one.
+            // A cell with a type may legitimately have an empty text as its result.
             "c" if value(start, "t").is_some() => self.cell = Cell::Whole,
             "c" => self.cell = Cell::Empty,
             "f" => self.take_formula(),
@@ -171,7 +171,7 @@ impl State {
         }
     }
 
-    /// Takes an element of a format.
+    /// Records the marker for one formatting element of a run.
     fn format(&mut self, start: &BytesStart<'_>) {
         if !self.is_in_format {
             return;
@@ -191,7 +191,7 @@ impl State {
         self.signs.extend(sign.map(|(sign, _)| *sign));
     }
 
-    /// What is written before an element's end.
+    /// Handles the end of the element `name`, and returns the text to insert before its closing tag.
     fn close(&mut self, name: &str) -> String {
         match name {
             "rPr" => self.is_in_format = false,
@@ -225,12 +225,12 @@ fn is_on(start: &BytesStart<'_>, name: &str, when_absent: bool) -> bool {
     value(start, name).map_or(when_absent, |value| value == "1" || value == "true")
 }
 
-/// Whether a cell only says that its row is hidden.
+/// Returns whether `text` is the marker of a hidden row.
 pub(super) fn says_hidden(text: &str) -> bool {
     text == HIDDEN_ROW
 }
 
-/// The columns that a cell only says to be hidden, from 0.
+/// If `text` is the marker of hidden columns, returns their indices from 0.
 pub(super) fn hidden_columns(text: &str) -> Option<Vec<usize>> {
     let ranges = text.strip_prefix(HIDDEN_COLUMNS)?.split(',');
     let range = |range: &str| {
@@ -241,7 +241,7 @@ pub(super) fn hidden_columns(text: &str) -> Option<Vec<usize>> {
     Some(ranges.filter_map(range).flatten().collect())
 }
 
-/// A cell's text without signs.
+/// Removes the markers from a cell's text, and converts the formatting that they represent.
 pub(super) fn read(text: &str) -> Result<Formatted, Problem> {
     if text == NO_RESULT {
         return Err(Problem::FormulaWithoutResult);
@@ -263,7 +263,7 @@ pub(super) fn read(text: &str) -> Result<Formatted, Problem> {
         let shifted = shifted(piece, elements);
         let piece = shifted.as_deref().unwrap_or(piece);
         read.text.push_str(piece);
-        // What a whole cell has is its look, not a part of its meaning.
+        // Formatting of the whole cell is only appearance and is dropped, except for superscripts and subscripts.
         let is_meant = |element: &&&str| shifted.is_none() && (pieces.len() > 1 || element.starts_with("su"));
         let elements: Vec<&&str> = elements.iter().filter(is_meant).collect();
         if !elements.is_empty() {
@@ -277,7 +277,7 @@ pub(super) fn read(text: &str) -> Result<Formatted, Problem> {
     Ok(read)
 }
 
-/// The pieces of a text, each with the HTML elements that its signs stand for.
+/// Splits a text into runs, each with the HTML elements that its markers represent.
 fn pieces(text: &str) -> Vec<(Vec<&'static str>, &str)> {
     let mut pieces = Vec::new();
     for part in text.split(END) {
@@ -301,7 +301,7 @@ fn element(sign: char) -> Option<&'static str> {
         .map(|(_, name)| *name)
 }
 
-/// The text above or below the line, where Unicode has all its letters there.
+/// Converts a superscript or subscript run to Unicode characters, if all of its characters have such a form.
 fn shifted(text: &str, signs: &[&str]) -> Option<String> {
     let letters: &[(char, char)] = match signs {
         ["sup"] => &ABOVE,

@@ -1,4 +1,4 @@
-//! A text file as rows: its encoding, its separator, its line ends.
+//! Reads a delimited text file as rows, handling its encoding, its separator and its line ends.
 
 use std::borrow::Cow;
 
@@ -7,20 +7,20 @@ use csv::{ByteRecord, ReaderBuilder};
 use super::{IMPORT_BYTES_MAX, IsHeader, ROW_CELLS_MAX, Row, TITLE_ROWS_MAX, Table, bounded_text, width};
 use crate::fault::{ImportErrors, Problem};
 
-/// What may stand between cells, the usual one first.
+/// The possible separators, the most common first.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 
-/// Within so many bytes the columns are named.
+/// The number of bytes at the start of a file that are searched for the header.
 const HEAD_BYTES: usize = 64 * 1024;
 
-/// Whether a text begins as a table with these columns.
+/// Returns whether `head` is the beginning of a table with a header that satisfies `is_header`.
 pub(crate) fn has_columns(head: &[u8], is_header: IsHeader<'_>) -> bool {
     let text = decoded(head, IMPORT_BYTES_MAX).unwrap_or_default();
     let (_, text, _) = separator_line(&text);
     separator(text, is_header).is_some()
 }
 
-/// The separator by which the columns' names are found.
+/// Returns the first separator with which a header row is found.
 fn separator(text: &[u8], is_header: IsHeader<'_>) -> Option<u8> {
     let text = &text[..text.len().min(HEAD_BYTES)];
     SEPARATORS.into_iter().find(|separator| {
@@ -29,7 +29,7 @@ fn separator(text: &[u8], is_header: IsHeader<'_>) -> Option<u8> {
     })
 }
 
-/// Reads a whole file.
+/// Reads a whole text file as a table.
 pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Result<Table, ImportErrors> {
     let text = decoded(bytes, IMPORT_BYTES_MAX).map_err(|problem| ImportErrors::only(1, &problem))?;
     let mut table = Table::default();
@@ -45,7 +45,7 @@ pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Re
     table.not_empty()
 }
 
-/// The rows of a [`decoded`] file.
+/// Returns the rows of a [`decoded`] file. Fails if a row is far too wide to be parsed.
 pub(super) fn rows<'a>(text: &'a [u8], is_header: IsHeader<'_>) -> Result<Rows<'a>, ImportErrors> {
     let (named, text, lines_before) = separator_line(text);
     let separator = named.or_else(|| separator(text, is_header)).unwrap_or(b',');
@@ -56,7 +56,8 @@ pub(super) fn rows<'a>(text: &'a [u8], is_header: IsHeader<'_>) -> Result<Rows<'
     Ok(Rows::new(text, separator, lines_before))
 }
 
-/// The bytes as UTF-8, as far as they are text, without a byte order mark.
+/// Converts UTF-16 to UTF-8, and strips a byte order mark. Other bytes are returned unchanged, and validated later cell
+/// by cell.
 pub(crate) fn decoded(bytes: &[u8], max: usize) -> Result<Cow<'_, [u8]>, Problem> {
     if bytes.len() > max {
         return Err(Problem::FileTooLarge {
@@ -79,7 +80,8 @@ pub(crate) fn decoded(bytes: &[u8], max: usize) -> Result<Cow<'_, [u8]>, Problem
     }
 }
 
-/// The separator that a first line `sep=;` names, what follows it, and how many lines it took.
+/// Parses an optional first line such as `sep=;`. Returns its separator, the text after it, and the number of lines
+/// consumed.
 fn separator_line(text: &[u8]) -> (Option<u8>, &[u8], u64) {
     let end = text.iter().position(|byte| *byte == b'\n').unwrap_or(text.len());
     let line = text[..end].strip_suffix(b"\r").unwrap_or(&text[..end]);
@@ -91,7 +93,7 @@ fn separator_line(text: &[u8]) -> (Option<u8>, &[u8], u64) {
     }
 }
 
-/// The rows of a text, blank ones too. A row that cannot be read is an error with its line.
+/// An iterator over the rows of a text, including blank ones. An unreadable row is an error with its line.
 pub(super) struct Rows<'a> {
     text: &'a [u8],
     reader: csv::Reader<&'a [u8]>,
@@ -143,7 +145,7 @@ impl Iterator for Rows<'_> {
             }
             Ok(false) => None,
             Err(error) => {
-                // Reading from memory fails for no transient reason: what follows cannot be trusted.
+                // Reading from memory has no transient failures, so the rest of the file cannot be trusted.
                 self.is_over = true;
                 Some(Err((line, Problem::Csv(error.to_string()))))
             }
@@ -151,7 +153,7 @@ impl Iterator for Rows<'_> {
     }
 }
 
-/// Whether a quoted cell of a row goes over a line's end and does not end as a cell does. It has then swallowed the rows below.
+/// Returns whether a quoted cell spans a line break and is not properly closed. It has then swallowed the rows below.
 fn has_runaway_quote(row: &[u8], separator: u8) -> bool {
     let mut bytes = row.iter().copied().peekable();
     while bytes.peek().is_some() {
@@ -174,7 +176,8 @@ fn has_runaway_quote(row: &[u8], separator: u8) -> bool {
     false
 }
 
-/// The reader's place is before the line ends and blank lines that it skips; how many lines those are.
+/// Counts the line breaks at offset `from`. The CSV reader's position is before the line ends and blank lines that it
+/// skips.
 fn blank_lines(text: &[u8], from: u64) -> u64 {
     let rest = usize::try_from(from).ok().and_then(|from| text.get(from..));
     rest.unwrap_or_default()

@@ -1,27 +1,28 @@
-//! Rows that are so wide that reading them would take more memory than a file is worth: 20 MB of commas are one row of 20
-//! million cells, for each of which the reader keeps where it ends. They are found by the same rules, keeping nothing.
+//! Detects rows so wide that parsing them would exhaust memory. 20 MB of commas are one row of 20 million cells, and
+//! the CSV reader stores the end of each. This check uses the same CSV rules, but stores nothing.
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
-/// Cells of a row that is still read, to be refused by itself.
+/// The maximum number of cells in a row that is still parsed. Up to this width, an overlong row is refused alone
+/// instead of with its file.
 const CELLS_MAX: usize = 50_000;
 
-/// Fewer separators than these make no row that is too wide.
+/// A file with fewer separators than this cannot have a row that is too wide.
 const SEPARATORS_FREE: usize = CELLS_MAX;
 
-/// Where cells go that are not wanted.
+/// The size of the scratch buffer into which cells are read and discarded.
 const CELL_BYTES: usize = 8 * 1024;
 
 /// A row that is too wide to be read.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct TooWide {
-    /// The line on which it was found out.
+    /// The line on which the limit was exceeded.
     pub(super) line: u64,
-    /// Cells up to there.
+    /// The number of cells counted up to that point.
     pub(super) cells: usize,
 }
 
-/// Looks through a whole file.
+/// Scans a whole file, and fails at the first row with more than [`CELLS_MAX`] cells.
 pub(super) fn check(text: &[u8], separator: u8) -> Result<(), TooWide> {
     if text
         .split(|byte| *byte == separator)
@@ -40,7 +41,7 @@ pub(super) fn check(text: &[u8], separator: u8) -> Result<(), TooWide> {
         match result {
             ReadFieldResult::Field { record_end: true } => cells = 0,
             ReadFieldResult::Field { record_end: false } => cells += 1,
-            // More of the same cell, or its last call without input.
+            // The cell continues, or the reader needs one more call with empty input to finish it.
             ReadFieldResult::OutputFull | ReadFieldResult::InputEmpty => {}
             ReadFieldResult::End => return Ok(()),
         }
@@ -60,7 +61,7 @@ mod tests {
         let wide = ",".repeat(CELLS_MAX + 1);
         let found = check(format!("a,b\n{wide}").as_bytes(), b',').unwrap_err();
         assert_eq!((found.line, found.cells), (2, CELLS_MAX + 1));
-        // Commas in one cell are text; a row may go on after a line's end within quotes.
+        // Commas within a quoted cell are text, and a row may continue after a line break within quotes.
         assert_eq!(check(format!("a,\"{wide}\"\n").as_bytes(), b','), Ok(()));
         let half = ",".repeat(CELLS_MAX / 2 + 1);
         assert!(check(format!("{half}\"\n\"{half}").as_bytes(), b',').is_err());

@@ -1,4 +1,5 @@
-//! A workbook's sheet as rows. Read cell by cell, because one cell in the far corner makes a whole range of blanks.
+//! Reads a workbook's sheets as rows. It reads cell by cell, because one cell in the far corner would otherwise create
+//! a huge range of blanks.
 
 use std::{
     collections::BTreeMap,
@@ -17,15 +18,15 @@ use super::{
 };
 use crate::fault::{ImportErrors, Problem};
 
-/// The file that makes an archive a workbook, and those of what else it may be.
+/// The part whose presence makes an archive a workbook.
 pub(super) const WORKBOOK: &str = "xl/workbook.xml";
 const WORD: &str = "word/document.xml";
 const OPEN_DOCUMENT: &str = "META-INF/manifest.xml";
 
-/// The newest row that a sheet may have: blank rows count, because nobody makes them on purpose.
+/// The highest row index that a sheet may use. Blank rows count, because nobody creates that many on purpose.
 const ROW_MAX: u32 = 1_000_000;
 
-/// Reads the one sheet that a person sees and that has the columns.
+/// Reads the only visible sheet that has the header.
 pub(crate) fn read(
     archive: Archive,
     rows_max: usize,
@@ -34,7 +35,7 @@ pub(crate) fn read(
     checked(the_one(all(archive, rows_max, is_header)?)?, rows_max)
 }
 
-/// Reads every sheet that a person sees and that has the columns, and names the other sheets that are not empty.
+/// Reads every visible sheet that has the header, and returns the names of the other non-empty sheets.
 pub(crate) fn read_sheets(
     archive: Archive,
     rows_max: usize,
@@ -43,7 +44,7 @@ pub(crate) fn read_sheets(
     let (found, others): (Vec<Found>, Vec<Found>) = all(archive, rows_max, is_header)?
         .into_iter()
         .partition(|found| found.1);
-    // A single row counts if it looks like a record, and not like a note or a header.
+    // A sheet with a single row counts only if that looks like a record, and not like a note or a header.
     let filled = others.iter().filter(|(table, _)| match &table.rows[..] {
         [row] => {
             let cells = row.cells.iter().filter(|cell| !cell.is_empty()).count();
@@ -84,7 +85,7 @@ fn all(archive: Archive, rows_max: usize, is_header: IsHeader<'_>) -> Result<Vec
     let bytes = archive
         .stored_with(signs::written)
         .map_err(|error| refused(&Problem::Archive(error)))?;
-    // A damaged sheet must not be able to stop whoever reads it.
+    // Catch panics, so that a damaged sheet cannot crash the caller.
     let read = catch_unwind(AssertUnwindSafe(|| {
         tables(bytes, has_merged, drawn, rows_max, is_header)
     }));
@@ -95,7 +96,7 @@ fn all(archive: Archive, rows_max: usize, is_header: IsHeader<'_>) -> Result<Vec
     }
 }
 
-/// What an archive is instead.
+/// Returns the error for an archive that is not an Excel workbook.
 fn other(archive: &Archive) -> Problem {
     let is_text = archive
         .get("mimetype")
@@ -109,7 +110,7 @@ fn other(archive: &Archive) -> Problem {
     }
 }
 
-/// A sheet, and whether it has the columns and rows below them.
+/// A sheet, and whether it has the header with rows below it.
 type Found = (Table, bool);
 
 fn tables(
@@ -131,7 +132,7 @@ fn tables(
     for name in names.collect::<Vec<String>>() {
         let mut table = rows(&mut workbook, &name, rows_max)?;
         table.rows.shrink_to_fit();
-        // Looking for merged cells is another walk through the sheet.
+        // Finding merged cells takes another pass through the sheet, so skip it if there are none.
         let merged = if has_merged {
             workbook.merge_cells_by_sheet_name(&name)?
         } else {
@@ -150,7 +151,7 @@ fn tables(
     Ok(Ok(tables))
 }
 
-/// The sheet with the columns; where none has them, the first that is not empty.
+/// Returns the sheet with the header, or else the first non-empty sheet. Fails if several have the header.
 fn the_one(mut tables: Vec<Found>) -> Result<Table, ImportErrors> {
     let mut found = (0..tables.len()).filter(|place| tables[*place].1);
     let (first, second) = (found.next(), found.next());
@@ -170,13 +171,14 @@ fn the_one(mut tables: Vec<Found>) -> Result<Table, ImportErrors> {
     }
 }
 
-/// A sheet's rows. One that goes on beyond what is taken may be another than the one with the columns: it is only cut.
+/// Reads a sheet's rows. A sheet with more than `rows_max` rows is only truncated here, because it may not be the sheet
+/// that is imported.
 fn rows(workbook: &mut Xlsx<Cursor<Vec<u8>>>, name: &str, rows_max: usize) -> Result<Table, XlsxError> {
     let mut cells = workbook.worksheet_cells_reader(name)?;
     let styles = cells.styles().to_vec();
     let mut table = Table {
         sheet: Some(name.to_owned()),
-        // Untouched capacity takes no memory, whereas growing would hold a long sheet's rows twice.
+        // Untouched capacity takes no memory, whereas growing the vector would briefly store a long sheet's rows twice.
         rows: Vec::with_capacity(rows_max + TITLE_ROWS_MAX + 1),
         ..Table::default()
     };
@@ -212,12 +214,12 @@ fn rows(workbook: &mut Xlsx<Cursor<Vec<u8>>>, name: &str, rows_max: usize) -> Re
 }
 
 impl Table {
-    /// Gives each row what lies on it. What lies where nobody wrote belongs to the row above, as far as that is one of the table.
-    /// What lies on a merged cell lies on all its rows.
+    /// Attaches each object to its row. An object on a blank row becomes a fault of the row above, and objects on or
+    /// above the header are ignored. A picture on a merged cell is attached to all its rows.
     fn lay(&mut self, drawn: Vec<Drawing>, merged: &[Dimensions], header_rows: usize) {
         let header = self.rows[..header_rows].first().map_or(0, |row| row.line);
         for (number, mut one) in (1..).zip(drawn) {
-            // What touches the columns' names from below lies on the first question.
+            // An object that begins in the header and extends below it belongs to the first question.
             if u64::from(one.row) + 1 == header && one.last_row > one.row {
                 one.row += 1;
             }
@@ -295,13 +297,13 @@ impl Row {
     }
 }
 
-/// A cell as a person sees it.
+/// A cell as the spreadsheet displays it.
 #[derive(Default)]
 struct Shown {
     text: String,
-    /// The same, where it is formatted within.
+    /// The cell's HTML, if it has formatting within its text.
     html: Option<String>,
-    /// The number alone, where its format only groups digits or adds zeros.
+    /// The plain number, if its format only groups digits, rounds or adds zeros.
     number: Option<String>,
 }
 
@@ -340,7 +342,7 @@ fn number(value: f64, code: &str) -> Result<Shown, Problem> {
     let text = number_format::number(value, code)?;
     let is_plain = |letter: char| letter.is_ascii_digit() || matches!(letter, ',' | '.' | '-');
     let is_number = code != "General" && text.chars().all(is_plain);
-    // Digits that the format leaves out are not seen, and so not meant.
+    // Use the displayed digits, because those that the format hides are not seen and so not meant.
     let number = is_number
         .then(|| text.replace(',', "").parse::<Decimal>().ok())
         .flatten();
@@ -356,7 +358,7 @@ fn text_of(text: &str, style: Option<&Style>) -> Result<Shown, Problem> {
     let font = style
         .and_then(|style| style.font.as_ref())
         .and_then(|font| font.name.as_ref());
-    // In the font Symbol `³` shows as ≥ and `´` as ×; only `°` and `±` stay what they are.
+    // In the font Symbol, `³` shows as ≥ and `´` as ×. Only `°` and `±` are unchanged.
     let is_latin =
         text.contains(|letter: char| letter.is_ascii_alphabetic() || matches!(letter, '¡'..='¯' | '²'..='ÿ'));
     if let Some(font) = font.filter(|font| is_latin && lost::is_legacy(font)) {
@@ -371,7 +373,7 @@ fn text_of(text: &str, style: Option<&Style>) -> Result<Shown, Problem> {
 }
 
 impl Table {
-    /// Gives each row what stands in a cell that is merged over it.
+    /// Copies each vertically merged cell into all its rows, and records the horizontally merged cells in `spans`.
     fn fill(&mut self, merged: &[Dimensions]) -> Result<(), Problem> {
         let wide = merged.iter().filter(|cell| cell.start.1 < cell.end.1);
         self.spans = wide
@@ -393,7 +395,7 @@ impl Table {
                 _ => continue,
             };
             steps += end - first;
-            // Merged cells do not lie on each other, unless somebody made them so.
+            // Bound the work. Merged cells overlap only in a crafted file.
             if steps > self.rows.len() * ROW_CELLS_MAX {
                 return Err(Problem::Sheet("its merged cells lie on each other".into()));
             }

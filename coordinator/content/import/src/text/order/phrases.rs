@@ -1,15 +1,15 @@
-//! The words by which [`super`] knows such texts, in the state's nine mediums. No native speaker has read those in Urdu, Sindhi,
-//! Bengali, Gujarati, Kannada and Telugu.
+//! The words by which [`super`] recognises texts that depend on an order, in the state's nine mediums. No native
+//! speaker has checked those in Urdu, Sindhi, Bengali, Gujarati, Kannada and Telugu.
 
 use std::sync::LazyLock;
 
 use qti::typed::comparable;
 
-/// Phrases in small letters, in the form in which typed answers are compared.
+/// Lower-case phrases, normalised in the same way as typed answers.
 pub(super) struct Phrases(Vec<String>);
 
 impl Phrases {
-    /// Each line has phrases with `|` between them.
+    /// Parses `lines`, each of which has phrases separated by `|`.
     fn of(lines: &[&str]) -> Self {
         Self(
             lines
@@ -24,7 +24,7 @@ impl Phrases {
         self.0.iter().any(|phrase| phrase == text)
     }
 
-    /// Whether one stands among these words, and not inside one of them.
+    /// Returns whether any phrase occurs in `words` as whole words. A phrase that ends with `*` matches any ending.
     pub(super) fn are_among(&self, words: &[&str]) -> bool {
         let text = format!(" {} ", words.join(" "));
         self.0.iter().any(|phrase| {
@@ -41,7 +41,7 @@ impl Phrases {
     }
 }
 
-/// Words that point at other options, or take them together. A `*` stands for any ending.
+/// Words that refer to other options, singly or together. A `*` matches any ending.
 pub(super) static POINTING: LazyLock<Phrases> = LazyLock::new(|| {
     Phrases::of(&[
         "above*|afore*|foregoing|preceding|these|of them|of those|others|any other|option|options|choices",
@@ -59,7 +59,7 @@ pub(super) static POINTING: LazyLock<Phrases> = LazyLock::new(|| {
     ])
 });
 
-/// Words beside the letters or numbers of options.
+/// Words that connect the letters or numbers of options.
 pub(super) static BESIDE: LazyLock<Phrases> = LazyLock::new(|| {
     Phrases::of(&[
         "both|only|either|neither|option|options|and|or|nor|&",
@@ -73,7 +73,7 @@ pub(super) static BESIDE: LazyLock<Phrases> = LazyLock::new(|| {
     ])
 });
 
-/// Words before a letter that stands for an option alone.
+/// Words that make a single neighbouring letter refer to an option, as in `only A`.
 pub(super) static ONLY: LazyLock<Phrases> = LazyLock::new(|| {
     Phrases::of(&[
         "only|option",
@@ -83,7 +83,7 @@ pub(super) static ONLY: LazyLock<Phrases> = LazyLock::new(|| {
     ])
 });
 
-/// Letters that papers in other scripts give to options.
+/// The letters with which papers in other scripts label options.
 pub(super) static LETTERS: LazyLock<Phrases> = LazyLock::new(|| {
     Phrases::of(&[
         "अ|ब|क|ड|ख|ग|घ",
@@ -92,7 +92,7 @@ pub(super) static LETTERS: LazyLock<Phrases> = LazyLock::new(|| {
     ])
 });
 
-/// What says in a question that another belongs to it.
+/// Phrases by which a question refers to other questions.
 pub(super) static QUESTIONS: LazyLock<Phrases> = LazyLock::new(|| {
     Phrases::of(&[
         "following questions|questions that follow|questions below|questions given below",
@@ -109,7 +109,7 @@ pub(super) static QUESTIONS: LazyLock<Phrases> = LazyLock::new(|| {
     ])
 });
 
-/// What stands before a question's number.
+/// The words that precede a question's number.
 pub(super) static NUMBERED: LazyLock<Phrases> = LazyLock::new(|| {
     Phrases::of(&[
         "question|questions|q|qs|que",
@@ -119,6 +119,6 @@ pub(super) static NUMBERED: LazyLock<Phrases> = LazyLock::new(|| {
     ])
 });
 
-/// What may stand between them.
+/// The words that may appear between [`NUMBERED`] and the number.
 pub(super) static NUMBER: LazyLock<Phrases> =
     LazyLock::new(|| Phrases::of(&["number|no", "क्रमांक|संख्या", "نمبر", "নং|ક્રમાંક|ಸಂಖ್ಯೆ|సంఖ్య"]));

@@ -1,32 +1,34 @@
-//! Embedded objects (equations, documents of other programs) and controls. A sheet lists its objects, and its legacy drawing (VML)
-//! says where they lie. Both are searched as text: a sheet may be huge, and Excel's VML is not always well-formed.
+//! Finds embedded objects (equations, documents of other programs) and controls. A sheet lists its objects, and its
+//! legacy drawing (VML) gives their positions. Both are searched as text, because a sheet may be huge and Excel's VML
+//! is not always well-formed.
 
 use std::collections::BTreeMap;
 
 use super::{Drawing, DrawingKind};
 use crate::{fault::Problem, tables::table::column_letters};
 
-/// Shapes that are no part of a question: comments, and controls for whoever fills the sheet in.
+/// The shape types that are never part of a question: comments, and controls for whoever fills in the sheet.
 const MEANINGLESS: [&str; 9] = [
     "Note", "Button", "Checkbox", "Radio", "Drop", "List", "Spin", "Scroll", "GBox",
 ];
 
-/// The objects and legacy shapes of one sheet that have not been found in its drawing yet, by the id that all parts use.
+/// The objects and legacy shapes of one sheet that have not yet been matched with its drawing. They are keyed by the
+/// shape id that all parts share.
 pub(super) struct Objects {
-    /// What each embedded object is, in words.
+    /// A description of each embedded object, for messages.
     embedded: BTreeMap<String, &'static str>,
-    /// LibreOffice gives many shapes the same id.
+    /// A list for each id, because LibreOffice gives many shapes the same id.
     shapes: BTreeMap<String, Vec<Shape>>,
 }
 
 struct Shape {
     id: String,
     is_meaningless: bool,
-    /// Left column, top row and bottom row, from 0.
+    /// The left column, top row and bottom row, from 0.
     cells: Option<(usize, u32, u32)>,
 }
 
-/// What a shape of the sheet's drawing stands for.
+/// What a shape in the sheet's drawing represents.
 pub(super) enum Role {
     Embedded(&'static str),
     Control,
@@ -57,7 +59,7 @@ impl Objects {
         }
     }
 
-    /// Takes out the object that a shape of the drawing stands for.
+    /// Removes and returns the object that the drawing's shape `id` represents.
     pub(super) fn take(&mut self, id: &str) -> Option<Role> {
         let shape = self.shapes.get_mut(id).and_then(Vec::pop);
         let is_control = shape.is_some_and(|shape| shape.is_meaningless);
@@ -65,7 +67,7 @@ impl Objects {
         embedded.or(is_control.then_some(Role::Control))
     }
 
-    /// What the drawing did not show, and the objects of which no part says where they lie.
+    /// Returns the objects that the drawing did not include, and the faults of those whose position is unknown.
     pub(super) fn rest(mut self) -> (Vec<Drawing>, Vec<Problem>) {
         let mut drawn = Vec::new();
         for shape in self
@@ -99,11 +101,11 @@ impl Objects {
     }
 }
 
-/// How messages name a formula that an editor drew.
+/// The words that messages use for an equation object.
 pub(super) const EQUATION: &str = "an equation";
 
 impl Shape {
-    /// `None` for a shape of the page's header or footer.
+    /// Parses a VML shape. `None` for a shape in the page's header or footer.
     fn of(element: &str) -> Option<Self> {
         let kind = attribute(elements(element, "ClientData").next()?, "ObjectType")?;
         let id = attribute(element, "o:spid").or_else(|| attribute(element, "id"));
@@ -114,7 +116,7 @@ impl Shape {
             .unwrap_or_default()
             .split(',')
             .map(|number| number.trim().parse::<u16>().ok());
-        // Each of the four edges has its cell and an offset within it.
+        // Each of the four edges is given as a cell index and an offset within that cell.
         let cells = match numbers.collect::<Option<Vec<u16>>>().as_deref() {
             Some(&[column, _, row, _, _, _, last_row, _]) => {
                 Some((column.into(), row.into(), last_row.into()))
@@ -129,7 +131,7 @@ impl Shape {
     }
 }
 
-/// For each element of this name, with any prefix, the text from its attributes to the next such element.
+/// For each element called `name`, with any prefix, returns the text from its attributes up to the next such element.
 fn elements<'a>(xml: &'a str, name: &str) -> impl Iterator<Item = &'a str> + use<'a> {
     let is_start = |place: usize| {
         let prefix = xml[..place]
@@ -149,7 +151,7 @@ fn elements<'a>(xml: &'a str, name: &str) -> impl Iterator<Item = &'a str> + use
     (1..starts.len()).map(move |next| &xml[starts[next - 1]..starts[next]])
 }
 
-/// An attribute of the tag with which a text begins.
+/// Returns an attribute of the tag with which `element` begins.
 fn attribute<'a>(element: &'a str, name: &str) -> Option<&'a str> {
     let tag = element.split('>').next()?;
     let mut places = tag

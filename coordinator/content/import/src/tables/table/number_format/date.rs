@@ -1,4 +1,4 @@
-//! Dates, times and durations as their format shows them: `dd-mm-yyyy`, `d mmm yy`, `h:mm AM/PM`, `[h]:mm`.
+//! Renders dates, times and durations in formats such as `dd-mm-yyyy`, `d mmm yy`, `h:mm AM/PM` and `[h]:mm`.
 
 use calamine::ExcelDateTime;
 
@@ -17,7 +17,7 @@ const MONTHS: [&str; 12] = [
     "December",
 ];
 
-/// From the day before the first that is counted, a Sunday in spreadsheets.
+/// The weekdays, indexed by a date's serial number modulo 7. Spreadsheets treat day 1 as a Sunday.
 const DAYS: [&str; 7] = [
     "Saturday",
     "Sunday",
@@ -28,17 +28,17 @@ const DAYS: [&str; 7] = [
     "Friday",
 ];
 
-/// A piece of a code: as it stands, or so many of one letter.
+/// A piece of a date format, such as literal text or a run of one letter.
 enum Piece {
     Text(String),
     Letters(char, usize),
-    /// `AM/PM` or `A/P`.
+    /// `AM/PM`, or `A/P` if the flag is set.
     HalfOfDay(bool),
-    /// Hours beyond a day: `[h]`.
+    /// `[h]`: the total hours, which may exceed a day.
     AllHours,
 }
 
-/// The date, or `None` where something in the code is not known.
+/// Renders the date. `None` if `code` contains something unsupported.
 pub(super) fn shown(value: &ExcelDateTime, code: &str) -> Option<String> {
     let pieces = pieces(code)?;
     let has_halves = pieces.iter().any(|piece| matches!(piece, Piece::HalfOfDay(_)));
@@ -80,7 +80,8 @@ pub(super) fn shown(value: &ExcelDateTime, code: &str) -> Option<String> {
     Some(shown.trim().to_owned())
 }
 
-/// Whether a fraction or a range may have been typed: LibreOffice takes `3/4` for a date, gives the cell a short form, and shows `03/04/26`.
+/// Returns whether the date may have been typed as a fraction or a range. LibreOffice takes `3/4` for a date, gives the
+/// cell a short format, and shows `03/04/26`.
 pub(super) fn is_instead(value: &ExcelDateTime, code: &str) -> bool {
     let (_, _, day, ..) = value.to_ymd_hms_milli();
     let code = code.split_once(']').map_or(code, |(_, code)| code);
@@ -95,7 +96,7 @@ fn padded(number: u8, width: usize) -> String {
     format!("{number:0width$}")
 }
 
-/// Three letters, all, or with five the first.
+/// Shortens a name by the width of its code: three letters for 3, the initial for 5, and otherwise the whole name.
 fn shortened(name: &str, width: usize) -> String {
     let letters = match width {
         3 => 3,
@@ -107,7 +108,7 @@ fn shortened(name: &str, width: usize) -> String {
 
 fn pieces(code: &str) -> Option<Vec<Piece>> {
     let mut pieces = Vec::new();
-    // What follows a semicolon is for texts.
+    // The section after a semicolon applies to text values.
     let mut rest = code.split(';').next()?;
     while let Some(first) = rest.chars().next() {
         let lower = first.to_ascii_lowercase();
@@ -148,7 +149,7 @@ fn pieces(code: &str) -> Option<Vec<Piece>> {
                 (Piece::Letters(lower, same), &rest[same..])
             }
             '-' | '/' | ':' | ' ' | '.' | ',' => (Piece::Text(first.to_string()), after),
-            // `ss.0`, `@` and others.
+            // Codes such as `ss.0` and `@` are not supported.
             _ => return None,
         };
         rest = after;

@@ -1,10 +1,10 @@
-//! Digits laid into their places: `#,##0.00`, `000`, `0%`, `0.00E+00`.
+//! Renders numbers in formats with digit placeholders: `#,##0.00`, `000`, `0%`, `0.00E+00`.
 
 use rust_decimal::{Decimal, RoundingStrategy};
 
 use super::pieces::Piece;
 
-/// Decimal places of a number that is kept exactly.
+/// The maximum number of decimal places that a format may have.
 const PLACES_MAX: usize = 20;
 
 pub(super) fn shown(value: Decimal, pieces: &[Piece]) -> Option<String> {
@@ -16,7 +16,7 @@ pub(super) fn shown(value: Decimal, pieces: &[Piece]) -> Option<String> {
     }
     let is_digit = |piece: &Piece| matches!(piece, Piece::Digit(_));
     let Some(last) = pieces.iter().rposition(is_digit) else {
-        // A section of text alone shows that.
+        // A section without digit placeholders shows only its literal text.
         return pieces.iter().map(text).collect();
     };
     let mut value = value;
@@ -29,7 +29,7 @@ pub(super) fn shown(value: Decimal, pieces: &[Piece]) -> Option<String> {
         .iter()
         .position(|piece| *piece == Piece::Point)
         .unwrap_or(last + 1);
-    // Commas behind the last digit before the point leave out three digits each.
+    // Each comma after the last integer placeholder divides the value by a thousand.
     let last_whole = pieces[..point].iter().rposition(is_digit).unwrap_or(0);
     let is_comma = |piece: &&Piece| **piece == Piece::Comma;
     for _ in pieces[last_whole..].iter().filter(is_comma) {
@@ -67,7 +67,7 @@ struct Groups {
 }
 
 impl Groups {
-    /// Whether a comma stands before so many digits.
+    /// Returns whether a comma belongs before the last `digits` digits.
     fn end_at(self, digits: usize) -> bool {
         let is_end = if self.are_indian {
             digits >= 3 && (digits - 3).is_multiple_of(2)
@@ -78,7 +78,7 @@ impl Groups {
     }
 }
 
-/// Laid from the right; the first place takes all that are left.
+/// Fills the integer placeholders from the right. The leftmost placeholder takes all remaining digits.
 fn whole_digits(digits: &str, pieces: &[Piece], groups: Groups) -> Option<String> {
     let first = pieces.iter().position(|piece| matches!(piece, Piece::Digit(_)));
     let mut digits: Vec<char> = digits.chars().collect();
@@ -108,14 +108,14 @@ fn whole_digits(digits: &str, pieces: &[Piece], groups: Groups) -> Option<String
             other => shown.extend(text(other)?.chars().rev()),
         }
     }
-    // Without a place before the point (`.00`) the digits stand there all the same.
+    // A format without an integer placeholder (`.00`) still shows the integer digits.
     if first.is_none() {
         digits.into_iter().rev().for_each(|digit| lay(digit, &mut shown));
     }
     Some(shown.into_iter().rev().collect())
 }
 
-/// Laid from the left; `#` shows no zeros at the end.
+/// Fills the decimal placeholders from the left. `#` omits trailing zeros.
 fn decimal_digits(digits: &str, pieces: &[Piece]) -> Option<String> {
     let mut shown = String::new();
     let mut digits = digits.chars();
@@ -137,7 +137,7 @@ fn decimal_digits(digits: &str, pieces: &[Piece]) -> Option<String> {
     Some(shown)
 }
 
-/// `1.5E+03`: one digit before the point.
+/// Renders scientific notation such as `1.5E+03`. Only formats with one digit before the point are supported.
 fn scientific(value: Decimal, mantissa: &[Piece], exponent: &[Piece]) -> Option<String> {
     let point = mantissa
         .iter()

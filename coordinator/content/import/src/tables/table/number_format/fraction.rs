@@ -1,10 +1,10 @@
-//! Numbers shown as fractions: `# ?/?`, `# ??/??`, `# ?/8`.
+//! Renders numbers as fractions, in formats such as `# ?/?`, `# ??/??` and `# ?/8`.
 
 use rust_decimal::{Decimal, prelude::ToPrimitive};
 
 use super::pieces::Piece;
 
-/// Digits of the greatest denominator that is looked for.
+/// The maximum number of digits in a denominator that is searched for.
 const DIGITS_MAX: usize = 3;
 
 pub(super) fn shown(value: Decimal, pieces: &[Piece]) -> Option<String> {
@@ -47,7 +47,7 @@ pub(super) fn shown(value: Decimal, pieces: &[Piece]) -> Option<String> {
     })
 }
 
-/// The fraction with the smallest denominator of those that come nearest.
+/// Returns the numerator and denominator of the nearest fraction, preferring the smallest denominator.
 fn nearest(part: Decimal, denominators: std::ops::RangeInclusive<u32>) -> Option<(u32, u32)> {
     let of = |below: u32| {
         let above = (part * Decimal::from(below)).round();

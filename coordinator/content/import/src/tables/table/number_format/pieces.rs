@@ -1,4 +1,4 @@
-//! The code of a number format, cut into its sections and pieces.
+//! Parses a number format code into its sections and pieces.
 
 use rust_decimal::Decimal;
 
@@ -7,30 +7,30 @@ use super::Section;
 /// A piece of a section.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Piece {
-    /// Shown as it stands.
+    /// Literal text.
     Text(String),
-    /// The number as it is.
+    /// The unformatted number.
     General,
-    /// The place of a digit: `0`, `#` or `?`.
+    /// A digit placeholder: `0`, `#` or `?`.
     Digit(char),
     /// The decimal point.
     Point,
-    /// Between digits it groups them; after them it leaves out three.
+    /// Between placeholders it groups the digits. After them it divides the value by a thousand.
     Comma,
-    /// A hundredfold, and the sign.
+    /// Multiplies the value by 100, and shows `%`.
     Percent,
-    /// A fraction's line.
+    /// The slash of a fraction.
     Slash,
     /// `E+` or `E-`.
     Exponent {
-        /// Whether a plus is shown.
+        /// Whether a positive exponent is shown with a plus sign.
         has_plus: bool,
     },
-    /// Groups as in India: three digits, then two by two.
+    /// Selects Indian digit grouping: three digits, and then groups of two.
     Indian,
 }
 
-/// A code's sections; `None` where something in it is not known.
+/// Parses `code` into its sections. `None` if it contains something unsupported.
 pub(super) fn pieces(code: &str) -> Option<Vec<Section>> {
     let mut sections = vec![Section::default()];
     let mut rest = code;
@@ -44,7 +44,7 @@ pub(super) fn pieces(code: &str) -> Option<Vec<Section>> {
                 rest = after;
                 section.bracket(inside)?;
             }
-            // As many of the next character as fit.
+            // `*` fills the cell with the next character. Skip both.
             '*' => rest = after_next(rest)?.1,
             first => {
                 let (piece, after) = piece(first, rest)?;
@@ -61,7 +61,7 @@ fn after_next(text: &str) -> Option<(char, &str)> {
     Some((next, &text[next.len_utf8()..]))
 }
 
-/// The piece that begins with a character, and what follows it.
+/// Parses the piece that begins with `first`, and returns it with the rest of the code.
 fn piece(first: char, rest: &str) -> Option<(Piece, &str)> {
     let is_word = |word: &str| {
         rest.get(..word.len())
@@ -76,7 +76,7 @@ fn piece(first: char, rest: &str) -> Option<(Piece, &str)> {
             let (next, after) = after_next(rest)?;
             return Some((Piece::Text(next.to_string()), after));
         }
-        // A blank as wide as the next character.
+        // `_` is a blank as wide as the next character.
         '_' => return Some((Piece::Text(" ".to_owned()), after_next(rest)?.1)),
         'E' | 'e' if rest.starts_with(['+', '-']) => {
             let has_plus = rest.starts_with('+');
@@ -96,7 +96,7 @@ fn piece(first: char, rest: &str) -> Option<(Piece, &str)> {
 }
 
 impl Section {
-    /// What stands between brackets: a currency, a condition, a colour.
+    /// Applies the content of square brackets: a currency, a condition or a colour.
     fn bracket(&mut self, inside: &str) -> Option<()> {
         if let Some(currency) = inside.strip_prefix('$') {
             let (sign, locale) = currency.split_once('-').unwrap_or((currency, ""));

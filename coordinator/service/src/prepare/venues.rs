@@ -1,4 +1,4 @@
-//! Exam centres and their halls.
+//! Lists, imports and removes venues (exam centres) and their halls.
 
 pub(crate) mod names;
 
@@ -15,7 +15,7 @@ use state::{Command, State, SubjectCommand, venues::VenueCommand};
 
 use crate::{Caller, Handler, Remedy, Service, ServiceError, machines::districts, query::district_name};
 
-/// Of the longest names, so many halls fit into one Raft entry.
+/// The maximum number of halls that fit into one Raft entry when every name has its maximum length.
 const HALLS_PER_COMMAND: usize = 200;
 
 impl Handler for ListVenues {
@@ -124,7 +124,7 @@ fn command(command: VenueCommand) -> Command {
     Command::Subject(SubjectCommand::Venues(command))
 }
 
-/// How many of the first venues go into one command: at least one.
+/// Returns how many of the leading `venues` fit into one command. The result is at least one.
 fn fit(venues: &[Venue]) -> usize {
     let totals = venues.iter().scan(0, |halls, venue| {
         *halls += venue.halls.len();
@@ -148,7 +148,7 @@ fn fault(state: &State, venue: &Venue, now: Instant) -> Option<String> {
     }
 }
 
-/// The admit cards of coming exams that name this venue.
+/// Counts the candidates of upcoming exams whose admit cards name this venue.
 fn cards_at(state: &State, venue: &Venue, now: Instant) -> u64 {
     let timetable = state.timetable();
     let coming = state

@@ -1,7 +1,8 @@
-//! Candidates' objections, and the board's answers to them. They come encrypted from a portal or a stick, and then go through Raft.
+//! Candidates' objections, and the board's answers to them. Objections arrive encrypted from a portal or a USB drive,
+//! and are then stored through Raft.
 //!
-//! A portal faces the internet, so nothing here trusts the paper that an objection names: only papers of the exam's closed sittings are
-//! ever opened.
+//! A portal faces the internet, so nothing here trusts the paper that an objection names: only papers of the exam's
+//! closed sittings are ever decrypted.
 
 mod collect;
 mod lists;
@@ -21,7 +22,7 @@ pub(crate) fn command(command: PortalCommand) -> Command {
     Command::Subject(SubjectCommand::Portal(command))
 }
 
-/// What officers should know of the objections before they publish again. Blocks.
+/// Returns warnings about an exam's objections, for officers who are about to publish again. Blocks the thread.
 pub(crate) fn warnings(service: &Service, exam: ExamId) -> Result<Vec<String>, ServiceError> {
     let (mut found, now) = (new_codes::since_last_publication(service, exam), service.now());
     let timings: Vec<_> = service.centre.read(|state| state.timings_at(exam, now).collect());

@@ -1,7 +1,8 @@
-//! The centre's side of the portals: which files they should have, sending those, and fetching what candidates left there.
+//! The centre's side of the portals: deciding which files they should have, uploading those, and fetching what
+//! candidates submitted there.
 //!
-//! The centre always calls the portal, never the other way round. Whatever a portal replies is bounded, and trusted for nothing but its own
-//! status.
+//! The centre always calls the portal, never the other way round. A portal's replies are limited in size, and are
+//! trusted only about its own status.
 
 mod alarms;
 mod evidence;

@@ -1,4 +1,4 @@
-//! Calls a portal by the routes of [`portal_format::wire`], for the service. Every reply is bounded in size and time.
+//! The HTTP client for a portal's routes in [`portal_format::wire`]. Every reply is limited in size and time.
 
 use std::{net::IpAddr, time::Duration};
 
@@ -15,20 +15,22 @@ use state::portal::Portal;
 use tokio::io::AsyncReadExt as _;
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
-/// Of any other call. Checking a file of some gigabytes on a slow disk takes minutes.
+/// The timeout for every call other than the status. A portal takes minutes to verify a file of several gigabytes on a
+/// slow disk.
 const CALL_TIMEOUT: Duration = Duration::from_mins(10);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
-/// A full page in base64, with room to spare. Evidence and a status are smaller.
+/// The maximum size of a reply: a full page of objections in base64, with room to spare. Evidence and status replies
+/// are smaller.
 const REPLY_BYTES_MAX: usize = 2 * (PAGE_BYTES + LIST_BYTES_MAX);
 const REASON_CHARS_MAX: usize = 300;
 
-/// Why a portal cannot be called, or what went wrong with a call. Each text says what to do.
+/// An error in setting up or making a call to a portal. Each message says what to do.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PortalError {
-    /// Its address or its CA's certificate cannot be used.
+    /// The portal's address or its CA certificate is unusable.
     #[error("{0}")]
     Invalid(String),
-    /// It did not answer, or refused.
+    /// The portal did not respond, or refused the call.
     #[error("{0}")]
     Failed(String),
     #[error("the file for the portal cannot be read: {0}")]
@@ -48,7 +50,7 @@ impl Client {
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
             .connect_timeout(CONNECT_TIMEOUT);
-        // Plain HTTP needs no roots, and a container has none.
+        // Plain HTTP needs no root certificates, so do not load the system's, which a container may lack.
         if !portal.ca_certificate.is_empty() || portal.url.starts_with("http:") {
             let roots = reqwest::Certificate::from_pem_bundle(portal.ca_certificate.as_bytes());
             let roots = roots.map_err(|error| unusable(&causes(&error)))?;
@@ -74,7 +76,7 @@ impl Client {
         json(&send(self.request(Method::GET, "status").timeout(STATUS_TIMEOUT)).await?)
     }
 
-    /// Returns once the portal has checked and installed it.
+    /// Uploads a file in chunks, and returns once the portal has verified and installed it.
     pub(crate) async fn upload(&self, name: &FileName, file: std::fs::File) -> Result<(), PortalError> {
         let (mut file, mut offset) = (tokio::fs::File::from_std(file), 0);
         loop {
@@ -122,7 +124,8 @@ impl Client {
         send(self.request(Method::GET, &format!("evidence/{exam}/{candidate}/{id}"))).await
     }
 
-    /// Gives back a list that the portal has lost. It refuses unless its own has the hash `replaces`, or is missing too.
+    /// Restores a candidate's list of objections on the portal. The portal refuses unless its current list has the hash
+    /// `replaces`, or, if that is `None`, it has no list.
     pub(crate) async fn restore_list(
         &self,
         exam: &str,
@@ -166,7 +169,7 @@ impl Client {
     }
 }
 
-/// A portal's words on one short line, so that they can stand in a log or a terminal.
+/// Reduces text from a portal to one short line without control characters, so that it is safe for a log or a terminal.
 pub(crate) fn quoted(text: &str) -> String {
     let words = text.split(|sign: char| sign.is_whitespace() || sign.is_control());
     let line = words
@@ -216,7 +219,7 @@ fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, PortalError> {
     })
 }
 
-/// reqwest's own message says only that sending failed.
+/// Returns an error's root cause, because reqwest's own message says only that sending failed.
 fn causes(error: &reqwest::Error) -> String {
     let chain = std::iter::successors(Some(error as &dyn std::error::Error), |one| one.source());
     chain
@@ -225,7 +228,8 @@ fn causes(error: &reqwest::Error) -> String {
         .unwrap_or_default()
 }
 
-/// Scheme, host and port. Candidates type their access code there, so only loopback may go without TLS.
+/// Validates a portal's URL, and normalises it to scheme, host and port. Candidates type their access codes there, so
+/// only loopback addresses may use plain HTTP.
 pub(crate) fn normal_url(text: &str) -> Result<String, PortalError> {
     let refused = |why| {
         PortalError::Invalid(format!(

@@ -1,5 +1,5 @@
-//! Names the portals that cannot read a publication in the current format. Such a portal refuses the file, and goes on showing the
-//! publication before it.
+//! Warns about portals that cannot read a publication in the current format. Such a portal refuses the file, and keeps
+//! showing the previous publication.
 
 use std::sync::PoisonError;
 
@@ -7,7 +7,8 @@ use state::portal::Portal;
 
 use crate::Service;
 
-/// A warning for each portal that is too old, and for each that may be and cannot be asked. Without a `format`, it is that of the editions.
+/// Returns a warning for each portal that is too old, or that might be and cannot be queried. `format` is the
+/// publication's format. If it is `None`, only the format of the editions is considered.
 pub(crate) fn warnings(service: &Service, format: Option<u16>) -> Vec<String> {
     let versions = service
         .caches
@@ -16,7 +17,7 @@ pub(crate) fn warnings(service: &Service, format: Option<u16>) -> Vec<String> {
         .unwrap_or_else(PoisonError::into_inner)
         .clone();
     service.centre.read(|state| {
-        // An installation that never signed format 1 has had no use for a portal of 0.5.
+        // Only an installation that has signed an edition in format 1 can still have a portal of version 0.5.
         let is_upgraded = state.all_editions().any(|(exam, row)| state.edition_format(exam, row.edition.number).0 == 1);
         let warning = |Portal { url, is_offline, .. }| match versions.get(&url).filter(|_| !is_offline) {
             Some(version) if format >= Some(3) && version.starts_with("0.6.") => {

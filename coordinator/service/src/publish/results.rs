@@ -1,6 +1,8 @@
-//! The result of a closed exam, and its publications. The crate `results` has the rules; this gathers its inputs from the state.
+//! The result of a closed exam, and its publications. The crate `results` implements the rules, and this module gathers
+//! its inputs from the state.
 //!
-//! No result is stored. Each request computes one from the parsed sheets, which stay in memory while officers work with them.
+//! No result is stored. Each request computes it from the parsed answer sheets, which are cached in memory while
+//! officers work with them.
 
 mod adjustments;
 mod class_marks;

@@ -1,4 +1,5 @@
-//! What can be done with a sitting now, by the rules that would refuse it. Pages offer nothing else.
+//! Works out which actions are currently possible for a sitting, using the same rules that would refuse them. The
+//! console offers no others.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! Seats that the roster gives to two people at one time. That is a warning, because rosters have always been free to; an exam refuses it.
+//! Finds seats that the roster gives to two people at the same time. For the roster this is only a warning, because it
+//! has always been allowed. An exam refuses it.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -38,7 +39,8 @@ pub(super) fn of_plan(service: &Service, plan: &Sitting) -> Option<PlanWarning> 
     find(service, &plan.districts, |_, _| vec![plan.clone()])
 }
 
-/// Looks at the sittings that `own` gives for each district, against each other and all that are near in time.
+/// Returns a warning about shared seats. In each district, the sittings that `own` returns are compared with each other
+/// and with all other sittings near them in time.
 fn find(
     service: &Service,
     districts: &[DistrictId],

@@ -1,4 +1,4 @@
-//! One sitting by district, with its history and whom its notices reached.
+//! The details of one sitting: its state by district, its history, and whom its notices reached.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -38,14 +38,14 @@ use crate::{
 
 type Amendments = BTreeMap<Site, Amendment>;
 
-/// Some districts and venues of a sitting, with their candidates counted.
+/// A selection of a sitting's districts and venues, with counts of their candidates.
 pub(crate) struct Places {
     pub(crate) districts: Vec<DistrictState>,
-    /// By district and name.
+    /// The venues, sorted by district and name.
     pub(crate) venues: Vec<DistrictState>,
-    /// How many of their candidates have begun, each counted once.
+    /// The number of candidates in these places who have begun, each counted once.
     pub(crate) begun: u64,
-    /// How many of those cannot go on.
+    /// The number of the `begun` candidates who cannot continue.
     pub(crate) finished: u64,
 }
 
@@ -63,7 +63,7 @@ impl Handler for GetSitting {
     }
 }
 
-/// Each district that the caller sees, and each venue there that has changes of its own.
+/// Returns the amendment of each district in `scope`, and of each venue there that has changes of its own.
 fn amendments(service: &Service, original: &Sitting, scope: &Scope) -> Amendments {
     service.centre.read(|state| {
         let seen = state
@@ -185,7 +185,8 @@ impl Handler for GetProgress {
     }
 }
 
-/// The sitting in all its districts. Unless it has notices, this reads no attempt, so its deadlines are those that nodes have recorded.
+/// Computes a sitting's progress in all its districts. Unless the sitting has notices, this reads no attempt, so the
+/// deadlines are those that the nodes have recorded.
 async fn course(service: &Service, original: &Sitting) -> Result<Progress, ServiceError> {
     let (scope, now) = (Scope::default(), service.now());
     let (amendments, census) = (
@@ -233,7 +234,7 @@ async fn course(service: &Service, original: &Sitting) -> Result<Progress, Servi
     })
 }
 
-/// A site and, for a venue, its district, whose counts include all its venues.
+/// Yields `site` and, if it is a venue, also its district, whose counts include all its venues.
 fn with_district(site: Site) -> impl Iterator<Item = Site> {
     std::iter::once(site).chain(site.venue.map(|_| site.of_district()))
 }
@@ -247,7 +248,7 @@ fn add_deadline(rows: &mut BTreeMap<Site, DistrictState>, site: Site, ends: i64)
     }
 }
 
-/// The sites as they are under these amendments, still without deadlines.
+/// Returns a row with counts for each site in `amendments`. The deadlines are not filled in.
 fn counted_rows(
     service: &Service,
     (original, amendments): (&Sitting, &Amendments),
@@ -272,7 +273,7 @@ fn counted_rows(
     rows
 }
 
-/// The districts, and the venues by district and name.
+/// Splits the rows into districts and venues. The venues are sorted by district and name.
 fn split(rows: BTreeMap<Site, DistrictState>) -> [Vec<DistrictState>; 2] {
     let (mut venues, districts): (Vec<_>, Vec<_>) =
         rows.into_values().partition(|row| row.terms.venue.is_some());
@@ -280,7 +281,8 @@ fn split(rows: BTreeMap<Site, DistrictState>) -> [Vec<DistrictState>; 2] {
     [districts, venues]
 }
 
-/// The sites as they are under these amendments. The deadlines that follow from those take a walk over the attempts.
+/// Returns the sites as they would be under `amendments`. Computing the resulting deadlines needs a scan of the
+/// attempts.
 pub(crate) async fn places(
     service: &Service,
     original: &Sitting,
@@ -321,7 +323,8 @@ pub(crate) async fn places(
     })
 }
 
-/// With the board's time. `None` for somebody who has not begun, or cannot go on.
+/// Returns a candidate's deadline, including any time that the board has granted. Returns `None` if they have not begun
+/// or cannot continue.
 fn deadline(
     state: &State,
     (exam, sitter): (Option<ExamId>, &Sitter<'_>),
@@ -339,7 +342,7 @@ fn deadline(
     Some(ends.0)
 }
 
-/// A district before its candidates are counted.
+/// Returns a site's row with all counts at zero.
 pub(crate) fn nobody_yet(state: &State, terms: &Terms<'_>) -> DistrictState {
     DistrictState {
         terms: query::district_terms(state, terms),

@@ -1,4 +1,4 @@
-//! What is allowed in a plan but probably not meant.
+//! Warns about aspects of a sitting's plan that are allowed but probably not intended.
 
 use std::collections::BTreeMap;
 
@@ -20,18 +20,20 @@ use crate::{
 
 const HOUR_MS: i64 = 3_600_000;
 const DAY_MS: i64 = 24 * HOUR_MS;
-/// A client turns "now" into a time by its own clock, which may be this far behind.
+/// The allowance for a client's clock being behind. A client converts "now" to a time with its own clock.
 const CLIENT_SKEW_MS: i64 = 5 * 60_000;
-/// The hours of the day in India in which exams open. `2:30` for half past two in the afternoon is a common slip.
+/// The hours of the day, in Indian time, at which exams normally open. Typing `2:30` for half past two in the afternoon
+/// is a common mistake.
 const DAYTIME: std::ops::Range<i64> = 6..22;
 
-/// `plan` has the number 0, or that of the sitting which it would replace.
+/// Returns all warnings about `plan`. Its number is 0 for a new sitting, or that of the sitting which it would replace.
 pub(super) async fn of(
     service: &Service,
     plan: Sitting,
     reserve: Option<PaperRef>,
 ) -> Result<Vec<PlanWarning>, ServiceError> {
-    // A warning must not stop a plan. An unknown paper is refused when the sitting is planned.
+    // Failing to compute a warning must not block the plan. An unknown paper is refused later, when the sitting is
+    // planned.
     let languages = publish::languages(service, plan.paper)
         .await
         .inspect_err(|error| tracing::warn!(%error, paper = %plan.paper, "mediums are not checked"))
@@ -61,7 +63,7 @@ pub(super) async fn of(
         if plan.exam_name().is_some() {
             warnings.extend(service.centre.read(|state| needs_allotment(state, &plan)));
         } else {
-            // In an exam, these are refused.
+            // In an exam these overlaps are refused, so only sittings by batch need the warnings.
             warnings.extend(service.centre.read(|state| extra_time_overlaps(state, &plan)));
             warnings.extend(shared_seats::of_plan(&service, &plan));
         }
@@ -80,7 +82,7 @@ fn times(plan: &Sitting, now: Instant) -> Vec<PlanWarning> {
     } else if now.since_ms(plan.opens) > CLIENT_SKEW_MS {
         warnings.push(PlanWarning::OpensInPast);
     }
-    // Whoever plans for the coming hour knows what time it is.
+    // Do not warn about a sitting within the next hour, because its planner knows what time it is.
     let hour = plan.opens.since_ms(Day::of(plan.opens).begins()) / HOUR_MS;
     if !DAYTIME.contains(&hour) && plan.opens.since_ms(now) > HOUR_MS {
         warnings.push(PlanWarning::OpensAtNight);
@@ -110,7 +112,8 @@ fn surroundings(state: &State, plan: &Sitting, now: Instant) -> Vec<PlanWarning>
     warnings
 }
 
-/// Venues with their own nodes can stand in for a district's in an exam. Who is left over shows in the readiness, once seats are given.
+/// Returns whether no node has joined in a district. In an exam, venues' own nodes count too. Candidates whom they do
+/// not cover appear in the readiness report once seats are assigned.
 fn lacks_nodes(state: &State, plan: &Sitting, district: DistrictId) -> bool {
     let sites = state
         .sites_in(district)
@@ -120,7 +123,8 @@ fn lacks_nodes(state: &State, plan: &Sitting, district: DistrictId) -> bool {
         .all(|(_, node)| node.contact.is_none())
 }
 
-/// An exam's further sitting has nobody yet, and anybody may be allotted to it.
+/// Warns about candidates whose medium the paper lacks. An exam's additional sitting has no candidates yet, so
+/// everybody in its districts is checked.
 fn missing_mediums(service: &Service, plan: &Sitting, languages: &[String]) -> Vec<PlanWarning> {
     let (exam, mut missing) = (plan.exam(), BTreeMap::<String, Vec<CandidateId>>::new());
     let ids = service.centre.read(|state| match (exam, state.rostered(plan)) {
@@ -164,7 +168,8 @@ fn needs_allotment(state: &State, plan: &Sitting) -> Option<PlanWarning> {
     (candidates > 0).then_some(PlanWarning::NeedsAllotment { candidates })
 }
 
-/// Sittings that overlap even without extra time are refused.
+/// Warns about candidates whose extra time makes `plan` overlap another of their sittings. Sittings that overlap even
+/// without extra time are refused elsewhere.
 fn extra_time_overlaps(state: &State, plan: &Sitting) -> Vec<PlanWarning> {
     let mut found = BTreeMap::<_, Vec<CandidateId>>::new();
     for own in state.all_terms(plan) {

@@ -1,4 +1,4 @@
-//! Finding the venues that a request names, and naming many places in a few words.
+//! Resolves the venue names in a request, and abbreviates long lists of places.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -8,10 +8,11 @@ use state::State;
 
 use crate::{Remedy, ServiceError, query::district_name};
 
-/// Places or nodes that one warning names.
+/// The maximum number of places or nodes that one warning names.
 const NAMED_MAX: usize = 8;
 
-/// Each name is that of one of `known`: alone if no other has it, or as `Pune/Modern College` or `Modern College (Pune)`.
+/// Resolves `names` to sites among `known`. A venue may be named alone if its name is unique, or as
+/// `Pune/Modern College` or `Modern College (Pune)`.
 pub(crate) fn find<'a>(
     state: &State,
     known: impl Iterator<Item = (Site, &'a str)>,
@@ -62,7 +63,7 @@ pub(crate) fn find<'a>(
     names.iter().map(only).collect()
 }
 
-/// An exam's own venues, each as [`find`] reads it.
+/// Returns the names of the venues chosen for an exam, in a form that [`find`] accepts.
 pub(crate) fn of_exam(state: &State, exam: protocol::exam::ExamId) -> Vec<String> {
     let own = state.venues_of(exam);
     let all = state.venues().into_iter().filter(|one| own.contains(&one.site()));
@@ -70,7 +71,7 @@ pub(crate) fn of_exam(state: &State, exam: protocol::exam::ExamId) -> Vec<String
         .collect()
 }
 
-/// The first few, and how many more there are.
+/// Joins the first few names, and adds how many more there are.
 pub(crate) fn some_of(all: impl IntoIterator<Item = String>) -> String {
     first_few(all, NAMED_MAX)
 }

@@ -1,4 +1,4 @@
-//! Decrypts candidates' lists of objections, and stores what is new in them. The same list can come any number of times.
+//! Decrypts candidates' lists of objections, and stores the new ones. Importing the same list again is idempotent.
 
 use ops_api::publish::objections::{ImportObjections, ObjectionsImported};
 use portal_format::{objections::ListEntry, wire::Page};
@@ -25,7 +25,7 @@ impl Handler for ImportObjections {
     }
 }
 
-/// Returns once all that is new is applied here.
+/// Stores the new objections of `page`, and waits until this coordinator has applied them.
 pub(crate) async fn collect(
     service: &Service,
     by: &str,

@@ -1,4 +1,4 @@
-//! Single objections, and the answer to one about a result.
+//! Lists individual objections, and records the board's answer to an objection about a result.
 
 use std::{collections::BTreeMap, ops::Bound};
 
@@ -29,7 +29,7 @@ impl Handler for ListQuestionObjections {
                     .is_some_and(|of| of.paper == self.paper && of.item.0 == self.item)
                     && self.medium.as_ref().is_none_or(|medium| *medium == one.medium)
             });
-            // By time, because the order of the numbers would hint at whose they are.
+            // Sort by time, because sorting by candidate number would hint at who objected.
             let ranked = own.map(|(id, one)| ((one.evidence.is_none(), one.at), id, ItemNo(self.item)));
             let mut page = page(round, ranked.collect(), self.skip)?;
             for row in &mut page.rows {
@@ -86,7 +86,8 @@ impl Handler for AnswerResultObjection {
     }
 }
 
-/// Sorts the places by their rank, and reads only the objections of the page again.
+/// Returns one page of objections. `places` identifies each by sort key, candidate and item, and only the page's
+/// objections are read in full.
 fn page(
     round: &Round,
     mut places: Vec<(impl Ord, CandidateId, ItemNo)>,
@@ -116,7 +117,7 @@ fn page(
     })
 }
 
-/// `keys` are of the paper that it objects to.
+/// Converts an objection to a row. `keys` belong to the paper that it objects to, if it names one.
 fn row(round: &Round, id: CandidateId, one: Objection, keys: Option<&Keys>) -> ObjectionRow {
     let item = keys.and_then(|keys| Some((keys, keys.item(one.place().1).ok()?)));
     let languages = |keys: &Keys| [std::slice::from_ref(&one.medium), &keys.paper.languages].concat();
@@ -166,7 +167,7 @@ fn row(round: &Round, id: CandidateId, one: Objection, keys: Option<&Keys>) -> O
     }
 }
 
-/// The answers to a question in the candidate's last attempt on this paper, in words.
+/// Describes the answers to a question in the candidate's last attempt on this paper.
 fn recorded(round: &Round, id: CandidateId, keys: &Keys, item: &Item) -> Option<Vec<String>> {
     let attempt = round.service.centre.read(|state| {
         let attempts = state.sheet(round.exam, id)?.sheet().ok()?.attempts;
@@ -186,7 +187,7 @@ fn recorded(round: &Round, id: CandidateId, keys: &Keys, item: &Item) -> Option<
     )
 }
 
-/// A question's number in the candidate's own order, in their last attempt on this paper.
+/// Returns the number under which the candidate saw a question, in their last attempt on this paper.
 fn shown_as(round: &Round, id: CandidateId, keys: &Keys, item: ItemNo) -> Option<u16> {
     let (secret, chosen) = round.service.centre.read(|state| {
         let attempts = state.sheet(round.exam, id)?.sheet().ok()?.attempts;

@@ -1,4 +1,5 @@
-//! Tells the officers who publish which access codes staff have replaced, and which objections have changed since. Everything blocks.
+//! Warns the publishing officers about access codes that staff have replaced, and about objections that have changed
+//! since. Everything here blocks the thread.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -11,7 +12,7 @@ use results::listed::some_of;
 use super::Round;
 use crate::{Service, query::CANDIDATES_AT_ONCE};
 
-/// One line for each account that has made codes since the last publication.
+/// Returns one warning for each account that has made new access codes since the last publication.
 pub(super) fn since_last_publication(service: &Service, exam: ExamId) -> Vec<String> {
     let (since, holders) = service.centre.read(|state| {
         (
@@ -38,7 +39,7 @@ pub(super) fn since_last_publication(service: &Service, exam: ExamId) -> Vec<Str
         .collect()
 }
 
-/// One line for each objection that somebody else than its candidate may have withdrawn or changed.
+/// Returns one warning for each objection that somebody other than its candidate may have withdrawn or changed.
 pub(super) fn doubtful_changes(round: &Round) -> impl Iterator<Item = String> {
     round.objections_from(Bound::Unbounded).filter_map(|(id, one)| {
         let makers: BTreeSet<_> = round.service.centre.read(|state| state.new_codes(round.exam, id..=id).map(|(_, code)| code.by.clone()).collect());

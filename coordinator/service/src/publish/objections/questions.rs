@@ -1,4 +1,5 @@
-//! The expert's work: the questions that were objected to, one answer to each, and the correction that follows.
+//! Operations for subject experts: list the questions that were objected to, give one answer for each, and export the
+//! resulting key correction.
 
 use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
 
@@ -32,14 +33,14 @@ use crate::{Caller, Handler, Service, ServiceError};
 
 const PROPOSED_LISTED_MAX: usize = 10;
 
-/// The objections to one question from one medium, while they are counted.
+/// The running counts of the objections to one question from one medium.
 #[derive(Default)]
 struct Tally {
     counts: MediumObjections,
     proposed: BTreeMap<Response, u32>,
 }
 
-/// By item and medium.
+/// The tallies of one paper, by item and then by medium.
 type Tallies = BTreeMap<ItemNo, BTreeMap<String, Tally>>;
 
 impl Handler for ListObjectedQuestions {
@@ -110,7 +111,8 @@ impl Handler for ExportCorrection {
     }
 }
 
-/// With the codes of its mediums, and without a browser's line ends.
+/// Normalises an expert's answer: converts its mediums to language codes, and removes a browser's line endings from its
+/// text.
 fn normalised(answer: QuestionAnswer) -> Result<QuestionAnswer, ServiceError> {
     let code = |name: &String| match Language::named(name) {
         Some(known) => Ok(known.code.to_owned()),
@@ -135,7 +137,8 @@ fn normalised(answer: QuestionAnswer) -> Result<QuestionAnswer, ServiceError> {
     })
 }
 
-/// Without the districts. It is computed again only for another edition of the sheets.
+/// Returns a sitting's item analysis, without the breakdown by district. It is cached until another edition of answer
+/// sheets is signed.
 async fn analysis(
     service: &Service,
     caller: &Caller,
@@ -176,7 +179,7 @@ fn largest_sitting(service: &Service, paper: PaperRef) -> Option<SittingId> {
 
 fn by_paper(round: &Round) -> Result<Vec<(PaperRef, KeyVersion, Vec<ObjectedQuestion>)>, ServiceError> {
     let mut papers = BTreeMap::<String, Tallies>::new();
-    // An answer still counts after all its objections were withdrawn.
+    // List answered questions too, because an answer still counts after all its objections were withdrawn.
     for (paper, item) in round.answers.keys() {
         papers
             .entry(paper.to_string())
@@ -240,7 +243,8 @@ fn text(item: &Item, names: Option<&FileNames>, language: &str) -> Option<Questi
         KindOf::Choice(_) | KindOf::Choices(_) | KindOf::Select(_) | KindOf::Dropdown(_)
     );
     let option = |(choice, letter): (&Choice, char)| {
-        // A correction reads a letter as a place in the QTI file, whose options the import may have mixed.
+        // Prefer the QTI identifier to a letter. A correction reads a letter as a position in the QTI file, whose
+        // options the import may have shuffled.
         let name = names.and_then(|names| names.first.get(usize::from(choice.id.0).checked_sub(1)?));
         let words = choice.text.get(language).or_else(|| choice.text.values().next());
         (

@@ -1,4 +1,5 @@
-//! What an accepted answer does to a key. A remedy is a row of a key correction, so the correction's own reader checks and applies it.
+//! Applies the remedy of an accepted objection to an answer key. A remedy is expressed as a row of a key correction
+//! file, so the correction's own parser validates and applies it.
 
 use exams::portal::{KeyRemedy, QuestionAnswer};
 use import::{key_correction::correct_set, spreadsheet};
@@ -21,16 +22,16 @@ use crate::{
 
 const COLUMNS: [&str; 6] = ["item", "key", "also", "dropped", "bonus", "mediums"];
 
-/// One paper of a round.
+/// One paper of a round of objections, with its published and its latest answer key.
 pub(super) struct Keys {
     pub(super) paper: Paper,
-    /// The one that candidates objected to.
+    /// The key that candidates objected to.
     pub(super) published: KeySet,
     pub(super) published_version: KeyVersion,
     newest: KeySet,
 }
 
-/// The correction for those of these answers that have a remedy.
+/// Builds a key correction file (CSV) from those `answers` that have a remedy.
 pub(super) fn correction<'a>(
     answers: impl IntoIterator<Item = (ItemNo, &'a QuestionAnswer)>,
 ) -> Result<Vec<u8>, ServiceError> {
@@ -59,7 +60,8 @@ pub(super) fn correction<'a>(
     spreadsheet::rows(rows).map_err(ServiceError::fault)
 }
 
-/// In every medium. Keys can differ and do so: one may name its right option twice, or have it in place of a QTI item's rules.
+/// Returns whether two key sets accept the same answers to `item` in every medium. Unequal keys can do so: one may list
+/// its right option twice, or have it in place of a QTI item's rules.
 fn accepts_the_same(item: &Item, one: &KeySet, other: &KeySet) -> bool {
     let mediums = one.mediums.keys().chain(other.mediums.keys());
     mediums.map(String::as_str).chain([""]).all(|medium| {
@@ -74,7 +76,7 @@ fn accepts_the_same(item: &Item, one: &KeySet, other: &KeySet) -> bool {
 }
 
 impl Keys {
-    /// Blocks.
+    /// Decrypts the round's paper called `name`, and its keys. Blocks the thread.
     pub(super) fn of(round: &Round, name: &str) -> Result<Self, ServiceError> {
         let unknown = || {
             ServiceError::not_found(format!(
@@ -112,7 +114,7 @@ impl Keys {
         })
     }
 
-    /// What one of a set's keys has as right, in the paper's main language.
+    /// Describes the right answer to `item` for one medium of `set`, in the paper's main language.
     pub(super) fn words(&self, set: &KeySet, item: &Item, medium: &str) -> String {
         match set.rules_of(medium).item(item.no) {
             Some(rule) => rule.words(item, &self.paper.languages),
@@ -120,7 +122,7 @@ impl Keys {
         }
     }
 
-    /// Refuses a remedy that the correction would refuse, or that changes nothing.
+    /// Refuses a remedy that a key correction would refuse, or that changes nothing.
     pub(super) fn check(&self, no: ItemNo, answer: &QuestionAnswer) -> Result<(), ServiceError> {
         let item = self.item(no)?;
         if answer.remedy.is_some()
@@ -159,7 +161,7 @@ impl Keys {
         }
     }
 
-    /// This paper's answers whose remedy its newest key lacks.
+    /// Returns this paper's answers whose remedy has not been applied to its latest key.
     pub(super) fn awaited<'a>(&self, round: &'a Round) -> Vec<(ItemNo, &'a QuestionAnswer)> {
         let own = round
             .answers
@@ -170,7 +172,8 @@ impl Keys {
             .collect()
     }
 
-    /// This paper's questions whose objections were rejected, although its newest key differs from the one that was objected to.
+    /// Returns this paper's questions whose objections were rejected, although the latest key differs from the one that
+    /// was objected to.
     pub(super) fn rejected_but_changed(&self, round: &Round) -> Vec<ItemNo> {
         let rejected = round
             .answers
@@ -183,7 +186,8 @@ impl Keys {
         rejected.map(|((_, no), _)| *no).filter(has_changed).collect()
     }
 
-    /// A question that officers have dropped or made a bonus for all needs no other key.
+    /// Returns whether the answer's remedy has still to be applied to the latest key. A question that is already
+    /// dropped or a bonus in all mediums needs no new right answer.
     fn awaits_correction(&self, no: ItemNo, answer: &QuestionAnswer) -> bool {
         let mut keys = self.newest.mediums.values().chain([&self.newest.common]);
         let counts = keys.any(|key| {
@@ -202,7 +206,7 @@ impl Keys {
 
     fn corrected(&self, set: &KeySet, no: ItemNo, answer: &QuestionAnswer) -> Result<KeySet, ServiceError> {
         let made = correct_set(set, &self.paper, &correction([(no, answer)])?).map_err(|errors| {
-            // The expert has written no file, so its line and column would mean nothing.
+            // Report only the messages. The expert wrote no file, so lines and columns would mean nothing to them.
             let problems: Vec<_> = errors.errors.iter().map(|one| one.problem.as_str()).collect();
             ServiceError::bad_request(format!("question {no}: {}", problems.join("; ")))
         })?;

@@ -1,4 +1,5 @@
-//! The objections to one publication, with their answers. Reading them blocks, and holds the state's lock only for a few at a time.
+//! A round: the objections to one publication, with their answers. Reading them blocks the thread, and takes the
+//! state's lock for only a few at a time.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,9 +24,9 @@ pub(crate) struct Round {
     /// The exam's short name.
     pub(super) name: String,
     pub(super) number: u32,
-    /// When the second officer approved the publication. It has the keys that were the newest then.
+    /// When the second officer approved the publication. It used the answer keys that were the latest at that time.
     pub(super) published_at: Instant,
-    /// Of the exam's closed sittings.
+    /// The papers of the exam's closed sittings, by name.
     pub(super) papers: BTreeMap<String, PaperRef>,
     pub(super) answers: BTreeMap<(PaperRef, ItemNo), Answered<QuestionAnswer>>,
 }
@@ -63,7 +64,7 @@ impl Round {
         found.ok_or_else(|| ServiceError::not_found(format!("this exam has no publication {number}")))
     }
 
-    /// The rounds of all of an exam's publications.
+    /// Iterates over the rounds of all the exam's publications.
     pub(crate) fn all_of(service: &Service, exam: ExamId) -> impl Iterator<Item = Self> {
         let numbers: Vec<u32> = service
             .centre
@@ -73,7 +74,7 @@ impl Round {
             .filter_map(move |number| Self::of(service, exam, number).ok())
     }
 
-    /// Runs work on a thread that may block.
+    /// Looks up the round of an exam's publication, and runs `work` with it on a thread that may block.
     pub(crate) async fn with<T: Send + 'static>(
         service: &Service,
         (exam, number): (&str, u32),
@@ -83,18 +84,18 @@ impl Round {
         blocking::run(move || work(&round)).await?
     }
 
-    /// Those that are not withdrawn, by candidate and item.
+    /// Iterates over the objections that are not withdrawn, by candidate and item.
     pub(crate) fn objections(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
         self.objections_from(Bound::Unbounded)
             .filter(|(_, one)| !one.is_withdrawn)
     }
 
-    /// The objections that the experts answer question by question.
+    /// Iterates over the objections to the answer key, which experts answer once for each question.
     pub(crate) fn key_objections(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
         self.objections().filter(|(_, one)| !one.is_personal())
     }
 
-    /// With the withdrawn ones.
+    /// Iterates over the objections from `from` on, including withdrawn ones.
     pub(crate) fn objections_from(
         &self,
         mut from: Bound<(CandidateId, ItemNo)>,
@@ -117,7 +118,7 @@ impl Round {
         })
     }
 
-    /// The versions of an objection that were replaced after its candidate had got a new access code.
+    /// Returns the versions of an objection that were replaced after its candidate got a new access code.
     pub(super) fn earlier_versions(&self, id: CandidateId, objection: &Objection) -> Vec<Objection> {
         self.service.centre.read(|state| {
             state
@@ -127,7 +128,7 @@ impl Round {
         })
     }
 
-    /// Every version that is kept, the withdrawn ones too.
+    /// Iterates over every stored version of every objection, including withdrawn ones.
     pub(crate) fn all_versions(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
         self.objections_from(Bound::Unbounded).flat_map(|(id, one)| {
             self.earlier_versions(id, &one)
@@ -137,12 +138,13 @@ impl Round {
         })
     }
 
-    /// What the candidate gets to read.
+    /// Returns the board's answer to an objection, as the candidate reads it, or `None` if it is unanswered.
     pub(super) fn answer(&self, id: CandidateId, objection: &Objection) -> Option<ResultAnswer> {
         let Some(question) = objection.question.as_ref().filter(|_| !objection.is_personal()) else {
             return self.service.centre.read(|state| {
                 let (of, one) = state.result_answers((self.exam, self.number), id).next()?;
-                // One answer covers all the answers that a candidate disputes, so a later dispute needs a new look.
+                // One answer covers all the responses that a candidate has disputed so far, so a later dispute counts
+                // as unanswered.
                 let is_covered = objection.question.is_none() || objection.at <= one.at;
                 (of == id && is_covered).then(|| one.answer.clone())
             });

@@ -1,4 +1,5 @@
-//! The alarms about portals. They use what this coordinator's tasks found last, so that a status never waits for the internet.
+//! Alarms about portals. They use the latest findings of this coordinator's background tasks, so that a status request
+//! never waits for the internet.
 
 use std::{
     collections::BTreeMap,
@@ -12,7 +13,7 @@ use state::State;
 
 use crate::{Service, cache::PortalTask};
 
-/// A restored centre can have a problem with every file of a portal.
+/// The maximum number of problems that one alarm lists. After a restore, every file of a portal can have one.
 const PROBLEMS_NAMED_MAX: usize = 3;
 
 pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
@@ -20,7 +21,7 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     if portals.is_empty() {
         return Vec::new();
     }
-    // Only its own machine reaches the portal of one PC, and nobody misses that portal until it has something to show.
+    // A one-PC portal is reachable only from its own machine, and raises no alarm until it has something to show.
     let is_used = || {
         service.centre.is_leader()
             && service.centre.read(|state| {
@@ -47,7 +48,7 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     kinds.map(|kind| Alarm::new(kind, AlarmPlace::CENTRE)).collect()
 }
 
-/// What the portal's status shows. If that shows nothing, why the leader's last attempt failed.
+/// Returns the problems that the portal's status shows, or else why the leader's last attempts failed.
 fn problems(service: &Service, url: &str) -> Vec<String> {
     let seen = found(service, url, PortalTask::Watch);
     if seen.is_empty() {
@@ -70,7 +71,7 @@ fn found(service: &Service, url: &str, task: PortalTask) -> Vec<String> {
         .unwrap_or_default()
 }
 
-/// Replaces what a task found before, and logs the change.
+/// Replaces a task's findings about a portal, and logs when a problem appears or disappears.
 pub(super) fn note(service: &Service, url: &str, task: PortalTask, problems: Vec<String>) {
     let (now, before) = (
         problems.first().cloned(),
@@ -102,7 +103,8 @@ fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
             .rfind(|one| one.value.stage == Stage::Correction)?
             .value;
 
-        // The portals vouch for the old certificates until this very publication is live, whatever else is scheduled.
+        // The portals keep confirming the old certificates until this particular publication is live, whatever else is
+        // scheduled.
         let is_live = state
             .timings(exam.id())
             .any(|(number, timing)| number == newest.number && timing.live_at <= now);

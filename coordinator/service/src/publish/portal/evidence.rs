@@ -1,4 +1,5 @@
-//! The operations on the files that candidates attached. A coordinator stores them encrypted, and decrypts one only for its reader.
+//! Operations on evidence, the files that candidates attach to objections. A coordinator stores them encrypted, and
+//! decrypts a file only when it is requested.
 
 use std::ops::Bound;
 
@@ -61,7 +62,7 @@ impl Handler for ImportEvidence {
     }
 }
 
-/// A caller gets the evidence of just the objections that they can list.
+/// Finds the evidence with this `id`, among only the objections that the caller may list.
 async fn find(
     service: &Service,
     caller: &Caller,

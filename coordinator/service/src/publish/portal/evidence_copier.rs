@@ -1,5 +1,5 @@
-//! The task by which each coordinator gets a copy of the evidence that collected objections name. The state says which files are wanted,
-//! so nothing about the copies is replicated.
+//! The task by which each coordinator fetches its own copy of the evidence that collected objections refer to. The
+//! wanted files follow from the state, so nothing about the copies is replicated.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,15 +20,17 @@ use crate::{
 };
 
 const DAY_MS: i64 = 86_400_000;
-/// An exam is compared after each change until its objections have been closed for this long, and then daily.
+/// How long after its objections close an exam's files are still checked after every state change. From then on they
+/// are checked daily.
 const RECENT_MS: i64 = 60 * DAY_MS;
 const ALL_EVERY: Duration = Duration::from_hours(24);
-/// The pause is ten times the last round's time, within these bounds.
+/// The bounds of the pause between rounds, which is otherwise ten times the last round's duration.
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(30);
-/// Evidence from a stick arrives some time after its objections.
+/// How long evidence may be missing before an alarm is raised. Evidence from a USB drive arrives some time after its
+/// objections.
 const ALARM_AFTER: Duration = Duration::from_mins(1);
-/// A page of objections waits this long for its evidence. The task fetches the rest afterwards.
+/// How long a page of objections waits for its evidence. The background task fetches the rest afterwards.
 const PREFETCH_WITHIN: Duration = Duration::from_secs(5);
 
 pub(crate) async fn run(service: Service) {
@@ -44,7 +46,7 @@ pub(crate) async fn run(service: Service) {
             let (sources, recent) = (Sources::new(&service), service.now().plus_ms(-RECENT_MS));
             for (exam, until) in service.centre.read(exams_with_objections) {
                 let since = problems.remove(&exam).map_or(began, |(since, _)| since);
-                // Evidence that was lost long ago must not be an alarm for ever.
+                // Only recent exams raise an alarm, so that evidence lost long ago does not do so for ever.
                 if (is_all_due || until > recent)
                     && let Err(error) = copy(&service, &sources, &exam).await
                     && until > recent
@@ -64,7 +66,7 @@ pub(crate) async fn run(service: Service) {
     }
 }
 
-/// Names the exams that have ever taken objections, each with its last closing time for them.
+/// Returns the exams that have ever accepted objections, each with its latest deadline for them.
 pub(super) fn exams_with_objections(state: &State) -> Vec<(String, protocol::time::Instant)> {
     let until = |exam| {
         state
@@ -104,8 +106,8 @@ async fn copy(service: &Service, sources: &Sources<'_>, name: &str) -> Result<()
     Ok(())
 }
 
-/// Returns the files that are missing, and deletes those that candidates have replaced. A new file stays, because it may have come
-/// before its objection. Blocks.
+/// Returns the exam's missing files, and deletes those that candidates have replaced. A file less than a day old is
+/// kept, because it may have arrived before its objection. Blocks the thread.
 fn compare(service: &Service, exam: ExamId) -> io::Result<BTreeSet<EvidenceId>> {
     let (files, mut wanted) = (service.centre.evidence(), BTreeSet::new());
     let held = files.list(exam)?;
@@ -153,6 +155,6 @@ pub(super) async fn prefetch(service: &Service, portal: &Client, name: &str, pag
         }
         Ok::<_, ServiceError>(())
     };
-    // The task tries again, and raises the alarm.
+    // Failures are ignored. The background task retries, and raises the alarm if necessary.
     let _ = tokio::time::timeout(PREFETCH_WITHIN, fetch_all).await;
 }

@@ -1,4 +1,5 @@
-//! Gets a file of evidence from this coordinator's disk, another coordinator or a portal. Each copy is verified by decrypting it.
+//! Fetches an evidence file from this coordinator's disk, another coordinator or a portal. Each copy is verified by
+//! decrypting it.
 
 use cluster::{evidence_files::EvidenceId, raft::Member};
 use futures::future::join_all;
@@ -8,14 +9,15 @@ use tokio::sync::OnceCell;
 
 use crate::{Service, ServiceError, blocking, publish::portal_client::Client};
 
-/// A file that an objection names.
+/// An evidence file that is attached to an objection.
 pub(super) struct Attached {
     pub(super) exam: String,
     pub(super) candidate: CandidateId,
     pub(super) id: Hash,
 }
 
-/// The machines that answered when they were first needed. A dead one then costs one timeout, and not one for each file.
+/// The coordinators and portals that responded when they were first needed. A dead machine then costs one timeout,
+/// rather than one for each file.
 pub(super) struct Sources<'a> {
     service: &'a Service,
     members: OnceCell<Vec<Member>>,
@@ -43,7 +45,7 @@ impl Attached {
         })
     }
 
-    /// Reads this coordinator's copy, unless that is missing or damaged.
+    /// Reads this coordinator's encrypted copy. Returns `None` if it is missing or damaged.
     pub(super) async fn read(&self, service: &Service) -> Option<Vec<u8>> {
         let (files, id) = (service.centre.evidence().clone(), self.stored_id());
         let sealed = blocking::run(move || files.read(&id)).await.ok()?.ok()?;
@@ -69,7 +71,7 @@ impl<'a> Sources<'a> {
         }
     }
 
-    /// Returns the encrypted file, wherever it is.
+    /// Returns the encrypted file from the first source that has an intact copy.
     pub(super) async fn get(&self, file: &Attached) -> Option<Vec<u8>> {
         if let Some(own) = file.read(self.service).await {
             return Some(own);
@@ -109,7 +111,8 @@ async fn live_members(service: &Service) -> Vec<Member> {
     join_all(asked).await.into_iter().flatten().collect()
 }
 
-/// Any portal may have the file, because another may have taken the objections earlier.
+/// Returns clients for all online portals that respond. Any of them may have a file, because a different portal may
+/// have accepted the objections earlier.
 async fn live_portals(service: &Service) -> Vec<Client> {
     let asked = service
         .centre

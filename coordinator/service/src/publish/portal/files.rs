@@ -1,4 +1,5 @@
-//! Which files every portal should have, and making one. None is stored: any coordinator makes it from the state when it is needed.
+//! Lists the files that every portal should have, and generates them. None is stored: any coordinator generates a file
+//! from the state when it is needed.
 
 use std::{
     collections::BTreeMap,
@@ -24,7 +25,7 @@ use state::State;
 
 use crate::{Caller, Handler, Service, ServiceError, blocking, publish::results};
 
-/// Candidates that are read under one lock of the state.
+/// The number of candidates that are read while holding the state's lock.
 const READ_AT_ONCE: usize = 256;
 
 impl Handler for ListPortalFiles {
@@ -63,7 +64,8 @@ impl Handler for ExportPortalFile {
     }
 }
 
-/// A publication that is not scheduled does not leave the centre.
+/// Returns the files that portals should have, with their revisions. A publication that is not scheduled is omitted, so
+/// it never leaves the centre.
 pub(super) fn wanted(state: &State) -> BTreeMap<FileName, Revision> {
     let mut all = BTreeMap::from([(FileName::Board, state.board_revision().0)]);
     for exam in state.exams_where(|id| state.schedule_revision(id).is_some()) {
@@ -106,7 +108,7 @@ pub(super) fn portal_keys(service: &Service) -> Result<PortalKeys, ServiceError>
     Ok(service.cluster_key.portal_key().portal_keys(code_key))
 }
 
-/// A temporary file without a name, at its start.
+/// Generates a portal file into an unnamed temporary file, and returns it rewound to the start.
 pub(super) async fn make(service: &Service, name: FileName) -> Result<File, ServiceError> {
     let service = service.clone();
     let work = move || {
@@ -130,7 +132,7 @@ pub(super) async fn make(service: &Service, name: FileName) -> Result<File, Serv
 }
 
 fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
-    // The revision is read first. A change that comes meanwhile raises it, and the file is then sent again.
+    // Read the revision first. A concurrent change then raises the revision, and the file is sent again.
     let revision = service.centre.read(State::board_revision);
     let held = service.centre.read(State::portal_board);
     let details = service.centre.read(State::board_details);
@@ -154,7 +156,8 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
         .map_err(ServiceError::fault)
 }
 
-/// The revision is read first. A code that changes meanwhile raises it, and the file is then sent again.
+/// Writes an exam's file of access code hashes. The revision is read first, so a concurrent change of a code raises the
+/// revision and the file is sent again.
 fn write_codes(service: &Service, name: &str, out: impl Write) -> Result<(), ServiceError> {
     let exam = ExamId::of(name);
     let (revision, holders) = service

@@ -1,5 +1,6 @@
-//! Gives a portal back the objections and evidence that it has lost. The leader compares them once after each start of the portal.
-//! Candidates may object meanwhile, so each list is merged with the portal's, and stored by compare-and-swap.
+//! Restores objections and evidence that a portal has lost. The leader compares the portal's lists with the collected
+//! ones once after each start of the portal. Candidates may object meanwhile, so each list is merged with the portal's
+//! and stored by compare-and-swap.
 
 use std::{collections::BTreeMap, ops::Bound, time::Duration};
 
@@ -29,7 +30,7 @@ struct Refill<'a> {
 }
 
 pub(super) async fn run(service: &Service, portal: &Portal) {
-    // The task that watches the portal reports why there is no client or no status.
+    // Errors in creating the client or fetching the status are reported by the task that watches the portal.
     let Ok(client) = Client::new(&service.cluster_key, portal) else {
         return;
     };
@@ -46,7 +47,7 @@ pub(super) async fn run(service: &Service, portal: &Portal) {
             }
             .all()
             .await;
-            // One failure is routine: a candidate has changed their list meanwhile.
+            // Do not report a first failure. It is routine when a candidate has changed their list meanwhile.
             let lasting = outcome.as_ref().err().filter(|_| pause > POLL_EVERY);
             let problem =
                 lasting.map(|error| format!("it does not get its lost objections back: {}", error.message));
@@ -62,7 +63,8 @@ pub(super) async fn run(service: &Service, portal: &Portal) {
 }
 
 impl Refill<'_> {
-    /// The exam whose objections close last comes first. One exam's trouble does not hold up another.
+    /// Refills all exams, starting with the one whose objections close last. A failure in one exam does not hold up the
+    /// others.
     async fn all(&self) -> Result<(), ServiceError> {
         let (mut exams, mut outcome) = (self.service.centre.read(exams_with_objections), Ok(()));
         exams.sort_by_key(|(_, until)| std::cmp::Reverse(*until));
@@ -101,7 +103,8 @@ impl Refill<'_> {
         mut collected: Vec<Objection>,
     ) -> Result<(), ServiceError> {
         let key = self.service.cluster_key.portal_key().record_key(exam, candidate);
-        // A damaged list may have had more than the centre has. It stays, and collecting it raises an alarm.
+        // Leave a damaged list alone, because it may have contained more than the centre has. Collecting it raises an
+        // alarm.
         let Ok(mut list) = held.map_or(Ok(Vec::new()), |sealed| key.open_entries(sealed)) else {
             return Ok(());
         };
@@ -139,7 +142,7 @@ impl Refill<'_> {
     }
 }
 
-/// Includes the withdrawn objections. Blocks.
+/// Returns an exam's collected objections by candidate, including withdrawn ones. Blocks the thread.
 fn collected(service: &Service, exam: ExamId) -> BTreeMap<CandidateId, Vec<Objection>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for round in Round::all_of(service, exam) {

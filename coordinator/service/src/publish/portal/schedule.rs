@@ -1,4 +1,4 @@
-//! When publications go live on the portals.
+//! Schedules when publications go live on the portals, and when their objections close.
 
 use std::collections::BTreeMap;
 

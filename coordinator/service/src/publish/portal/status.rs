@@ -1,4 +1,4 @@
-//! Compares what a portal says that it holds with what it should hold.
+//! Compares the files that a portal reports with those that it should have.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +13,10 @@ use crate::{
     publish::portal_client::{Client, PortalError, quoted},
 };
 
-/// Publications go live and objections close by the portal's clock.
+/// The largest clock difference that is tolerated. Publications go live and objections close by the portal's clock.
 const CLOCK_ERROR_MS_MAX: u64 = 60_000;
 
-/// How a portal's file of this name compares with the centre's, if the centre has one.
+/// Compares a portal's revision of a file with the centre's. `wanted` is `None` if the centre has no such file.
 pub(super) fn file_state(status: &Status, name: &FileName, wanted: Option<Revision>) -> PortalFileState {
     let is_publication = matches!(name, FileName::Exam(_, ExamFile::Publication(_)));
     match (status.files.get(name), wanted) {
@@ -28,7 +28,8 @@ pub(super) fn file_state(status: &Status, name: &FileName, wanted: Option<Revisi
     }
 }
 
-/// The exams of this centre in which the portal's objections have changed, each with the portal's cursor.
+/// Returns the exams whose objections on the portal have changed since the last collection, each with the portal's
+/// current cursor.
 pub(super) fn uncollected(state: &State, url: &str, status: &Status) -> Vec<(String, String)> {
     let is_new = |(name, cursor): &(&String, &String)| {
         let exam = ExamId::of(name);
@@ -42,7 +43,7 @@ pub(super) fn uncollected(state: &State, url: &str, status: &Status) -> Vec<(Str
         .collect()
 }
 
-/// Of a portal that was not asked, or did not answer.
+/// Returns the row for a portal that was not queried, or did not respond.
 pub(super) fn silent_row(portal: &Portal, problem: Option<String>) -> PortalRow {
     PortalRow {
         url: portal.url.clone(),
@@ -56,7 +57,7 @@ pub(super) fn silent_row(portal: &Portal, problem: Option<String>) -> PortalRow 
     }
 }
 
-/// Asks the portal now.
+/// Queries the portal's status, and compares it with the state.
 pub(super) async fn ask(
     service: &Service,
     portal: &Portal,

@@ -1,5 +1,6 @@
-//! The task that watches each portal. At the leader it also sends them what they lack, and collects their objections. It keeps nothing that
-//! matters: a portal says what it has, and the state says how far its objections are collected.
+//! The task that watches each portal. On the leader it also uploads missing files and collects objections. It keeps no
+//! essential state: the portal reports its files, and the replicated state records how far its objections are
+//! collected.
 
 use std::{collections::HashMap, time::Duration};
 
@@ -25,12 +26,13 @@ use crate::{
 };
 
 const POLL_EVERY: Duration = Duration::from_secs(2);
-/// After a file could not be made or sent. It doubles, because making a publication's file takes many seconds.
+/// The first delay after a file could not be generated or sent. It doubles on each failure, because generating a
+/// publication's file takes many seconds.
 const BACKOFF_MIN: Duration = Duration::from_secs(2);
 const BACKOFF_MAX: Duration = Duration::from_mins(2);
-/// After a collection failed. The next one reads the same lists again.
+/// The delay after a failed collection. The next one reads the same lists again.
 const COLLECT_AGAIN_AFTER: Duration = Duration::from_secs(10);
-/// A portal with more lists that do not open is not read to its end.
+/// The number of undecryptable lists after which a collection stops reading the portal.
 const UNREADABLE_MAX: usize = 10_000;
 const BY: &str = "coordinator";
 
@@ -38,14 +40,14 @@ pub(crate) struct PortalSync {
     service: Service,
 }
 
-/// Keeps one portal current.
+/// Keeps one portal up to date.
 struct Syncer {
     service: Service,
     client: Client,
     retries: HashMap<(FileName, Revision), Retry>,
 }
 
-/// A file that could not be made or sent.
+/// The backoff state of a file that could not be generated or sent.
 struct Retry {
     at: Instant,
     pause: Duration,
@@ -61,7 +63,8 @@ impl PortalSync {
         stop.run_until_cancelled(self.supervise()).await;
     }
 
-    /// Each portal has loops of its own, so that a slow one holds up no other. All begin anew when the list or the leader changes.
+    /// Runs separate loops for each portal, so that a slow one delays no other. All loops restart when the list of
+    /// portals or this coordinator's leadership changes.
     async fn supervise(&self) {
         let service = &self.service;
         let duties = || {
@@ -104,7 +107,7 @@ async fn watch(service: &Service, portal: &Portal) {
 }
 
 async fn keep_current(service: &Service, portal: &Portal) {
-    // `watch` reports why there is no client, and why there is no status.
+    // Errors in creating the client or fetching the status are reported by `watch`.
     let Ok(client) = Client::new(&service.cluster_key, portal) else {
         return;
     };
@@ -140,7 +143,7 @@ async fn keep_current(service: &Service, portal: &Portal) {
 }
 
 impl Syncer {
-    /// One exam's trouble does not hold up another.
+    /// Collects the changed objections of every exam. A failure in one exam does not hold up the others.
     async fn collect_all(&self, said: &Status) -> Result<(), ServiceError> {
         let changed = self
             .service
@@ -195,7 +198,8 @@ impl Syncer {
         Ok(self.client.upload(name, file).await?)
     }
 
-    /// `cursor` was read before the first page, so whatever changes meanwhile is collected the next time.
+    /// Collects one exam's objections, and then stores `cursor`. The cursor was read before the first page, so
+    /// concurrent changes are collected next time.
     async fn collect(&self, name: &str, cursor: String) -> Result<(), ServiceError> {
         let (url, exam) = (&self.client.portal.url, ExamId::of(name));
         let since = self
@@ -220,7 +224,7 @@ impl Syncer {
                 break;
             }
         }
-        // The cursor stays, so that the portal shows as not current until somebody has dealt with the files.
+        // Do not advance the cursor, so that the portal shows as not current until somebody has dealt with the files.
         if !unreadable.is_empty() {
             return Err(ServiceError::conflict(format!(
                 "the objections of candidate {} and {} others in exam {name} do not open; delete their files on the portal and restart it, and it gets back what was collected",

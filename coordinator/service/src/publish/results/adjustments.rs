@@ -1,4 +1,5 @@
-//! Orders that annul attempts, award marks, or revoke one such order. This file turns a request into the order that is stored.
+//! Adjustments: orders that annul attempts, award marks, or revoke an earlier adjustment. This file turns a request
+//! into the order that is stored.
 
 mod annulment;
 mod preview;
@@ -38,7 +39,7 @@ impl Handler for GiveAdjustment {
     }
 }
 
-/// Looks up whom a request names, and returns the order to store. Call it on a blocking thread.
+/// Resolves the candidates that a request names, and returns the order to store. Call it on a blocking thread.
 fn resolved(service: &Service, exam: ExamId, new: NewAdjustment) -> Result<Adjustment, ServiceError> {
     service.require_level(10, "an annulment or an award")?;
     let effect = match new.effect {

@@ -1,4 +1,4 @@
-//! Showing a class its marks. That publishes them and schedules the publication, and skips whichever step is done.
+//! Shows a class its marks, by publishing them and scheduling the publication. A step that is already done is skipped.
 
 use std::collections::HashSet;
 
@@ -77,7 +77,8 @@ impl Handler for ShowMarks {
         if lacks_portal(&service) {
             return Err(ServiceError::conflict(NO_PORTAL));
         }
-        // A node confirms an early end a moment later. Marks that were signed before that would be outdated at once.
+        // A node confirms an early end of the test a moment later. Wait for that, because marks signed before it would
+        // be outdated at once.
         let own: HashSet<_> = service
             .centre
             .read(|state| state.originals_in(exam).map(|one| one.id).collect());
@@ -132,7 +133,8 @@ fn lacks_portal(service: &Service) -> bool {
     service.centre.read(State::portal_board).portals.is_empty()
 }
 
-/// The stage and its note. An interim result can be repeated, and does not wait for an open make-up.
+/// Returns the stage and the note for the next publication. It is `Interim` unless a final result exists, because an
+/// interim result can be repeated and need not wait for an open make-up.
 fn next_stage(state: &State, exam: ExamId) -> (Stage, &'static str) {
     if state.publications(exam).any(|one| one.value.stage.is_final()) {
         (Stage::Correction, "The marks were revised.")
@@ -141,7 +143,7 @@ fn next_stage(state: &State, exam: ExamId) -> (Stage, &'static str) {
     }
 }
 
-/// The number of the newest publication, if that declares this very result.
+/// Returns the number of the latest publication, if it declares exactly this result.
 fn published_as(service: &Service, view: &View) -> Result<Option<u32>, ServiceError> {
     let last = stored::last(service, view.sheets.exam)?;
     let same =

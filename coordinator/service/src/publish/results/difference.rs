@@ -1,4 +1,4 @@
-//! Compares two results of one exam, and warns of slips, for the officer who approves the change between them.
+//! Compares two results of one exam, and warns about likely mistakes, for the officer who approves the change.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use results::{Decisions, Entry, OutOf, Row, Status};
 use super::{sheets::Sheets, stored, view::View};
 use crate::{Service, ServiceError};
 
-/// The candidates that one warning names.
+/// The maximum number of candidates that one warning names.
 const WARNED_OF_MAX: usize = 10;
 
 pub(super) fn between(
@@ -30,7 +30,8 @@ pub(super) fn between(
         before: before.results.counts(),
         ..ResultDifference::default()
     };
-    // Bystanders come first, and within each half those who lose most.
+    // Bystanders, whom the change does not name, come first. Within each half the order is: no longer qualified, newly
+    // qualified, other changes.
     let mut named: [Vec<StatusChange>; 6] = Default::default();
     for (place, (entry, new)) in after
         .sheets
@@ -80,7 +81,8 @@ pub(super) fn between(
     Ok(found)
 }
 
-/// The disqualified have no normalised marks, so their raw marks are compared. A mix of both would read as a gain or a loss.
+/// Returns the marks to compare before and after. Disqualified candidates have no normalised marks, so raw marks are
+/// then used on both sides. Mixing the two would look like a gain or a loss.
 fn comparable_marks(old: Option<&Row>, new: &Row) -> [Option<OutOf>; 2] {
     let both = [old, Some(new)];
     let rows = || both.iter().flatten();
@@ -90,7 +92,8 @@ fn comparable_marks(old: Option<&Row>, new: &Row) -> [Option<OutOf>; 2] {
     both.map(|row| row?.marks())
 }
 
-/// Those who have another sheet, or whom a new order or a new cancellation covers.
+/// Returns the candidates whom the change is meant to affect: those with a different sheet, and those covered by a new
+/// order or cancellation.
 fn named_between(before: &View, after: &View) -> BTreeSet<CandidateId> {
     let (then, now, table) = (
         &before.inputs.decisions,
@@ -125,7 +128,7 @@ fn named_between(before: &View, after: &View) -> BTreeSet<CandidateId> {
         .collect()
 }
 
-/// Warns of accepted personal objections after which nothing has changed for the candidate. Blocks.
+/// Warns about accepted personal objections after which nothing has changed for the candidate. Blocks the thread.
 pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<String>, ServiceError> {
     let (exam, mut found) = (now.sheets.exam, Vec::new());
     for number in 1..service.centre.read(|state| state.next_publication(exam)) {
@@ -156,7 +159,7 @@ pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<Str
     Ok(found)
 }
 
-/// Keeps the candidates who have had no remedy since the publication with this number.
+/// Keeps only the `candidates` who have had no remedy since publication `number`.
 fn retain_unchanged(
     service: &Service,
     now: &View,
@@ -177,16 +180,17 @@ fn retain_unchanged(
         };
         candidates.retain(|id| result(&then, *id) == result(now, *id));
     } else {
-        // A provisional key declares no results to compare. Besides a new sheet, an award or an annulment is a remedy.
+        // A provisional key declares no results to compare. Apart from a new sheet, only an award or an annulment
+        // counts as a remedy.
         let orders = |inputs: &results::Inputs, id| inputs.decisions.adjustments.naming(id).count();
         candidates.retain(|id| orders(&publication.inputs, *id) == orders(&now.inputs, *id));
     }
     Ok(())
 }
 
-/// Everybody reads a publication's note.
+/// Returns a warning if `note` contains a candidate's number, because a publication's note is public.
 pub(super) fn named_in_note(view: &View, note: &str) -> Option<String> {
-    // Shorter numbers are those of questions, days and years.
+    // Ignore numbers of up to four digits, which are those of questions, days and years.
     let numbers = note
         .split(|sign: char| !sign.is_ascii_digit())
         .filter(|digits| digits.len() > 4);

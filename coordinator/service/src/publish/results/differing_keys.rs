@@ -1,4 +1,5 @@
-//! Finds a question that two papers of a closed exam have with different keys. One of the two shifts is then marked wrongly. Blocks.
+//! Finds questions that appear in two papers of a closed exam with different right answers. One of the two shifts would
+//! then be marked wrongly. Blocks the thread.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -11,7 +12,8 @@ use crate::{
     prepare::papers::{fingerprints, publish, repeats},
 };
 
-/// Each such question by its name in the rules, such as `2v1:7`, with a sentence. It is compared with the first paper that has it.
+/// Returns a description of each such question, keyed by its name in the rules, such as `2v1:7`. Each is compared with
+/// the first paper that contains it.
 pub(super) fn find(
     service: &Service,
     inputs: &Inputs,
@@ -73,7 +75,8 @@ struct RightAnswer {
     fingerprints: Vec<u64>,
 }
 
-/// Returns `None` for a cancelled question, because two officers have decided about that.
+/// Returns a question's right answer, or `None` if the question is cancelled, because two officers have already decided
+/// about it.
 fn right_answer(paper: &Paper, index: usize, inputs: &Inputs) -> Option<RightAnswer> {
     let item = &paper.items[index];
     let key = inputs.key(&paper.paper.to_string())?.common.items.get(&item.no)?;

@@ -1,4 +1,4 @@
-//! How one result came about, in the words of the candidate's own paper.
+//! Explains how one candidate's result was computed, in the words of their own paper.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, k
 use super::{handler::on_exam, view::View};
 use crate::{Caller, Handler, Service, ServiceError, lookup, prepare::papers::publish};
 
-/// The papers that one request has opened, by their names.
+/// The papers that one request has decrypted, by name.
 type Papers = BTreeMap<String, Paper>;
 
 impl Handler for ExplainResult {
@@ -154,7 +154,7 @@ fn decision(one: &ScoredItem<'_>) -> Vec<String> {
     chosen.into_iter().chain(given).collect()
 }
 
-/// Which sheet, and which of its attempts.
+/// Explains which answer sheet counts, and which of its attempts.
 fn sheet_steps(service: &Service, view: &View, entry: &Entry) -> Vec<String> {
     let (sheets, decisions) = (&view.sheets, &view.inputs.decisions);
     let mut steps = service.centre.read(|state| {
@@ -213,7 +213,8 @@ fn sheet_steps(service: &Service, view: &View, entry: &Entry) -> Vec<String> {
     steps
 }
 
-/// Why the questions' marks do not add up to the total, where a dropped question's marks are spread.
+/// Explains why the questions' marks do not add up to the total when a dropped question's marks are spread over the
+/// others.
 fn spread_steps(view: &View, entry: &Entry, attempt: &Attempt) -> Result<Vec<String>, ServiceError> {
     let scaled = Scorer::new(&view.inputs).scaled_sections(entry, attempt);
     let step = |results::ScaledSection { name, from, to }| {
@@ -229,7 +230,7 @@ fn spread_steps(view: &View, entry: &Entry, attempt: &Attempt) -> Result<Vec<Str
         .collect())
 }
 
-/// From the total to the pass mark.
+/// Explains the steps from the raw total to the pass mark.
 fn mark_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
     let Some(score) = &row.score else {
         return Vec::new();

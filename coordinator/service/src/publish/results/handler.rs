@@ -1,4 +1,4 @@
-//! What all handlers of this subject share.
+//! Helpers that the handlers for results share.
 
 use protocol::exam::ExamId;
 use state::{Act, SubjectCommand, results::ResultCommand};
@@ -9,7 +9,7 @@ pub(super) fn act(command: ResultCommand) -> Act {
     Act::Subject(SubjectCommand::Results(command))
 }
 
-/// Runs work on the exam of this name, on a thread that may block.
+/// Looks up the exam called `name`, and runs `work` with it on a thread that may block.
 pub(crate) async fn on_exam<T: Send + 'static>(
     service: &Service,
     name: &str,

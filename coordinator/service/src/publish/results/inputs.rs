@@ -1,4 +1,5 @@
-//! Gathers from the state what people have decided in an exam. Everything here blocks.
+//! Gathers the inputs of an exam's result from the state: keys, marks, rules and orders. Everything here blocks the
+//! thread.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -25,7 +26,8 @@ use crate::{Service, ServiceError, lookup, mark::scoring::scripts::Scripts, quer
 
 type Rulings = BTreeMap<(CandidateId, SittingId, ItemNo), Ruling>;
 
-/// The inputs as they are now. With `instead`, that key counts for its paper, and people's marks are scaled to it.
+/// Returns the current inputs. If `instead` is given, it replaces its paper's answer key, and manual marks are scaled
+/// to it.
 pub(crate) fn current(
     service: &Service,
     sheets: &Sheets,
@@ -79,7 +81,7 @@ pub(crate) fn current(
     Ok(inputs)
 }
 
-/// Only the rules and the orders. An open exam has those too.
+/// Returns only the rules and the orders, which are available even while the exam is open.
 pub(super) fn rules_and_orders(
     service: &Service,
     exam: ExamId,
@@ -91,8 +93,8 @@ pub(super) fn rules_and_orders(
     Ok((inputs.rules, inputs.decisions))
 }
 
-/// An exam's annulments, awards and revocations, also while it is open. The published ones come first, so a restored centre keeps them
-/// and their numbers.
+/// Returns an exam's annulments, awards and revocations, even while it is open. Published ones come first, so that a
+/// restored centre keeps them and their numbers.
 pub(crate) fn adjustments_of(service: &Service, exam: ExamId) -> Result<Adjustments, ServiceError> {
     let published = stored::last(service, exam)?.map(|one| one.inputs.decisions.adjustments.clone());
     let own: Vec<_> = service
@@ -114,7 +116,8 @@ fn continued(
     Ok(all)
 }
 
-/// A stored order as a publication lists it after `earlier`. A revocation gets the number that its order has there.
+/// Converts a stored order to the form in which a publication lists it after `earlier`. A revocation is resolved to the
+/// number that its target has in `earlier`.
 pub(super) fn signed_form(
     earlier: &Adjustments,
     order: Approved<state::results::Adjustment>,
@@ -254,8 +257,8 @@ fn facts(state: &State, sheets: &Sheets, id: SittingId, paper: &str) -> SittingF
     facts
 }
 
-/// Each open key, from the version that its closing signed. The key of an unused reserve stays out, also after a later exam has
-/// opened it, unless it was `published` with this exam before.
+/// Returns the versions of each unsealed key, starting from the version that its closing signed. An unused reserve's
+/// key is omitted even after a later exam has unsealed it, unless it is already in this exam's `published` inputs.
 fn key_versions(
     service: &Service,
     sheets: &Sheets,
@@ -302,7 +305,7 @@ fn key_versions(
     Ok(versions)
 }
 
-/// Markers' marks and officers' decisions in one sitting.
+/// Adds one sitting's manual marks and review decisions to `rulings`.
 fn add_rulings(
     service: &Service,
     sheets: &Sheets,
@@ -387,7 +390,7 @@ mod tests {
         let awarded = |all: &Adjustments| [1, 2, 3].map(|id| all.marks_for(CandidateId(id)).is_some());
         let published = continued(Adjustments::default(), vec![award(1), award(2)]).unwrap();
 
-        // The backup has only the first award, so the restored centre gives the number 2 again.
+        // The backup has only the first award, so the restored centre assigns the number 2 again.
         let mut own = vec![award(1), award(3)];
         own.push(revoke(
             &continued(Adjustments::default(), own.clone()).unwrap(),

@@ -59,7 +59,7 @@ impl Handler for ExportExamResults {
             View::of(service, exam, self.publication)
         })
         .await?;
-        // Version 0.5 of `parikshactl` counts columns from the end, so it must not get more.
+        // The extra columns are opt-in, because `parikshactl` 0.5 counts columns from the end.
         let extension: &[&str] = if self.extended == Some(true) {
             &EXTENDED_COLUMNS
         } else {
@@ -97,7 +97,7 @@ impl Handler for ExportExamResults {
     }
 }
 
-/// One row, with the first `extended` of [`EXTENDED_COLUMNS`].
+/// Returns a row's cells, including the first `extended` of [`EXTENDED_COLUMNS`].
 fn cells(mut line: ExamResult, sections: &[String], extended: usize) -> impl Iterator<Item = String> {
     fn text(value: Option<impl ToString>) -> String {
         value.map(|value| value.to_string()).unwrap_or_default()

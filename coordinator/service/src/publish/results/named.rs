@@ -1,4 +1,5 @@
-//! The people whom an order can name: those with a sheet, or those with a registration while the exam is open. Everything here blocks.
+//! Looks up the people whom an order can name: those with an answer sheet or, while the exam is open, those with a
+//! registration. Everything here blocks the thread.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -13,7 +14,7 @@ use crate::{Service, ServiceError};
 pub(super) struct ExamPeople<'a> {
     service: &'a Service,
     exam: ExamId,
-    /// `None` while the exam is open.
+    /// The exam's answer sheets, or `None` while it is open.
     sheets: Option<Arc<Sheets>>,
 }
 
@@ -22,7 +23,7 @@ impl<'a> ExamPeople<'a> {
         let sheets = if service.centre.read(|state| state.editions(exam).next().is_some()) {
             Some(Sheets::load(service, exam, None)?)
         } else {
-            // Format 1 cannot say that an order is older than the closing.
+            // Publication format 1 cannot express that an order predates the closing.
             service.require_level(10, "an order before the closing")?;
             None
         };
@@ -37,7 +38,8 @@ impl<'a> ExamPeople<'a> {
         self.sheets.is_none()
     }
 
-    /// The candidate's name, or `None` if the exam does not have them. Somebody who was removed still gets a sheet, and so has a name.
+    /// Returns the candidate's name, or `None` if they are not in the exam. A removed candidate still gets a sheet, and
+    /// so has a name.
     pub(super) fn name(&self, id: CandidateId) -> Option<String> {
         match &self.sheets {
             Some(sheets) => Some(sheets.names[sheets.table.place_of(id)?].name.to_string()),
@@ -48,7 +50,7 @@ impl<'a> ExamPeople<'a> {
         }
     }
 
-    /// Whether the closing found the candidate out of the exam. An order can undo only such a removal.
+    /// Returns whether the candidate's signed sheet marks them as removed. An order can undo only such a removal.
     pub(super) fn is_removed_on_sheet(&self, id: CandidateId) -> bool {
         let table = self.sheets.as_ref().map(|sheets| &sheets.table);
         table.is_some_and(|table| {
@@ -58,7 +60,8 @@ impl<'a> ExamPeople<'a> {
         })
     }
 
-    /// Turns both kinds of numbers into candidate numbers. Refuses an empty list, and a number that is probably mistyped.
+    /// Resolves candidate numbers and application numbers to one set of candidates. Fails if the set is empty, or if a
+    /// number is not in the exam and so is probably mistyped.
     pub(super) fn resolve(
         &self,
         candidates: BTreeSet<CandidateId>,
@@ -71,7 +74,8 @@ impl<'a> ExamPeople<'a> {
         Ok(found.into_iter().map(|(id, ())| id).collect())
     }
 
-    /// Like [`Self::resolve`], and each number keeps its value. Somebody who is named in both ways is returned twice.
+    /// Like [`Self::resolve`], but each number carries a value. A candidate who is named in both ways is returned
+    /// twice.
     pub(super) fn resolve_with<T>(
         &self,
         candidates: impl IntoIterator<Item = (CandidateId, T)>,
@@ -108,7 +112,8 @@ impl<'a> ExamPeople<'a> {
         Ok(found)
     }
 
-    /// The people whom a preview names. The largest awards come first, so that the bound never hides them.
+    /// Returns the people whom a preview lists. The largest awards come first, so that the limit on the list's length
+    /// never hides them.
     pub(super) fn listed(
         &self,
         candidates: &BTreeSet<CandidateId>,

@@ -68,7 +68,8 @@ fn numbered_row(all: &Adjustments, listed: ListedAdjustment<'_>) -> OrderRow {
     }
 }
 
-/// The orders about one candidate, without anything about the others whom they name. Blocks.
+/// Returns the orders that concern one candidate, with nothing about the other candidates that they name. Blocks the
+/// thread.
 pub(crate) fn orders_of_candidate(
     service: &Service,
     exam: ExamId,
@@ -77,7 +78,7 @@ pub(crate) fn orders_of_candidate(
     Ok(naming(&inputs::rules_and_orders(service, exam)?.1, id))
 }
 
-/// Like [`orders_of_candidate`], from the decisions of any publication.
+/// Like [`orders_of_candidate`], but from the given `decisions`, which may be those of any publication.
 pub(super) fn naming(decisions: &results::Decisions, id: CandidateId) -> Vec<OwnOrder> {
     let holds = decisions.orders.iter().filter(|one| one.candidates.contains(&id));
     let mut found: Vec<_> = holds

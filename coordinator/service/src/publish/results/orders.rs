@@ -41,7 +41,8 @@ impl Handler for GiveOrder {
             let order = resolved(service, exam, self.body.clone())?;
             let cases = cases_to_name(service, exam, &order);
             let mut found = preview(service, exam, order.clone(), cases.as_ref())?;
-            // A case that arrived after its candidate was withheld needs the same order again.
+            // An order that changes no status is still allowed if it decides an open case. A case that arrived after
+            // its candidate was withheld needs the same order again.
             let ends_case = found.cases.iter().any(|one| one.was_open && one.is_decided);
             if found.unchanged == found.named && !ends_case {
                 return Err(ServiceError::conflict(format!(
@@ -84,7 +85,8 @@ fn cases_to_name(service: &Service, exam: ExamId, order: &Order) -> Option<BTree
     service.centre.read(|state| state.cases_to_name(exam, order, now))
 }
 
-/// Refuses a number that is probably mistyped. Blocks.
+/// Resolves the candidates of a new order. Refuses unknown numbers, and the reinstatement of somebody who has nothing
+/// to be reinstated from. Blocks the thread.
 fn resolved(service: &Service, exam: ExamId, new: NewOrder) -> Result<Order, ServiceError> {
     let people = ExamPeople::of(service, exam)?;
     let candidates = people.resolve(new.candidates, new.applications)?;
@@ -109,7 +111,7 @@ fn resolved(service: &Service, exam: ExamId, new: NewOrder) -> Result<Order, Ser
     })
 }
 
-/// Computes the result without the order and with it, once the exam is closed. Blocks.
+/// Previews an order. Once the exam is closed, it compares the result with and without the order. Blocks the thread.
 pub(crate) fn preview(
     service: &Service,
     exam: ExamId,
@@ -167,7 +169,7 @@ pub(crate) fn preview(
     })
 }
 
-/// Goes by the earlier orders alone, because a status or a total would tell the key.
+/// Previews an order from the earlier orders alone, because a status or a total would leak the answer key.
 fn preview_while_open(
     people: &ExamPeople<'_>,
     decisions: &results::Decisions,

@@ -58,7 +58,7 @@ impl Handler for GetResultProgress {
     }
 }
 
-/// Whether no final or revised result rests on the newest edition of the sheets.
+/// Returns whether the latest edition of answer sheets is not yet covered by a final or revised result.
 fn has_undeclared_sheets(state: &State, exam: ExamId) -> bool {
     let declared = state
         .publications(exam)

@@ -1,16 +1,16 @@
-//! A cache of a few large values that never change. Unlike [`crate::cache`] it is for threads that may block, and it gives its
-//! memory back when nobody asks.
+//! A small LRU cache for large values that never change. Unlike [`crate::cache`], it is meant for threads that may
+//! block, and it frees values that have not been used for a while.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::ServiceError;
 
-/// Calls of [`Recent::evict_idle`] after which an unused value is dropped.
+/// The number of [`Recent::evict_idle`] calls that an unused value survives.
 const IDLE_TICKS_MAX: u32 = 30;
 
 type Slot<V> = Arc<Mutex<Option<Arc<V>>>>;
 
-/// The last `N` values, the most recently used last, each with its idle ticks.
+/// The `N` most recently used values, oldest first, each with the number of ticks for which it has been idle.
 pub(crate) struct Recent<K, V, const N: usize>(Mutex<Vec<(K, Slot<V>, u32)>>);
 
 impl<K, V, const N: usize> Default for Recent<K, V, N> {
@@ -20,7 +20,8 @@ impl<K, V, const N: usize> Default for Recent<K, V, N> {
 }
 
 impl<K: PartialEq, V, const N: usize> Recent<K, V, N> {
-    /// Callers who ask for one key at once share one computation.
+    /// Returns the value for `key`, computing it if it is missing. Concurrent callers with the same key share one
+    /// computation.
     pub(crate) fn get(
         &self,
         key: K,

@@ -63,7 +63,8 @@ fn checked(service: &Service, rules: Rules) -> Result<Rules, ServiceError> {
         .map_err(|why| ServiceError::bad_request(why.0))
 }
 
-/// A new normalisation names the result that it sets aside. So it counts once, however long it stays in the rules.
+/// Checks that a new `normalise_anew_after` names the latest final or revised result. Because it names the result whose
+/// scale it discards, it takes effect only once, however long it stays in the rules.
 pub(crate) fn check_anew(service: &Service, exam: ExamId, rules: &Rules) -> Result<(), ServiceError> {
     let (asked, (earlier, _)) = (
         rules.normalise_anew_after,
@@ -86,7 +87,8 @@ fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
     Ok(all.pop().map(|one| one.rules).unwrap_or_default())
 }
 
-/// Compares the results under both rules, once the exam is closed. Blocks.
+/// Previews new rules. Once the exam is closed, it compares the results under the old and the new rules. Blocks the
+/// thread.
 pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<RulesPreview, ServiceError> {
     check_anew(service, exam, &rules)?;
     let mut titles = BTreeMap::new();
@@ -138,7 +140,8 @@ pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
     Ok(preview)
 }
 
-/// What can be said of the papers and sections that the rules name, while the papers are sealed.
+/// Returns the warnings about papers and sections named in the rules that are possible while the papers are still
+/// sealed.
 fn before_closing(service: &Service, exam: ExamId, rules: &Rules) -> Vec<String> {
     let planned: Vec<_> = service.centre.read(|state| {
         state

@@ -1,4 +1,5 @@
-//! Gathers what an exam's normalisation depends on: which shifts were drawn by lot, and what earlier results have fixed. Everything blocks.
+//! Gathers the inputs of an exam's normalisation: which shifts were assigned by lot, and which scale earlier results
+//! have fixed. Everything here blocks the thread.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,10 +16,11 @@ use super::{
 };
 use crate::{Service, ServiceError};
 
-/// A shift still counts as drawn by lot if at most one in so many was placed there by hand.
+/// A shift still counts as assigned by lot if at most one in this many of its candidates was placed there by hand.
 const ONE_BY_HAND_IN: u32 = 10;
 
-/// Fills in `normalisation`, `fixed` and `fixed_by`. `published` are the inputs of the newest publication.
+/// Fills in `normalisation`, `fixed` and `fixed_by` in `inputs.decisions`. `published` are the inputs of the latest
+/// publication.
 pub(super) fn add(
     service: &Service,
     sheets: &Sheets,
@@ -28,7 +30,7 @@ pub(super) fn add(
     if !inputs.has_several_papers() || !service.centre.read(State::has_shifts) {
         return Ok(());
     }
-    // A restored centre may have lost the draw, so what was published stands.
+    // Prefer the published normalisation, because a restored centre may have lost the record of the draw.
     inputs.decisions.normalisation = match published.filter(|one| one.has_several_papers()) {
         Some(published) => published.decisions.normalisation.clone(),
         None => lots(service, sheets, inputs),
@@ -66,7 +68,8 @@ fn fixed(
     Ok((scale, carried))
 }
 
-/// A paper is by lot if it was planned in every district that has candidates, and a draw chose nearly all who were to sit it.
+/// Works out which papers were assigned by lot. A paper qualifies if it was planned in every district that has
+/// candidates, and a draw chose nearly all of its candidates.
 fn lots(service: &Service, sheets: &Sheets, inputs: &Inputs) -> Option<Normalisation> {
     let shifts: BTreeMap<SittingId, _> = service.centre.read(|state| {
         let all = inputs

@@ -19,41 +19,42 @@ use state::{State, closings::StoredSheet};
 use super::recent::Recent;
 use crate::{Service, ServiceError};
 
-/// Sheets that are copied under one lock of the state.
+/// The number of sheets that are copied while holding the state's lock.
 const READ_AT_ONCE: usize = 256;
 const THREADS: usize = 2;
 
-/// The attempts of which the centre has other answers than the sheets, each with the site that delivered those.
+/// The attempts for which the centre has answers that are not on the sheets, each with the site that delivered them.
 pub(super) type Unadmitted = BTreeMap<(SittingId, CandidateId), Site>;
 
-/// A fixed scale, and the results that have fixed it.
+/// A fixed normalisation scale, and the published results that fixed it.
 pub(super) type Fixed = (Option<FixedScale>, Vec<FixingResult>);
 
-/// What is slow to make and never changes, each by its root.
+/// Caches of values that are slow to compute and never change. Most are keyed by a root hash.
 #[derive(Default)]
 pub(crate) struct ResultCaches {
-    /// Two exams are usually worked on together, and a publication is compared with an older edition.
+    /// Has room for three, because two exams are usually worked on together, and a publication is compared with an
+    /// older edition.
     sheets: Recent<Hash, Sheets, 3>,
     pub(super) publications: Recent<Hash, Publication, 4>,
     pub(super) trees: Recent<Hash, Tree, 1>,
-    /// The key is the number of editions, and the ids of the irregularities that report late records.
+    /// Keyed by the number of editions, and the ids of the irregularities that report late records.
     pub(super) unadmitted: Recent<(usize, Vec<u64>), Unadmitted, 4>,
-    /// The key is the root of the latest final or revised result, and the answer keys.
+    /// Keyed by the root of the latest final or revised result, and the answer keys.
     pub(super) scales: Recent<(Hash, Vec<KeyVersion>), Fixed, 4>,
-    /// By the sheets' root, what scores them, and the false leads that were accepted.
+    /// Keyed by the sheets' root, the inputs that score them, and the accepted number of false leads.
     pub(crate) screenings: Recent<(Hash, Inputs, Option<u32>), Screened, 2>,
 }
 
 pub(crate) struct Sheets {
     pub(crate) exam: ExamId,
-    /// From the closing on. Never empty.
+    /// The signed editions, starting with the closing. Never empty.
     pub(crate) editions: Vec<Proof>,
     pub(crate) table: Table,
-    /// One for each of the table's entries.
+    /// The candidates' names, in the same order as the table's entries.
     pub(crate) names: Vec<Person>,
 }
 
-/// What a list shows of an [`exams::sheet::Identity`].
+/// The fields of an [`exams::sheet::Identity`] that lists show.
 #[derive(Clone, Deserialize)]
 pub(crate) struct Person {
     pub(crate) name: Box<str>,
@@ -62,7 +63,7 @@ pub(crate) struct Person {
 }
 
 impl ResultCaches {
-    /// Call it once a minute.
+    /// Drops the values that have not been used for a while. Call it once a minute.
     pub(crate) fn evict_idle(&self) {
         self.sheets.evict_idle();
         self.publications.evict_idle();
@@ -84,7 +85,7 @@ impl Person {
 }
 
 impl Sheets {
-    /// As of so many editions, or of all that are signed. Blocks.
+    /// Loads the sheets as of the first `editions` editions, or of all signed ones if it is `None`. Blocks the thread.
     pub(crate) fn load(
         service: &Service,
         exam: ExamId,
@@ -122,7 +123,7 @@ impl Sheets {
                 .flat_map(|row| row.candidates().map(|id| (id, row.edition.number)));
             holders.collect()
         });
-        // Stable, so each candidate's newest edition comes first.
+        // The sort is stable, so each candidate's newest edition stays first.
         newest.sort_by_key(|(id, _)| *id);
         newest.dedup_by_key(|(id, _)| *id);
         let parts: Vec<_> = std::thread::scope(|scope| {
@@ -159,14 +160,14 @@ impl Sheets {
         self.table.place_of(id).ok_or_else(missing)
     }
 
-    /// A candidate's lines as of these editions.
+    /// Returns a candidate's stored sheet as of these editions.
     pub(super) fn stored(&self, state: &State, id: CandidateId) -> Option<StoredSheet> {
         let rows: Vec<_> = state.editions(self.exam).take(self.editions.len()).collect();
         let row = rows.into_iter().rfind(|row| row.has(id))?;
         state.sheet_in(self.exam, row.edition.number, id)
     }
 
-    /// One candidate's whole sheet, of which the table has only what scoring needs.
+    /// Returns one candidate's full sheet. The table contains only what scoring needs.
     pub(crate) fn sheet(&self, service: &Service, id: CandidateId) -> Result<Sheet, ServiceError> {
         let stored = service.centre.read(|state| self.stored(state, id));
         let stored = stored.ok_or_else(|| ServiceError::fault("an answer sheet is missing"))?;

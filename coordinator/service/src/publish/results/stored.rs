@@ -1,4 +1,4 @@
-//! A publication's files in the state: as gzipped JSON, in parts.
+//! Stores a publication's files in the state, as gzipped JSON split into parts, and reads them back.
 
 use std::{io::Write as _, sync::Arc};
 
@@ -15,7 +15,7 @@ use state::{
 use super::sheets::Sheets;
 use crate::{Caller, Service, ServiceError, blocking};
 
-/// What a list shows of a publication without reading its files.
+/// The summary of a publication that lists show without reading its files.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Brief {
     pub(super) note: String,
@@ -25,12 +25,12 @@ pub(super) struct Brief {
     pub(super) counts: Counts,
 }
 
-/// When the first officer asked for a publication, as its manifest has it.
+/// Returns when the first officer requested a publication, as recorded in its manifest.
 pub(crate) fn asked_at(row: &state::results::Publication) -> i64 {
     serde_json::from_str::<Brief>(&row.summary).unwrap_or_default().at
 }
 
-/// The row of the publication with this number.
+/// Returns the state's row for publication `number`.
 pub(super) fn row(
     service: &Service,
     exam: ExamId,
@@ -44,7 +44,7 @@ pub(super) fn row(
     found.ok_or_else(|| ServiceError::not_found(format!("this exam has no publication {number}")))
 }
 
-/// Reads a publication, or the draft that waits for its second officer. Blocks.
+/// Reads a publication, or a draft that awaits its second officer. Blocks the thread.
 pub(super) fn read(
     service: &Service,
     exam: ExamId,
@@ -59,7 +59,7 @@ pub(super) fn read(
     })
 }
 
-/// The newest publication of an exam. Blocks.
+/// Reads an exam's latest publication, if it has one. Blocks the thread.
 pub(super) fn last(service: &Service, exam: ExamId) -> Result<Option<Arc<Publication>>, ServiceError> {
     let row = service
         .centre
@@ -67,7 +67,7 @@ pub(super) fn last(service: &Service, exam: ExamId) -> Result<Option<Arc<Publica
     row.map(|row| read(service, exam, &row)).transpose()
 }
 
-/// Makes it the exam's draft, and gives what a command needs to name it.
+/// Stores `publication` as the exam's draft, and returns the row by which a command refers to it.
 pub(super) async fn write(
     (service, caller): (&Service, &Caller),
     exam: ExamId,
@@ -115,7 +115,7 @@ pub(super) async fn propose(
     service.propose(caller, command).await.map(drop)
 }
 
-/// Never a tree with another root than the published one. Blocks.
+/// Recomputes a publication's Merkle tree. Fails if its root differs from the published one. Blocks the thread.
 pub(super) fn tree(
     service: &Service,
     exam: ExamId,
@@ -136,7 +136,7 @@ pub(super) fn tree(
     })
 }
 
-/// The row of an exam's latest final or revised result.
+/// Returns the row of an exam's latest final or revised result.
 pub(super) fn last_final(service: &Service, exam: ExamId) -> Option<state::results::Publication> {
     service.centre.read(|state| {
         Some(
@@ -149,7 +149,7 @@ pub(super) fn last_final(service: &Service, exam: ExamId) -> Option<state::resul
     })
 }
 
-/// The format in which a publication is signed. Blocks.
+/// Returns the format version in which a publication is signed. Blocks the thread.
 pub(crate) fn format_of(service: &Service, exam: ExamId, number: u32) -> Result<u16, ServiceError> {
     Ok(read(service, exam, &row(service, exam, number)?)?.manifest.format)
 }

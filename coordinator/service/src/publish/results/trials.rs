@@ -1,4 +1,5 @@
-//! What officers try on a closed exam's sheets before they act: the item analysis, and whose marks another key or other sheets change.
+//! What-if computations on a closed exam's sheets, for officers to read before they act: the item analysis, and whose
+//! marks a different key or different sheets would change.
 
 use std::{
     cmp::Ordering,
@@ -19,7 +20,8 @@ use results::{Status, Table};
 use super::{difference, inputs, sheets::Sheets, view::View};
 use crate::{Service, ServiceError};
 
-/// The sums of one sitting by this key, and how many have each whole number of marks. Blocks.
+/// Computes one sitting's item analysis with `key`, and a histogram from whole marks to the number of candidates.
+/// Blocks the thread.
 pub(crate) fn analysis(
     service: &Service,
     (exam, sitting): (ExamId, SittingId),
@@ -32,7 +34,8 @@ pub(crate) fn analysis(
         .map_err(ServiceError::fault)
 }
 
-/// Whose normalised marks and status this key would change, by the sitting that counts for them. Through equating it reaches other papers too. Blocks.
+/// Reports whose normalised marks and status `key` would change, grouped by the sitting that counts for them. Through
+/// equating, a key also affects candidates of other papers. Blocks the thread.
 pub(crate) fn key_effects(
     service: &Service,
     exam: ExamId,
@@ -97,9 +100,10 @@ pub(crate) fn key_effects(
     Ok(named.collect())
 }
 
-/// What these sheets would do to the result in place of their candidates' present ones. Blocks.
+/// Reports how the result would change if `newer` replaced its candidates' current sheets. Blocks the thread.
 ///
-/// Returns `None` until a result is published, so that officers admit answers without knowing what they bring, and while a key is sealed.
+/// Returns `None` until a result is published, so that officers admit answers without knowing what they are worth. Also
+/// returns `None` while a key is sealed.
 pub(crate) fn sheet_effects(
     service: &Service,
     exam: ExamId,
@@ -123,7 +127,7 @@ pub(crate) fn sheet_effects(
         .transpose()
 }
 
-/// Those who have this status now. Blocks.
+/// Returns the candidates who currently have `status`. Blocks the thread.
 pub(crate) fn with_status(
     service: &Service,
     exam: ExamId,

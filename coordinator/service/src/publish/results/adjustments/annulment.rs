@@ -1,4 +1,4 @@
-//! Finds the candidates whom an annulment covers. Everything here blocks.
+//! Finds the candidates whom an annulment covers. Everything here blocks the thread.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use crate::{
     query::{CANDIDATES_AT_ONCE, district_name},
 };
 
-/// The candidates of a sitting by district, venue and hall. Somebody who was moved is in several halls.
+/// A sitting's candidates by district, venue and hall. A candidate who was moved appears in several halls.
 type Halls = BTreeMap<(DistrictId, String, String), Vec<CandidateId>>;
 
 pub(super) fn resolved(
@@ -65,7 +65,8 @@ pub(super) fn resolved(
     })
 }
 
-/// The sitting, or its original if it is a reserve. Before the opening nobody can say who will sit where.
+/// Returns the sitting, or its original if it is a reserve. Fails if it has not opened, because until then it is not
+/// certain who will sit where.
 fn opened_sitting(service: &Service, exam: ExamId, id: SittingId) -> Result<Sitting, ServiceError> {
     let now = service.now();
     service.centre.read(|state| {
@@ -80,7 +81,8 @@ fn opened_sitting(service: &Service, exam: ExamId, id: SittingId) -> Result<Sitt
     })
 }
 
-/// Reads the registrations in pieces, so that applying never waits long.
+/// Groups the sitting's candidates by hall. It reads the registrations in chunks, so that the state's lock never delays
+/// applying Raft entries for long.
 fn halls_of(service: &Service, exam: ExamId, occupancy: &Occupancy) -> Halls {
     let (mut halls, mut last) = (Halls::new(), Some(CandidateId::default()));
     while let Some(after) = last.take() {
@@ -100,7 +102,8 @@ fn halls_of(service: &Service, exam: ExamId, occupancy: &Occupancy) -> Halls {
     halls
 }
 
-/// The venue or hall in words, and everybody who was there. The seats name it, so it need not have nodes or be on the list of venues.
+/// Returns a description of the named venue or hall, and everybody who was seated there. The name is looked up in the
+/// seats, so the venue need not have nodes or be on the list of venues.
 fn at_venue(
     service: &Service,
     mut halls: Halls,

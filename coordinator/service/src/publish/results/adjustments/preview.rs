@@ -1,4 +1,4 @@
-//! What an annulment, an award or a revocation would do. While the exam is open, nothing here reads an answer or a key.
+//! Previews an annulment, an award or a revocation. While the exam is open, nothing here reads an answer or a key.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,8 @@ use crate::{
     publish::results::{difference, inputs, named::ExamPeople, view::View},
 };
 
-/// Names the order's candidates and, once the exam is closed, computes the result without the order and with it. Blocks.
+/// Lists the order's candidates and, once the exam is closed, compares the result with and without the order. Blocks
+/// the thread.
 pub(crate) fn preview(
     service: &Service,
     exam: ExamId,
@@ -56,7 +57,8 @@ pub(crate) fn preview(
     Ok(found)
 }
 
-/// The orders so far, and a new one in its signed form. Refuses a repetition, so that a command that is sent again awards nothing twice.
+/// Returns the exam's adjustments so far, and `order` in the form in which it would be signed. Refuses a duplicate, so
+/// that a repeated command cannot award marks twice.
 pub(super) fn next_order(
     service: &Service,
     exam: ExamId,
@@ -94,7 +96,7 @@ pub(super) fn next_order(
     }
 }
 
-/// Warns of the other standing orders about the same candidates.
+/// Warns about other orders in force that cover the same candidates.
 fn overlaps(all: &Adjustments, effect: &Effect, named: &BTreeSet<CandidateId>) -> Vec<String> {
     let others = all
         .all()
@@ -145,7 +147,7 @@ fn while_running(service: &Service, id: SittingId) -> Option<String> {
     })
 }
 
-/// Warns of those who get less than the orders say.
+/// Warns about candidates who would receive fewer marks than the awards grant.
 fn shortfalls(after: &View, named: &BTreeSet<CandidateId>) -> impl Iterator<Item = String> + use<> {
     let added = |id: CandidateId| after.results.rows[after.sheets.table.place_of(id)?].awarded;
     let ordered = |id: CandidateId| after.inputs.decisions.adjustments.marks_for(id);

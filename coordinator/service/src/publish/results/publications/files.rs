@@ -1,5 +1,5 @@
-//! The list of an exam's publications, and their files. The leaves are computed again, and the board's key signs only a root that two
-//! officers have published.
+//! Lists an exam's publications, and exports their files. The Merkle leaves are recomputed on demand, and the board's
+//! key signs only a root that two officers have published.
 
 use std::sync::Arc;
 

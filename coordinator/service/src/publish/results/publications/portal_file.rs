@@ -1,4 +1,4 @@
-//! A publication as the portals get it: with its papers, and a record for each candidate.
+//! Writes a publication in the form that portals receive: with its papers, and a record for each candidate.
 
 use std::{collections::BTreeSet, io::Write};
 
@@ -12,7 +12,7 @@ use crate::{
     publish::results::{stored, view::View},
 };
 
-/// Blocks.
+/// Writes the portal file of an exam's publication to `out`. Blocks the thread.
 pub(crate) fn write_portal_file(
     service: &Service,
     (exam, number): (ExamId, u32),
@@ -55,7 +55,8 @@ pub(crate) fn write_portal_file(
     portal_format::publication::write(out, &source, (&centre, keys, &board)).map_err(ServiceError::fault)
 }
 
-/// Those whom the final result or a correction up to this one has declared qualified. Any of them may have printed a certificate.
+/// Returns everybody whom a final or revised result up to publication `up_to` declared qualified. Any of them may have
+/// printed a certificate.
 fn ever_qualified(
     service: &Service,
     exam: ExamId,

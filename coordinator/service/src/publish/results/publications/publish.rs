@@ -1,4 +1,5 @@
-//! Publishing. The first officer's request fixes a root. The second approves that root, and only while it is still what the exam gives.
+//! Publishes a result. The first officer's request fixes a root hash. The second officer approves that root, which is
+//! possible only while the exam's data still produces it.
 
 use exams::Stage;
 use ops_api::publish::{
@@ -31,9 +32,9 @@ use crate::{
 
 const OUTDATED: &str = "the sheets, key, marks, rules or orders have changed since this publication was asked for; reject it, and ask again";
 
-/// What a request comes to.
+/// The publication that a request refers to: a pending draft, or a new one with its root hash.
 enum Asked {
-    /// Another officer has asked for just this.
+    /// Another officer has already requested exactly this publication.
     Waiting(state::results::Publication),
     New(Box<Publication>, Hash),
 }
@@ -52,7 +53,7 @@ impl Handler for Publish {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?.id();
         let (stage, note) = (self.body.stage, note_of(&self.body)?);
-        // Otherwise the operators' token could replace the draft that an officer has asked for.
+        // Refuse now, or the operators' token could replace a draft that an officer has requested.
         if caller.officer().is_none() && service.centre.read(State::has_officers) {
             return Err(state::Rejection::OfficerNeeded.into());
         }
@@ -61,7 +62,7 @@ impl Handler for Publish {
             ask(service, exam, stage, note)
         })
         .await?;
-        // Writing a draft replaces the one that waits, so the code is checked before the act exists.
+        // Writing a draft replaces any pending one, so the authenticator code is checked here, before the act exists.
         let code = self.body.code.as_ref().map(|code| code.0.as_str());
         service.require_fresh_code(&caller, code).await?;
         let new = match asked {
@@ -145,12 +146,12 @@ fn ask(service: &Service, exam: ExamId, stage: Stage, note: String) -> Result<As
         Publication::new(format, heading, &sheets.editions, inputs, &results).map_err(ServiceError::fault)?;
     let tree = publication.tree(&sheets.table, &results);
     let root = tree.root();
-    // Its files are usually asked for next.
+    // Cache the tree, because the publication's files are usually requested next.
     service.result_caches.trees.get(root, || Ok(tree))?;
     Ok(Asked::New(publication.into(), root))
 }
 
-/// Whether a publication was made from just these.
+/// Returns whether `publication` was made from exactly these sheets and inputs.
 fn has(publication: &Publication, sheets: &Sheets, inputs: &Inputs) -> bool {
     publication.manifest.editions.len() == sheets.editions.len() && publication.inputs == *inputs
 }
@@ -183,7 +184,7 @@ fn why_outdated(
         .pop())
 }
 
-/// What the second officer reads. Blocks.
+/// Previews a pending draft for the second officer. Blocks the thread.
 pub(crate) fn preview_of_draft(
     service: &Service,
     exam: ExamId,
@@ -282,14 +283,14 @@ pub(in crate::publish::results) fn blockers(
     Ok(found)
 }
 
-/// Whether the newest publication has the sheets and inputs of this result.
+/// Returns whether the latest publication, `last`, has the same sheets and inputs as `view`.
 pub(in crate::publish::results) fn is_unchanged(last: &Publication, view: &View) -> bool {
     let mut as_continued = last.clone();
     as_continued.inputs.marks.retain_mut(|one| {
         one.was = None;
         one.ruling != results::Ruling::default()
     });
-    // Carrying the scale that the last result has fixed is no change.
+    // Carrying over the scale that the last result fixed does not count as a change.
     as_continued
         .inputs
         .decisions
@@ -303,7 +304,7 @@ pub(in crate::publish::results) fn is_unchanged(last: &Publication, view: &View)
     has(&as_continued, &view.sheets, &view.inputs)
 }
 
-/// What must be done in the exam before this stage.
+/// Lists what must still be done in the exam before a result of this `stage` can be published.
 pub(crate) fn unfinished(state: &State, exam: ExamId, stage: Stage) -> Vec<String> {
     let mut found = Vec::new();
     found.extend(

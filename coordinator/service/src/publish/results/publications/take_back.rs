@@ -1,7 +1,8 @@
-//! A centre that was restored from an older backup takes its publications back from the board's copy. One officer is enough: the board's
-//! signature shows that two approved.
+//! Recovers publications from the board's exported copy ("taking back"), after the centre was restored from an older
+//! backup. One officer is enough, because the board's signature proves that two approved.
 //!
-//! Rules, orders and cancellations need no command, because the inputs always continue the last publication.
+//! Rules, orders and cancellations need no command of their own, because a result's inputs always continue from the
+//! last publication.
 
 use cluster::keys::cluster_key::Secret;
 use ops_api::publish::publications::TakeBackPublication;
@@ -70,7 +71,8 @@ fn opened(service: &Service, exam: ExamId, body: &[u8]) -> Result<(Publication, 
     Ok((publication, root))
 }
 
-/// Refuses one that is neither held nor the next, or that the centre's sheets do not give.
+/// Returns whether the publication is already stored. Refuses one that is neither stored nor next in sequence, or whose
+/// results differ from the centre's sheets.
 fn is_held(
     service: &Service,
     exam: ExamId,
@@ -114,7 +116,7 @@ fn is_held(
     Err(ServiceError::conflict(why))
 }
 
-/// The keys that this publication was the first to have, and that the centre lacks, wrapped.
+/// Returns, wrapped, the answer key versions that first appear in this publication and that the centre lacks.
 fn lacking_keys(
     service: &Service,
     exam: ExamId,

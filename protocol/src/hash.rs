@@ -1,36 +1,36 @@
-//! A 32-byte hash (BLAKE3 of frames and blobs, SHA-256 of what browsers must compute too), hex in text and JSON, raw
-//! bytes in bincode.
+//! A 32-byte hash: BLAKE3 for frames and blobs, and SHA-256 where browsers must compute it too. It is hexadecimal in
+//! text and JSON, and raw bytes in bincode.
 
 use std::{borrow::Cow, fmt, str::FromStr};
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
-/// Digits of a fingerprint.
+/// The number of hexadecimal digits in a fingerprint.
 const FINGERPRINT_DIGITS: usize = 20;
 
-/// 32 bytes of a hash.
+/// A 32-byte hash value. The type is also used for 32-byte secrets.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Hash(pub [u8; 32]);
 
 impl Hash {
-    /// The hash "of nothing yet": the previous hash of a log's first frame.
+    /// The all-zero value, which a log's first frame uses as its previous hash.
     pub const ZERO: Self = Self([0; 32]);
 
-    /// BLAKE3 of some bytes.
+    /// Computes the BLAKE3 hash of `bytes`.
     pub fn blake3(bytes: &[u8]) -> Self {
         Self(*blake3::hash(bytes).as_bytes())
     }
 
-    /// SHA-256 of some bytes (what WebCrypto computes).
+    /// Computes the SHA-256 hash of `bytes`, which browsers can also compute with WebCrypto.
     pub fn sha256(bytes: &[u8]) -> Self {
         // Unlike the crate `sha2`, this has vector code for processors without SHA instructions.
         let digest = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, bytes);
         Self(digest.as_ref().try_into().expect("SHA-256 has 32 bytes"))
     }
 
-    /// The hash of a secret as people compare it: 80 bits, five groups of four digits. Each digit of the hash changes all of it, so
-    /// that one that was mistyped is seen.
+    /// Returns a short fingerprint for people to compare: 80 bits, as five groups of four hexadecimal digits. It hashes
+    /// this value again, so one mistyped digit changes the whole fingerprint.
     pub fn fingerprint(&self) -> String {
         let digits = Self::blake3(&self.0).to_string();
         let groups = (0..FINGERPRINT_DIGITS).step_by(4);
@@ -38,7 +38,7 @@ impl Hash {
         groups.join("-")
     }
 
-    /// The raw hash, not its text form.
+    /// Returns the raw bytes.
     pub fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }

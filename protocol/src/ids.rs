@@ -1,5 +1,5 @@
-//! The names of things: small natural keys, one newtype each, so that a candidate's number can never stand where a
-//! sitting's is meant. Everything else in the workspace imports them; nothing here computes.
+//! Identifiers: small natural keys, each in its own newtype, so that a candidate's number can never be passed as a
+//! sitting's. The rest of the workspace imports them from here.
 
 use std::{fmt, num::ParseIntError, str::FromStr};
 
@@ -29,31 +29,31 @@ macro_rules! id {
 }
 
 id! {
-    /// A district; 36 in the state, so 16 bits are ample.
+    /// A district's id. The state has 36 districts, so 16 bits are ample.
     DistrictId(u16)
 }
 id! {
-    /// A node. Given by the centre when its join token is made, never given twice.
+    /// A node's id. The centre assigns it when it creates the node's join token, and never reuses it.
     NodeId(u32)
 }
 id! {
-    /// A coordinator's Raft id. A wiped coordinator comes back under a new one.
+    /// A coordinator's Raft id. A wiped coordinator rejoins under a new id.
     CoordinatorId(u64)
 }
 id! {
-    /// A candidate: the number on the admit card.
+    /// A candidate's id, which is the number on the admit card.
     CandidateId(u32)
 }
 id! {
-    /// A paper; its published versions are counted by [`PaperVersion`].
+    /// A paper's id. Its published versions are numbered by [`PaperVersion`].
     PaperId(u32)
 }
 id! {
-    /// A published, immutable version of a paper, from 1.
+    /// The number of a published, immutable version of a paper, counted from 1.
     PaperVersion(u16)
 }
 id! {
-    /// A paper in a time window for a batch in districts.
+    /// A sitting's id. A sitting offers one paper in one time window to a group of candidates in some districts.
     SittingId(u32)
 }
 id! {
@@ -61,19 +61,20 @@ id! {
     ItemNo(u16)
 }
 id! {
-    /// An option of an item, from 1, the same in every language.
+    /// The number of an option within its item, counted from 1. It is the same in every language.
     OptionId(u8)
 }
 id! {
-    /// A part of an item, from 1.
+    /// The number of a part within its item, counted from 1.
     PartNo(u8)
 }
 id! {
-    /// One response's place in the order in which a device gave them, from 1, growing within an epoch.
+    /// A response's sequence number at its device. It starts at 1 and increases within an epoch.
     ResponseSeq(u32)
 }
 id! {
-    /// A random life number of a log: new whenever the log opens after doubt.
+    /// A random number that distinguishes the logs of one node. A node starts a new incarnation whenever it cannot be
+    /// sure that its log is intact.
     Incarnation(u64)
 }
 id! {
@@ -81,48 +82,50 @@ id! {
     Sequence(u64)
 }
 id! {
-    /// A random tag of the device that holds an attempt.
+    /// A random tag that identifies a device within an attempt.
     DeviceTag(u32)
 }
 id! {
-    /// The identity of an extension, a pause or a reopening: random, so that repeats are told from additions; but see
-    /// [`GrantId::EXTRA_TIME`].
+    /// The id of an extension, a pause, a reopening or an incident note. It is normally random, so that a retry can be
+    /// told from a new grant. Some ids are fixed, such as [`GrantId::EXTRA_TIME`].
     GrantId(u64)
 }
 id! {
-    /// A document's place in the feed; grows with each change at the centre.
+    /// A document's revision in the feed. It increases with each change at the centre.
     Revision(u64)
 }
 id! {
-    /// A published version of an answer key, from 1.
+    /// The number of a published version of an answer key, counted from 1.
     KeyVersion(u16)
 }
 
 impl GrantId {
-    /// The time that people granted at nodes, in all: the greatest that anybody granted counts. Two nodes that cannot hear
-    /// each other may grant the same minutes, and a grant may be repeated: nothing is added twice.
+    /// The grant for the total time that staff gave at nodes for lost time. The greatest value wins, so nothing is
+    /// added twice if a grant is retried, or if two nodes that cannot reach each other grant the same minutes.
     pub const EXTRA_TIME: Self = Self(0);
-    /// The time that the candidate is entitled to beyond what the exam began with, in all: a disability that was entered, or
-    /// said, after the start. Kept apart from [`GrantId::EXTRA_TIME`], so that the two add up; the greatest counts here too.
+    /// The grant for the total entitled time beyond what the attempt began with, for a disability that was registered
+    /// or declared after the start. It is separate from [`GrantId::EXTRA_TIME`], so that the two add up. Here too the
+    /// greatest value wins.
     pub const ENTITLED_TIME: Self = Self(1);
 
-    /// The time that the board added to the sitting, in all. It adds to what a hall gave.
+    /// The grant for the total time that the board added to the sitting. It adds to the time given in the hall.
     pub const BOARD_TIME: Self = Self(2);
 
-    /// What the planned close would have cut off an attempt in a sitting that starts late. It is no extra time: with it, the attempt has
-    /// the plain duration at most.
+    /// The grant that restores the time which the planned close would cut off an attempt in a sitting that starts late.
+    /// It is not extra time: it brings the attempt up to the normal duration at most.
     pub const LATE_START: Self = Self(3);
 }
 
 impl Sequence {
-    /// The sequence after this one.
+    /// Returns the next sequence.
     #[must_use]
     pub fn next(self) -> Self {
         Self(self.0 + 1)
     }
 }
 
-/// One candidate in one sitting: the natural key of an attempt. Two nodes that start it during a partition mean the same.
+/// One candidate in one sitting, which identifies an attempt. Two nodes that start it while they cannot reach each
+/// other refer to the same attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 pub struct AttemptKey {
     /// The sitting that the attempt belongs to.
@@ -132,7 +135,7 @@ pub struct AttemptKey {
 }
 
 impl AttemptKey {
-    /// Where records stand that belong to a node and to no candidate.
+    /// The key for records that belong to a node rather than to a candidate.
     pub const OF_NO_CANDIDATE: Self = Self {
         sitting: SittingId(0),
         candidate: CandidateId(0),
@@ -140,10 +143,11 @@ impl AttemptKey {
 }
 
 impl SittingId {
-    /// From here on the numbers are those of drills, which nodes hold by themselves. The centre gives none of them.
+    /// The lowest id of a drill, which is a rehearsal that nodes run by themselves. The centre never assigns this id or
+    /// a higher one.
     pub const FIRST_DRILL: Self = Self(4_000_000_000);
 
-    /// Whether it is a drill's.
+    /// Returns whether this is the id of a drill.
     pub fn is_drill(self) -> bool {
         self >= Self::FIRST_DRILL
     }
@@ -160,7 +164,7 @@ impl fmt::Display for AttemptKey {
 pub struct PaperRef {
     /// The paper's number, which all its versions share.
     pub paper: PaperId,
-    /// Which publication of the paper this is.
+    /// The number of this published version of the paper, from 1.
     pub version: PaperVersion,
 }
 
@@ -170,7 +174,7 @@ impl fmt::Display for PaperRef {
     }
 }
 
-/// A text that does not name a paper's version.
+/// The error for text that cannot be parsed as a [`PaperRef`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("this does not name a paper's version; write for example 1v1")]
 pub struct NotAPaper;
@@ -187,12 +191,12 @@ impl FromStr for PaperRef {
     }
 }
 
-/// One life of one node's log. A sequence number under a log id is never used twice for different bytes.
+/// One incarnation of one node's log. Within it, a sequence number is never reused for different bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 pub struct LogId {
-    /// The node that writes it.
+    /// The node that writes the log.
     pub node: NodeId,
-    /// Which life of its log.
+    /// The random number that distinguishes this log from the node's other logs.
     pub incarnation: Incarnation,
 }
 
@@ -202,7 +206,7 @@ impl fmt::Display for LogId {
     }
 }
 
-/// A text that does not name a log.
+/// The error for text that cannot be parsed as a [`LogId`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("this does not name a log; a log is written like 3-00000000000000ff")]
 pub struct NotALog;
@@ -210,7 +214,7 @@ pub struct NotALog;
 impl FromStr for LogId {
     type Err = NotALog;
 
-    /// Only the spelling that [`fmt::Display`] gives: a signed text must have one.
+    /// Accepts only the spelling that [`fmt::Display`] produces, because a signed text must have one canonical form.
     fn from_str(text: &str) -> Result<Self, NotALog> {
         let (node, incarnation) = text.split_once('-').ok_or(NotALog)?;
         let id = Self {

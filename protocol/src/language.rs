@@ -1,16 +1,16 @@
-//! The languages that people name in rosters and file names: the state's nine mediums, and other languages of its schools.
-//! A paper may use any other code too.
+//! The languages that can be given by name in rosters and file names: the state's nine mediums of instruction, and
+//! other languages of its schools. A paper may also use any other code.
 
 /// A language that Pariksha knows by name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Language {
-    /// Its ISO 639 code.
+    /// The ISO 639 code.
     pub code: &'static str,
-    /// Its name in English.
+    /// The name in English.
     pub english_name: &'static str,
-    /// Its name in its own script.
+    /// The name in the language's own script.
     pub own_name: &'static str,
-    /// How Marathi and Hindi forms spell it.
+    /// Other spellings, mostly those used on Marathi and Hindi forms.
     aliases: &'static [&'static str],
 }
 
@@ -48,12 +48,12 @@ impl Language {
         }
     }
 
-    /// All that are known by name, the state's mediums first.
+    /// Returns all known languages, with the state's mediums first.
     pub fn all() -> &'static [Self] {
         &KNOWN
     }
 
-    /// Finds a language by its code or by one of its names, in any capitals.
+    /// Finds a language by its code or any of its names, ignoring ASCII case.
     pub fn named(name: &str) -> Option<Self> {
         KNOWN.into_iter().find(|language| {
             let names = [language.code, language.english_name, language.own_name];
@@ -63,7 +63,7 @@ impl Language {
     }
 }
 
-/// Whether the language with this code is written from right to left.
+/// Returns whether the language with this code is written from right to left.
 pub fn is_right_to_left(code: &str) -> bool {
     matches!(code, "ur" | "sd" | "ks" | "ar" | "fa" | "he")
 }

@@ -1,13 +1,19 @@
-//! What both sides of Pariksha must agree on: ids, records, frames, the merge, deadlines, papers, receipts and the
-//! messages on the wire. Pure: no tokio, no I/O, no clock, no randomness; time and random bytes come in as arguments.
+//! What nodes and the centre must agree on: ids, records, frames, the merge, deadlines, papers, receipts and the
+//! messages on the wire. The crate is pure: it has no tokio, I/O, clock or randomness. Time and random bytes are passed
+//! as arguments.
 //!
-//! The way of one answer through this crate: a [`response::Response`] is checked against the paper's
-//! [`outline::Outline`], becomes an [`record::Event::Answered`] in a [`record::Record`], is put with others into a
-//! [`frame::Frame`] (written once, travelling whole), is shipped as [`wire::centre::Up::Frames`], and is folded into a
-//! [`merge::MergedAttempt`] by node and coordinator alike. What comes the other way is the [`feed`].
+//! One answer passes through this crate as follows:
 //!
-//! Variants of what is stored or sent are numbered (`protocol/numbered`), fields are added at the end. [`codec::golden`] holds
-//! what was once written against what is read and written today.
+//! 1. A [`response::Response`] is checked against the paper's [`outline::Outline`].
+//! 2. It becomes an [`record::Event::Answered`] in a [`record::Record`].
+//! 3. The record is put with others into a [`frame::Frame`], which is never split or changed afterwards.
+//! 4. The frame is shipped to the centre in a [`wire::centre::Up`] message.
+//! 5. Nodes and coordinators fold the record into a [`merge::MergedAttempt`], with the same code.
+//!
+//! The [`feed`] carries data in the other direction, from the centre to the nodes.
+//!
+//! In types that are stored or sent, variants are numbered (`protocol/numbered`) and fields are added only at the end.
+//! Tests use [`codec::golden`] to check that bytes which were once written are still read and written the same way.
 
 pub mod amendment;
 pub mod answers_file;

@@ -1,58 +1,62 @@
-//! Every bound that both sides share, each with its reason. A bound that only one part keeps lives in that part.
+//! The limits that nodes and the centre share, each with its reason. A limit that only one component enforces is
+//! defined in that component.
 
-/// A frame's greatest length in bytes, header and hash included. One group commit; under a quarter of a sled page's
-/// budget, so it never becomes a blob file.
+/// The maximum size of a frame (one group commit), including header and hash. It is under a quarter of a sled page's
+/// budget, so sled never stores a frame in a separate blob file.
 pub const FRAME_BYTES_MAX: usize = 60 * 1024;
 
-/// A record's greatest encoded length: a frame holds the longest answer. Programs before 20 December 2026 take 16 KiB.
+/// The maximum size of an encoded record. It fits the longest answer, and still fits into a frame. Programs from before
+/// 20 December 2026 accept only 16 KiB.
 pub const RECORD_BYTES_MAX: usize = 57 * 1024;
 
-/// A wire message's greatest length.
+/// The maximum size of a message on the wire.
 pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
 
-/// What one Raft entry may hold of frames.
+/// The maximum total size of the frames in one Raft entry.
 pub const ENTRY_BYTES_MAX: usize = 256 * 1024;
 
-/// A chunk of a blob, on the wire and as one row at the centre: above 112 KiB a row could make sled write a file that it
-/// never syncs.
+/// The size of a blob's chunk, on the wire and as one row at the centre. A row above 112 KiB could make sled write a
+/// file that it never fsyncs.
 pub const BLOB_CHUNK_BYTES: usize = 64 * 1024;
 
-/// The greatest blob (a sealed paper, an image).
+/// The maximum size of a blob, such as a sealed paper or an image.
 pub const BLOB_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// Candidates in one roster document.
+/// The maximum number of candidates in one roster document.
 pub const ROSTER_PAGE_MAX: usize = 500;
 
-/// Items of one paper.
+/// The maximum number of items in one paper.
 pub const ITEMS_MAX: usize = 1_000;
 
-/// Languages of one paper.
+/// The maximum number of languages in one paper.
 pub const LANGUAGES_MAX: usize = 16;
 
-/// Options of one item.
+/// The maximum number of options in one item.
 pub const OPTIONS_MAX: usize = 26;
 
-/// Rows, columns, gaps, words and places of one item: what a response names beside options.
+/// The maximum number of rows, columns, gaps, words or positions in one item. These are the things, other than options,
+/// that a response can refer to.
 pub const NAMED_MAX: usize = 99;
 
-/// Parts of one item.
+/// The maximum number of parts in one item.
 pub const PARTS_MAX: usize = 40;
 
-/// Bytes of a response's texts together: with its frame around it a record holds them.
+/// The maximum total size of the texts in one response. It leaves room in the record for the other fields.
 pub const RESPONSE_BYTES_MAX: usize = 55 * 1024;
 
-/// Bytes of a character in the widest script.
+/// The maximum size of one character in UTF-8.
 pub const CHAR_BYTES_MAX: usize = 4;
 
-/// Characters of a text as typed: three such texts fit into [`RESPONSE_BYTES_MAX`] in any script, four in those of India.
+/// The maximum number of characters in a typed text. Three such texts fit into [`RESPONSE_BYTES_MAX`] in any script,
+/// and four in Indian scripts.
 pub const TEXT_CHARS_MAX: u16 = 4_500;
 
-/// Characters of a numeric response as typed.
+/// The maximum number of characters in a typed number.
 pub const NUMBER_CHARS_MAX: usize = 40;
 
-/// Contents that are kept for one (epoch, seq) that was used for several: enough to show a person, bounded against
-/// a client that floods.
+/// The maximum number of conflicting contents that are kept for one (epoch, seq). It is enough for a person to review,
+/// and bounds what a flooding client can store.
 pub const VERSIONS_MAX: usize = 8;
 
-/// Characters of an incident's note.
+/// The maximum number of characters in an incident's note.
 pub const NOTE_CHARS_MAX: usize = 500;

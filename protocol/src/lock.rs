@@ -1,5 +1,5 @@
-//! Whether an exam needs locked computers: the exam stick, or Safe Exam Browser with the exam's file. [`crate::computer`] has what a
-//! computer says of itself.
+//! Whether an exam requires locked computers: the exam stick, or Safe Exam Browser with the exam's settings file.
+//! [`crate::computer`] defines what a computer reports about itself.
 
 pub mod seb;
 
@@ -9,20 +9,20 @@ use serde::{Deserialize, Serialize};
 
 use crate::{exam::ExamId, hash::Hash};
 
-/// What a site's nodes know of an exam's lock. An exam without this document needs none.
+/// An exam's lock setting, as a site's nodes receive it. An exam without this document requires no lock.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ExamLock {
-    /// The exam with all its sittings, reserves and resits.
+    /// The exam. The setting applies to all its sittings, reserves and resits.
     pub exam: ExamId,
-    /// Whether a start or a move needs a locked computer, or the invigilator's leave.
+    /// Whether a start or a move requires a locked computer, unless the invigilator waives it.
     pub is_required: bool,
-    /// Makes the [`seb::Settings`] of this exam and site differ from all others.
+    /// The secret that makes the [`seb::Settings`] of this exam and site unique.
     pub secret: Hash,
 }
 
 impl ExamLock {
-    /// The struct is non-exhaustive, so other crates build it here.
+    /// Creates a value. Other crates need this because the struct is non-exhaustive.
     pub fn new(exam: ExamId, is_required: bool, secret: Hash) -> Self {
         Self {
             exam,

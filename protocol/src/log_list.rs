@@ -1,6 +1,6 @@
-//! The list of the logs that there must be, with the cluster's signature: what an auditor holds exported logs against, so
-//! that a log that is left out, cut short or rewritten does not pass. The centre makes it (`parikshactl log list --out`),
-//! anyone with the cluster's public key can check it.
+//! The cluster's signed list of all logs that must exist. An auditor checks exported logs against it, to detect a log
+//! that is missing, truncated or rewritten. The centre creates it (`parikshactl log list --out`), and anyone with the
+//! cluster's public key can verify it.
 //!
 //! ```text
 //! pariksha log list v1
@@ -10,7 +10,8 @@
 //! log <log> district <number> held <sequence> <hash> signed <sequence> <hash>
 //! signature <Ed25519 by the cluster over all lines above, under a context>
 //! ```
-//! `held` is how far the centre has the log, `signed` the latest end of it that its node signed, if there is one.
+//! `held` is the end of the centre's copy of the log. `signed` is the latest end that the log's node has signed, and is
+//! omitted if there is none.
 
 use std::fmt::Write;
 
@@ -30,70 +31,71 @@ const CONTEXT: &[u8] = b"pariksha log list v1\0";
 const SIGNATURE: &str = "signature ";
 const EVERY_DISTRICT: &str = "every district";
 
-/// The logs that there must be.
+/// The list of logs that must exist.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogList {
-    /// Whose word it is: [`ClusterKeys::id`].
+    /// The id of the cluster that signs the list ([`ClusterKeys::id`]).
     pub cluster: Hash,
-    /// When it was made.
+    /// When the list was made.
     pub made: Instant,
-    /// The district whose logs are listed; `None` when all are.
+    /// The district whose logs are listed, or `None` for all districts.
     pub district: Option<DistrictId>,
     /// The logs, each once.
     pub logs: Vec<ListedLog>,
 }
 
-/// One log that there must be.
+/// One log in a [`LogList`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ListedLog {
     /// The node and incarnation that name the log.
     pub log: LogId,
-    /// The district of its node.
+    /// The district of the log's node.
     pub district: DistrictId,
-    /// How far the centre has it.
+    /// The end of the centre's copy of the log.
     pub held: Watermark,
-    /// How far it went by the latest word that its node signed.
+    /// The end of the log in the latest checkpoint that its node signed, if any.
     pub signed: Option<Watermark>,
 }
 
-/// Why a text is not a list to rely on.
+/// Why a text is not a valid, signed list of logs.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LogListFault {
     /// The text is not a list of logs at all.
     #[error("this is not a list of logs; `parikshactl log list --out FILE` makes one")]
     NotAList,
-    /// A line that this version does not know.
+    /// The line with this number, counted from 1, cannot be parsed.
     #[error("line {0} of the list of logs cannot be read; update this program")]
     Line(usize),
-    /// Of another cluster.
+    /// The list names another cluster.
     #[error("the list of logs is of another cluster ({found}), not of {expected}")]
     OtherCluster {
-        /// Whose it is.
+        /// The id of the cluster that the list names.
         found: Hash,
-        /// Whose was expected.
+        /// The id of the cluster that it was checked against.
         expected: Hash,
     },
-    /// The cluster did not sign it.
+    /// The signature is missing or is not the cluster's.
     #[error("the cluster did not sign this list of logs: it is forged, was altered or is not whole")]
     NotSigned,
 }
 
 impl ListedLog {
-    /// What is known of the log, the nearer end first.
+    /// Returns the log's known watermarks (`held` and `signed`) in ascending order, omitting any at sequence 0.
     pub fn marks(&self) -> impl Iterator<Item = Watermark> + use<> {
         let mut marks = [Some(self.held), self.signed];
         marks.sort_by_key(|mark| mark.map(|mark| mark.sequence));
         marks.into_iter().flatten().filter(|mark| mark.sequence.0 > 0)
     }
 
-    /// How far the log must go at least.
+    /// Returns the watermark that a complete copy of the log must reach at least.
     pub fn due(&self) -> Watermark {
         self.marks().last().unwrap_or_default()
     }
 }
 
 impl LogList {
-    /// The list as text with the cluster's signature. `made` is the instant for people to read.
+    /// Formats the list as text and signs it with the cluster's key. `made` is the human-readable form of the list's
+    /// time.
     pub fn sign(&self, made: &str, key: &SigningKey) -> String {
         let mut text = format!(
             "{FIRST_LINE}\ncluster {}\nmade {} {made}\n",
@@ -117,9 +119,10 @@ impl LogList {
         text
     }
 
-    /// Reads a list that this cluster signed.
+    /// Parses a list and verifies that `cluster` signed it.
     pub fn read(text: &str, cluster: &ClusterKeys) -> Result<Self, LogListFault> {
-        // Editors and mail programs add a mark at the beginning and end lines in their own way; neither changes a word.
+        // Editors and mail programs may add a byte order mark and change line endings. Neither should invalidate the
+        // signature.
         let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
         if !text.starts_with(FIRST_LINE) {
             return Err(LogListFault::NotAList);
@@ -131,7 +134,7 @@ impl LogList {
         let signature = hex::decode(signature).map_err(|_| LogListFault::NotSigned)?;
         let is_signed = is_signed_by(&cluster.signing, CONTEXT, signed.as_bytes(), &signature);
         let list = Self::parse(signed);
-        // Whose it is says more than that the signature does not fit.
+        // Check the cluster first, because "another cluster" is a more useful error than "bad signature".
         if let Ok(list) = &list
             && list.cluster != cluster.id()
         {
@@ -147,7 +150,7 @@ impl LogList {
         }
     }
 
-    /// The listed log with this name.
+    /// Finds the entry for `log`.
     pub fn log(&self, log: LogId) -> Option<&ListedLog> {
         self.logs.iter().find(|listed| listed.log == log)
     }

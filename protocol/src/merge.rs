@@ -1,11 +1,13 @@
-//! The merge: what an attempt is, folded from records in any order, repeated any number of times, along any path.
-//! Shared by node and coordinator. Commutative, associative, idempotent; wall clocks order nothing.
+//! The merge, which computes an attempt's state from its records. Nodes and coordinators share it. It is commutative,
+//! associative and idempotent, so records may arrive in any order, any number of times and along any path. Wall clocks
+//! do not order answers.
 //!
-//! Per item the greatest (epoch number, seq) wins. The same (epoch, seq) with other content is never decided here: all
-//! contents are kept and the item is under review until a person decides.
+//! For each item, the answer with the greatest (epoch number, seq) wins. If one (epoch number, seq) has different
+//! contents, the merge does not choose: it keeps them all, and the item is under review until a person decides.
 //!
-//! What a person handed in is what counts, whatever is saved afterwards ([`Counting`]); a hand-in by the deadline fixes
-//! nothing. Only there a clock is asked: whether an answer that the hand-in had not heard of was given before it.
+//! When a person hands in, the answers that they handed in count, whatever is saved afterwards ([`Counting`]). A
+//! hand-in at the deadline freezes nothing. Answers' timestamps are used in only one case: to decide whether an answer
+//! that the hand-in did not know of was given before it.
 
 mod counting;
 mod handed_in;
@@ -36,7 +38,7 @@ use crate::{
     time::Instant,
 };
 
-/// An attempt as its records say.
+/// The state of an attempt, merged from its records.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct MergedAttempt {
     /// The earliest start.
@@ -45,20 +47,20 @@ pub struct MergedAttempt {
     pub signed_in: Option<Instant>,
     /// Every epoch that was seen.
     pub epochs: BTreeSet<Epoch>,
-    /// What was given, by item.
+    /// The answers, by item.
     pub items: BTreeMap<ItemNo, ItemState>,
-    /// Submissions by identity, each with the earliest time it was seen at.
+    /// The submissions by id, each with the earliest time at which it was recorded.
     pub submissions: BTreeMap<SubmissionId, Submitted>,
     /// Extensions in milliseconds, by grant.
     pub extensions: BTreeMap<GrantId, u32>,
     /// Pauses, by grant.
     pub pauses: BTreeMap<GrantId, Pause>,
-    /// Reopenings, by grant, with when.
+    /// The earliest recorded time of each reopening, by grant.
     pub reopened: BTreeMap<GrantId, Instant>,
-    /// Notes, by identity.
+    /// Incident notes by id. If one id has different notes, the lexicographically least is kept.
     pub incidents: BTreeMap<GrantId, String>,
-    /// What persons handed in, by submission and its digest: two nodes that cannot hear each other may be sent other answers
-    /// under one identity.
+    /// The answers that a person handed in, by submission id and digest. The digest is part of the key because two
+    /// nodes that cannot reach each other may receive different answers under one id.
     #[serde(default)]
     pub handed_in: BTreeMap<(SubmissionId, Hash), HandedIn>,
 }
@@ -68,9 +70,9 @@ pub struct MergedAttempt {
 pub struct Start {
     /// When the attempt began, in district time.
     pub at: Instant,
-    /// The deadline that was fixed then.
+    /// The deadline that was fixed at the start.
     pub deadline: Instant,
-    /// On which paper.
+    /// The paper that the attempt began on.
     pub paper: PaperRef,
 }
 
@@ -79,23 +81,23 @@ pub struct Start {
 pub struct Submitted {
     /// The earliest time at which a node recorded it, in district time.
     pub at: Instant,
-    /// What was handed in.
+    /// The submission itself.
     pub submission: Submission,
 }
 
 impl Submitted {
-    /// The identity of the reopening that undoes this, whenever either was made.
+    /// Returns the id of the reopening that undoes this submission explicitly, regardless of their timestamps.
     pub fn undoing(&self) -> GrantId {
         GrantId(u128::from_be_bytes(self.submission.id) as u64)
     }
 }
 
-/// A pause: from when, until when, as far as known.
+/// A pause of an attempt's clock. Either end is `None` until its record has arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Pause {
     /// When the clock stopped.
     pub from: Option<Instant>,
-    /// When it went on.
+    /// When the clock resumed.
     pub until: Option<Instant>,
 }
 
@@ -104,10 +106,10 @@ pub struct Pause {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LatePolicy {
-    /// Only what came in time counts.
+    /// Only responses that arrived in time count.
     #[default]
     InTimeOnly = 0,
-    /// Everything that was kept counts.
+    /// Late responses count too.
     CountLate = 1,
 }
 
@@ -120,7 +122,7 @@ fn earliest<T: Ord>(ours: &mut Option<T>, theirs: Option<T>) {
 }
 
 impl MergedAttempt {
-    /// Folds one record in. The record's attempt is the caller's to check.
+    /// Merges one record. The caller must check that the record belongs to this attempt.
     pub fn apply(&mut self, record: &Record) {
         let at = record.when.at;
         match &record.event {
@@ -191,14 +193,14 @@ impl MergedAttempt {
 
     fn hand_in(&mut self, part: &HandedInPart) {
         let handed_in = HandedIn::of(part);
-        // It was given, also where the log that holds it has not come or is lost.
+        // Merge the handed-in answers into the items too, in case the log with their own records is delayed or lost.
         for (item, given) in handed_in.answers() {
             self.change(item, |state| state.join(given.clone()));
         }
         self.join_handed_in((part.submission, part.digest), handed_in);
     }
 
-    /// Joins what another place knows of the same attempt.
+    /// Merges another replica's state of the same attempt.
     pub fn join(&mut self, other: Self) {
         earliest(&mut self.started, other.started);
         earliest(&mut self.signed_in, other.signed_in);
@@ -206,7 +208,7 @@ impl MergedAttempt {
         let handed_in: Vec<_> = other
             .handed_in
             .iter()
-            .map(|(key, theirs)| (*key, theirs.whole(&other.items)))
+            .map(|(key, theirs)| (*key, theirs.expanded(&other.items)))
             .collect();
         for (item, theirs) in other.items {
             self.change(item, |state| state.join(theirs));
@@ -236,7 +238,8 @@ impl MergedAttempt {
             .for_each(|(id, note)| self.join_incident(id, note));
     }
 
-    /// Changes what is held of an item; what was handed in stays what it was.
+    /// Applies `change` to an item's state, and updates each hand-in so that it still describes the answers that were
+    /// handed in.
     fn change(&mut self, item: ItemNo, change: impl FnOnce(&mut ItemState)) {
         let state = self.items.entry(item).or_default();
         if self.handed_in.is_empty() {
@@ -249,11 +252,11 @@ impl MergedAttempt {
         }
     }
 
-    /// `theirs` is whole, and the items hold what it has.
+    /// Merges a hand-in. `theirs` must be in expanded form, and its answers must already be merged into `self.items`.
     fn join_handed_in(&mut self, key: (SubmissionId, Hash), theirs: HandedIn) {
         let mut joined = match self.handed_in.remove(&key) {
             Some(ours) => {
-                let mut ours = ours.whole(&self.items);
+                let mut ours = ours.expanded(&self.items);
                 ours.join(theirs);
                 ours
             }
@@ -298,13 +301,13 @@ impl MergedAttempt {
         }
     }
 
-    /// The epoch that holds the attempt: the greatest number; two devices of that number are told by the greater tag
-    /// (routing only; their answers are never decided by it).
+    /// Returns the current epoch, which has the greatest number. A tie between two devices goes to the greater tag.
+    /// That tie-break is for routing only, and never decides between their answers.
     pub fn epoch(&self) -> Option<Epoch> {
         self.epochs.last().copied()
     }
 
-    /// The deadline with extensions and ended pauses; `None` before the start.
+    /// Returns the deadline including extensions and finished pauses, or `None` before the start.
     pub fn deadline(&self) -> Option<Instant> {
         let extended: i64 = self.extensions.values().map(|extra| i64::from(*extra)).sum();
         let paused: i64 = self.pauses.values().map(|pause| pause_ms(*pause)).sum();
@@ -312,30 +315,31 @@ impl MergedAttempt {
             .map(|start| start.deadline.plus_ms(extended.saturating_add(paused)))
     }
 
-    /// How much time people granted at nodes for what was lost, in milliseconds.
+    /// Returns the time that staff granted at nodes for lost time.
     pub fn extra_time_ms(&self) -> u32 {
         self.granted_ms(GrantId::EXTRA_TIME)
     }
 
-    /// How much more the candidate is entitled to than the exam began with, in milliseconds.
+    /// Returns the entitled time that was granted beyond what the attempt began with.
     pub fn entitled_ms(&self) -> u32 {
         self.granted_ms(GrantId::ENTITLED_TIME)
     }
 
-    /// What one grant gives, in milliseconds.
+    /// Returns the time that `grant` adds, or 0 if the attempt does not have it.
     pub fn granted_ms(&self, grant: GrantId) -> u32 {
         self.extensions.get(&grant).copied().unwrap_or_default()
     }
 
-    /// Whether the clock stands now.
+    /// Returns whether a pause has begun and not yet ended.
     pub fn is_paused(&self) -> bool {
         self.pauses
             .values()
             .any(|pause| pause.from.is_some() && pause.until.is_none())
     }
 
-    /// The submission that stands: of those that neither a reopening nor more time undid a person's before the
-    /// deadline's, and the earliest.
+    /// Returns the submission in force, if any. It ignores submissions that a reopening undid, and automatic
+    /// submissions made before a deadline that has since been extended. Among the rest, a person's submission wins over
+    /// an automatic one, and then the earliest wins.
     pub fn submission(&self) -> Option<&Submitted> {
         let reopened = self.reopened.values().max();
         self.submissions
@@ -345,7 +349,7 @@ impl MergedAttempt {
             .min_by_key(|submitted| (submitted.submission.by == SubmittedBy::Deadline, *submitted))
     }
 
-    /// Up to when submissions were undone by reopenings; `None` where there was none.
+    /// Returns the time up to which reopenings have undone submissions, or `None` if the attempt was never reopened.
     pub fn reopened_until(&self) -> Option<Instant> {
         let named = self
             .submissions
@@ -357,28 +361,30 @@ impl MergedAttempt {
             .max()
     }
 
-    /// A reopening undoes what came before it. What a wrong clock dated later must be named.
+    /// Returns whether a reopening names `submitted` by its id. A reopening normally undoes only earlier submissions,
+    /// so it must name a submission that a wrong clock dated later.
     fn is_undone_by_name(&self, submitted: &Submitted) -> bool {
         self.reopened.contains_key(&submitted.undoing())
     }
 
-    /// Whether a node handed the attempt in that had not heard of its later deadline.
+    /// Returns whether a node submitted the attempt automatically without knowing that its deadline had been extended.
     fn is_early(&self, submitted: &Submitted) -> bool {
         submitted.submission.by == SubmittedBy::Deadline
             && self.deadline().is_some_and(|deadline| submitted.at < deadline)
     }
 
-    /// What counts under a policy.
+    /// Returns a view of the answers that count under `policy`.
     pub fn counting(&self, policy: LatePolicy) -> Counting<'_> {
         Counting::of(self, policy)
     }
 
-    /// The responses that count under a policy, without cleared ones and those under review, by item.
+    /// Returns the responses that count under `policy`, in item order. Cleared answers and items under review are
+    /// omitted.
     pub fn responses(&self, policy: LatePolicy) -> impl Iterator<Item = (ItemNo, &Response)> {
         self.counting(policy).responses()
     }
 
-    /// The items for which devices disagree: a person must decide.
+    /// Returns the items that have conflicting answers under either policy, between which a person must decide.
     pub fn under_review(&self) -> impl Iterator<Item = ItemNo> {
         let policies = [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|policy| self.counting(policy));
         let is_disputed = move |item: &ItemNo| {
@@ -388,7 +394,7 @@ impl MergedAttempt {
         self.items.keys().copied().filter(is_disputed)
     }
 
-    /// The digest of the responses that count under a policy.
+    /// Returns the digest of the responses that count under `policy`.
     pub fn digest(&self, policy: LatePolicy) -> Hash {
         self.counting(policy).digest()
     }

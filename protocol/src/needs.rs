@@ -1,5 +1,6 @@
-//! What a candidate with a disability is granted, and how the record of an exam keeps it: as notes ([`Event::Incident`]), which every
-//! version reads. Needs are personal data: they stand in no log file and in no metric.
+//! Needs: the accommodations granted to a candidate with a disability. An attempt records them as notes
+//! ([`Event::Incident`]), which every version can read. Needs are personal data, so they must not appear in diagnostic
+//! logs or metrics.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{ids::GrantId, merge::MergedAttempt, record::Event};
 
-/// The identity of the first need's note. It stands in logs: never change it. Notes of overtaken answers have greater ones.
+/// The id of the first need's note. It is stored in logs, so never change it. The notes of overtaken answers have
+/// greater ids.
 const FIRST_NOTE: u64 = 0x4e45_4544_0000;
 
 /// An accommodation that a candidate with a disability is granted.
@@ -17,7 +19,7 @@ const FIRST_NOTE: u64 = 0x4e45_4544_0000;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Need {
-    /// Extra time. The roster has it as `extra_permille`, never among the others.
+    /// Extra time. A candidate list has it as `extra_permille`, never among the other needs.
     Time = 0,
     /// Somebody enters the answers for the candidate.
     Scribe = 1,
@@ -41,7 +43,7 @@ impl Need {
         Self::Reader,
     ];
 
-    /// Its name in rosters and in JSON.
+    /// Returns the need's name in rosters and in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Self::Time => "time",
@@ -52,7 +54,7 @@ impl Need {
         }
     }
 
-    /// Its note, the same at every node.
+    /// Returns the note that records this need in an attempt. It is the same at every node.
     pub fn note(self) -> Event {
         Event::Incident {
             id: self.id(),
@@ -65,7 +67,7 @@ impl Need {
     }
 }
 
-/// As a roster's cell has them: `scribe, letters`.
+/// Formats needs as in a roster's cell: `scribe, letters`.
 pub fn listed(needs: &Needs) -> String {
     needs
         .iter()
@@ -74,7 +76,7 @@ pub fn listed(needs: &Needs) -> String {
         .join(", ")
 }
 
-/// Every need that stood in the roster at some time while the exam was open.
+/// Returns every need that the roster listed at some time while the attempt was open.
 pub fn noted(attempt: &MergedAttempt) -> Needs {
     let is_noted = |need: &Need| attempt.incidents.contains_key(&need.id());
     Need::ALL.into_iter().filter(is_noted).collect()

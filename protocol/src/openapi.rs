@@ -7,17 +7,17 @@ use serde_json::{Map, Value, json};
 /// One HTTP API.
 #[derive(Debug, Clone, Default)]
 pub struct Api {
-    /// The name that a reader sees first.
+    /// The document's title.
     pub title: &'static str,
     /// The version of the API, not of the program.
     pub version: &'static str,
-    /// What holds for all operations, in Markdown.
+    /// Rules that apply to all operations, in Markdown.
     pub description: &'static str,
-    /// What stands before each operation's path, such as `/api/v1`.
+    /// The prefix of every operation's path, such as `/api/v1`.
     pub base_path: &'static str,
     /// The kinds of token that [`Operation::security`] may name.
     pub bearer_schemes: Vec<BearerScheme>,
-    /// No two share an id, or a method and a path.
+    /// The operations. No two may share an id, or both a method and a path.
     pub operations: Vec<Operation>,
     /// Types that no operation refers to, such as the lines of a stream.
     pub other_schemas: Vec<Type>,
@@ -26,7 +26,7 @@ pub struct Api {
 /// A kind of token that is sent as `Authorization: Bearer …`.
 #[derive(Debug, Clone, Copy)]
 pub struct BearerScheme {
-    /// What operations call it.
+    /// The name by which [`Operation::security`] refers to this scheme.
     pub name: &'static str,
     /// Who has such a token, and where they get it.
     pub description: &'static str,
@@ -37,60 +37,60 @@ pub struct BearerScheme {
 pub struct Operation {
     /// The name that generated clients give to the call.
     pub id: &'static str,
-    /// In upper or lower case.
+    /// The HTTP method, in upper or lower case.
     pub method: &'static str,
-    /// With parameters in braces: `/sittings/{id}/start`.
+    /// The path, with parameters in braces: `/sittings/{id}/start`.
     pub path: &'static str,
     /// What the operation does, in one line.
     pub summary: String,
-    /// Markdown; left out when empty.
+    /// A longer description in Markdown, omitted if empty.
     pub description: String,
     /// The name of a [`BearerScheme`]; `None` if the operation needs no token.
     pub security: Option<&'static str>,
-    /// Those that the path names stand in the path, all others in the query.
+    /// The parameters. Those that `path` names in braces are path parameters, and all others are query parameters.
     pub parameters: Vec<Parameter>,
     /// Headers that the request may carry.
     pub headers: Vec<Header>,
     /// The request's body.
     pub request: Option<Body>,
-    /// At most one for each status.
+    /// The possible responses, at most one for each status.
     pub responses: Vec<Response>,
 }
 
-/// One answer that an operation can give.
+/// One possible response of an operation.
 #[derive(Debug, Clone, Default)]
 pub struct Response {
-    /// `None` stands for every status that is not listed.
+    /// The HTTP status. `None` is the default response, for every status that is not listed.
     pub status: Option<u16>,
-    /// When it is given, and what the caller does then.
+    /// When this response is returned, and what the caller should then do.
     pub description: String,
-    /// Headers that it carries.
+    /// The response's headers.
     pub headers: Vec<Header>,
-    /// `None` for an answer without a body.
+    /// The response's body, or `None` if it has none.
     pub body: Option<Body>,
 }
 
 /// A parameter of a path or query.
 #[derive(Debug, Clone, Copy)]
 pub struct Parameter {
-    /// As it stands in the path's braces, or in the query.
+    /// The name in the path's braces, or in the query string.
     pub name: &'static str,
-    /// Left out when empty.
+    /// The parameter's meaning, omitted if empty.
     pub description: &'static str,
-    /// Always true of a parameter of the path.
+    /// Whether the parameter is required. Must be `true` for a path parameter.
     pub is_required: bool,
-    /// The type of its value.
+    /// The type of the parameter's value.
     pub value: Type,
 }
 
 /// A header of a request or a response.
 #[derive(Debug, Clone, Copy)]
 pub struct Header {
-    /// As it is written in HTTP.
+    /// The header's name in HTTP.
     pub name: &'static str,
-    /// What its value means.
+    /// The meaning of the header's value.
     pub description: &'static str,
-    /// The type of its value.
+    /// The type of the header's value.
     pub value: Type,
 }
 
@@ -112,7 +112,7 @@ pub struct Type {
 }
 
 impl Type {
-    /// The type `T`.
+    /// Returns the value that describes the type `T`.
     pub const fn of<T: JsonSchema + ?Sized>() -> Self {
         Self {
             reference: SchemaGenerator::subschema_for::<T>,
@@ -121,7 +121,7 @@ impl Type {
 }
 
 impl Response {
-    /// A response without headers of its own.
+    /// Creates a response without headers.
     pub fn new(status: u16, description: impl Into<String>, body: Option<Body>) -> Self {
         Self {
             status: Some(status),
@@ -144,7 +144,7 @@ impl Response {
 }
 
 impl Api {
-    /// The document as indented JSON with a final newline. The same declarations give the same bytes.
+    /// Renders the document as indented JSON with a final newline. The same declarations always produce the same bytes.
     pub fn document(&self) -> String {
         let settings = SchemaSettings::draft2020_12();
         let settings = settings.with(|settings| settings.definitions_path = "/components/schemas".into());
@@ -161,7 +161,7 @@ impl Api {
             "servers": [{ "url": if self.base_path.is_empty() { "/" } else { self.base_path } }],
         });
         for operation in &self.operations {
-            // Both generators meet the requests' types first, so that they give them the same names.
+            // Both generators must see the request types first, so that they give them the same names.
             operation.without_responses(&mut sent);
         }
         for operation in &self.operations {
@@ -181,19 +181,19 @@ impl Api {
             document["components"]["securitySchemes"][scheme.name] =
                 json!({ "type": "http", "scheme": "bearer", "description": scheme.description });
         }
-        // A type that goes both ways is described as it is received, which requires fewer fields.
+        // A type that is both sent and received is described in its received form, which requires fewer fields.
         let mut schemas = sent.take_definitions(true);
         schemas.extend(received.take_definitions(true));
         document["components"]["schemas"] = schemas.into();
         add_items_to_tuples(&mut document);
         document.sort_all_objects();
-        // Links of rustdoc lead nowhere outside it: only their text stays.
+        // Rustdoc links do not work in OpenAPI, so keep only their text.
         format!("{document:#}\n").replace("[`", "`").replace("`]", "`")
     }
 }
 
-/// JSON Schema describes a tuple by `prefixItems` alone, but many OpenAPI tools refuse an array without `items`.
-/// The empty schema allows nothing more, because `maxItems` ends the tuple.
+/// Adds an empty `items` to every tuple schema. JSON Schema describes a tuple by `prefixItems` alone, but many OpenAPI
+/// tools refuse an array without `items`. This allows no extra elements, because `maxItems` limits the tuple.
 fn add_items_to_tuples(value: &mut Value) {
     match value {
         Value::Object(object) => {

@@ -1,5 +1,5 @@
-//! The order in which a candidate meets items and options: a keyed hash, so that every node gives the same order and
-//! nobody can tell it beforehand.
+//! The shuffled order in which a candidate sees items and options. It comes from a keyed hash, so every node computes
+//! the same order and nobody can predict it.
 
 use crate::{
     hash::Hash,
@@ -7,16 +7,16 @@ use crate::{
     outline::Outline,
 };
 
-/// One item's place in a candidate's order.
+/// One item in a candidate's order.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 pub struct Place {
     /// The item's number in the paper, not its position.
     pub item: ItemNo,
-    /// Its options in the candidate's order; empty where there are none.
+    /// The item's options in the candidate's order. Empty if it has none.
     pub options: Vec<OptionId>,
 }
 
-/// The candidate's order of a paper's items and their options.
+/// Returns a paper's items and their options in the order for `candidate`.
 pub fn of_candidate(secret: &Hash, candidate: CandidateId, outline: &Outline) -> Vec<Place> {
     let rank = |item, option| rank(secret, candidate, item, option);
     let mut places: Vec<Place> = outline
@@ -35,7 +35,7 @@ pub fn of_candidate(secret: &Hash, candidate: CandidateId, outline: &Outline) ->
     places
 }
 
-/// [`of_candidate`] gives the items in the ascending order of this.
+/// Returns the sort key of `item`. [`of_candidate`] lists the items in ascending order of this key.
 pub fn rank_of_item(secret: &Hash, candidate: CandidateId, item: ItemNo) -> [u8; 32] {
     rank(secret, candidate, item, 0)
 }

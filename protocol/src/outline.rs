@@ -1,5 +1,5 @@
-//! What a node may know of a paper before its release: item numbers, response kinds, limits. Enough to check responses,
-//! nothing of the text.
+//! What a node may know of a paper before its release: item numbers, response kinds and limits. It is enough to
+//! validate responses, and reveals none of the text.
 
 use std::collections::BTreeMap;
 
@@ -12,56 +12,56 @@ use crate::ids::{ItemNo, PaperRef};
 /// How an item is answered.
 pub type ResponseKind = KindOf<Vec<PartKind>>;
 
-/// How a part of an item is answered; it has no parts of its own.
+/// How a part of an item is answered. A part cannot have parts of its own.
 pub type PartKind = KindOf<NoParts>;
 
-/// What stands where parts cannot be: nothing.
+/// A type without values. It is used because a part cannot have parts of its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 pub enum NoParts {}
 
-/// How an item or a part of one is answered. Stored under the number of the variant.
+/// How an item or one of its parts is answered. The variant's number is its stored tag.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum KindOf<Parts> {
     /// One of `options` options.
     Choice {
-        /// How many there are.
+        /// The number of options.
         options: u8,
     } = 0,
-    /// Any of `options` options.
+    /// Any number of `options` options.
     Choices {
-        /// How many there are.
+        /// The number of options.
         options: u8,
     } = 1,
     /// A decimal number is entered.
     Number = 2,
-    /// At most `max` of `options` options; the response is one of choices.
+    /// At most `max` of `options` options. The response has the same form as for `Choices`.
     Select {
-        /// How many there are.
+        /// The number of options.
         options: u8,
-        /// How many may be chosen.
+        /// The maximum number that may be chosen.
         max: u8,
     } = 3,
     /// A text is typed.
     Text {
-        /// Characters that it may have.
+        /// The maximum number of characters.
         chars_max: u16,
     } = 4,
     /// At most `max` of `options` options in an order.
     Order {
-        /// How many there are.
+        /// The number of options.
         options: u8,
-        /// How many may stand in the order.
+        /// The maximum number of options in the order.
         max: u8,
     } = 5,
-    /// Pairs of one of `from` and one of `to` options.
+    /// Pairs, each of one option from a first set and one from a second set.
     Pairs {
-        /// How many may stand first.
+        /// The number of options in the first set.
         from: u8,
-        /// How many may stand second.
+        /// The number of options in the second set.
         to: u8,
-        /// How many pairs there may be.
+        /// The maximum number of pairs.
         max: u8,
     } = 6,
     /// Parts, each answered in its own way; their numbers count from 1.
@@ -69,7 +69,7 @@ pub enum KindOf<Parts> {
 }
 
 impl<Parts> KindOf<Parts> {
-    /// The kind in words, for error texts.
+    /// Returns the kind in words, for error messages.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Choice { .. } => "one choice",
@@ -82,7 +82,7 @@ impl<Parts> KindOf<Parts> {
         }
     }
 
-    /// How many options there are to be shuffled: none for numbers, texts, pairs and parts.
+    /// Returns the number of options to shuffle, which is 0 for numbers, texts, pairs and parts.
     pub fn options(&self) -> u8 {
         match self {
             Self::Choice { options }
@@ -93,7 +93,7 @@ impl<Parts> KindOf<Parts> {
         }
     }
 
-    /// The greatest number that a response may name.
+    /// Returns the greatest option number that a response may refer to.
     pub fn names(&self) -> u8 {
         match self {
             Self::Pairs { from, to, .. } => *from.max(to),
@@ -107,7 +107,7 @@ impl<Parts> KindOf<Parts> {
 pub struct ItemOutline {
     /// The number by which responses and keys refer to the item.
     pub no: ItemNo,
-    /// How it is answered.
+    /// How the item is answered.
     pub kind: ResponseKind,
 }
 

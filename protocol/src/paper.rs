@@ -1,5 +1,5 @@
-//! A paper as the candidate's browser opens it: JSON, then gzip, then sealed ([`crate::sealed`]). It holds no correct
-//! response and no rule of scoring; those are the centre's alone.
+//! A paper as the candidate's browser reads it. It is serialised as JSON, gzipped and then sealed ([`crate::sealed`]).
+//! It contains no correct responses and no scoring rules, which stay at the centre.
 
 mod content;
 mod instructions;
@@ -31,32 +31,32 @@ pub struct Paper {
     pub paper: PaperRef,
     /// The title that candidates see, by language.
     pub title: Text,
-    /// The languages it is complete in, the main one first.
+    /// The languages in which the paper is complete, the main language first.
     pub languages: Vec<String>,
     /// The items in the paper's own order.
     pub items: Vec<Item>,
-    /// In which order candidates meet the items.
+    /// The order in which candidates see the items.
     #[serde(default, skip_serializing_if = "is_default")]
     pub order: PaperOrder,
-    /// Texts and pictures that several items are about; [`Item::stimulus`] names them by their place here, from 0. After
-    /// them stand the headings that [`Paper::section_names`] reads, and the [`Paper::instructions`].
+    /// Texts and pictures that several items share. [`Item::stimulus`] is an index into this list. After them come the
+    /// headings that [`Paper::section_names`] reads, and the [`Paper::instructions`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stimuli: Vec<Flow>,
-    /// Pictures by the names that [`Image::name`] has.
+    /// The pictures, keyed by the name that [`Image::name`] refers to.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub pictures: BTreeMap<String, Picture>,
 }
 
-/// In which order candidates meet the items.
+/// The order in which candidates see the items.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PaperOrder {
     /// All items in the candidate's own order ([`crate::order`]).
     #[default]
     Shuffled,
-    /// Sections in the paper's order, items within each in the candidate's own.
+    /// Sections are in the paper's order, and the items within each section are shuffled.
     Sections,
-    /// As the paper has them.
+    /// All items are in the paper's order.
     Fixed,
 }
 
@@ -65,29 +65,29 @@ pub enum PaperOrder {
 pub struct Item {
     /// The number by which responses and keys refer to the item.
     pub no: ItemNo,
-    /// The section it stands in; empty where the paper has none.
+    /// The name of the item's section. Empty if the paper has no sections.
     #[serde(default)]
     pub section: String,
-    /// How it is answered.
+    /// How the item is answered.
     pub kind: ItemKind,
     /// The question as plain text.
     pub stem: Text,
-    /// The question as it is formatted; empty where the plain text is all there is. May hold the places of parts, gaps
-    /// and hottexts; parts that have no place stand after it in their order.
+    /// The formatted question. Empty if `stem` is all there is. It may contain placeholders for parts, gaps and
+    /// hottexts. Parts without a placeholder are shown after it, in order.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub body: Flow,
-    /// What it is about, with others: its place in [`Paper::stimuli`].
+    /// The index in [`Paper::stimuli`] of the shared text or picture that the item is about.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stimulus: Option<u16>,
-    /// Whether its options stand in the paper's order for everybody.
+    /// Whether the options are shown in the paper's order, unshuffled.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_fixed: bool,
-    /// Whether a person marks it; it has no penalty then.
+    /// Whether a person marks the item. Such an item has no penalty.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_marked_by_hand: bool,
-    /// The greatest marks, as decimal text, shown to the candidate.
+    /// The maximum marks as decimal text, which the candidate sees.
     pub marks: String,
-    /// Marks taken for a wrong response, as decimal text.
+    /// The marks deducted for a wrong response, as decimal text.
     pub penalty: String,
 }
 
@@ -96,7 +96,7 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 impl Item {
-    /// An item of plain text, with nothing else to it.
+    /// Creates a plain-text item with one mark, no penalty and no section.
     pub fn plain(no: ItemNo, kind: ItemKind, stem: Text) -> Self {
         Self {
             no,
@@ -112,7 +112,7 @@ impl Item {
         }
     }
 
-    /// The item without its text.
+    /// Returns the item's outline, which has none of its text.
     pub fn outline(&self) -> ItemOutline {
         ItemOutline {
             no: self.no,
@@ -122,7 +122,7 @@ impl Item {
 }
 
 impl Paper {
-    /// The paper without its text: what a node may know before release.
+    /// Returns the paper's outline, which has none of its text. A node may know it before the release.
     pub fn outline(&self) -> Outline {
         Outline {
             paper: self.paper,

@@ -1,5 +1,5 @@
-//! The candidate's receipt: what was handed in, where, signed by the node. Anyone with the cluster's public key can check
-//! it offline, because the cluster's endorsement of the node travels with it.
+//! The candidate's receipt: the node's signed statement of what was handed in, and where it is in the log. The
+//! cluster's endorsement of the node comes with it, so anyone with the cluster's public key can verify it offline.
 
 use ed25519_dalek::SigningKey;
 use serde::{Deserialize, Serialize};
@@ -17,44 +17,45 @@ use crate::{
 
 const CONTEXT: &[u8] = b"pariksha receipt v2\0";
 
-/// What a receipt says.
+/// The signed content of a receipt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Receipt {
     /// The sitting and the candidate that the receipt is for.
     pub attempt: AttemptKey,
-    /// On which paper.
+    /// The paper that was sat.
     pub paper: PaperRef,
     /// The digest of the final responses ([`crate::digest`]).
     pub digest: Hash,
-    /// How many items have a response.
+    /// The number of items that have a response.
     pub answered: u16,
     /// Who handed in.
     pub by: SubmittedBy,
-    /// District time of the submission.
+    /// The time of the submission, in district time.
     pub at: Instant,
-    /// The log that holds the submission.
+    /// The log that contains the submission.
     pub log: LogId,
-    /// Its place there.
+    /// The sequence of the submission's record in that log.
     pub sequence: Sequence,
-    /// The frame that holds it: its last sequence and hash. The log is chained, so this binds all that came before.
+    /// The last sequence and the hash of the frame that contains the submission. Frames are hash-chained, so this
+    /// covers all earlier frames too.
     pub checkpoint: Watermark,
 }
 
-/// Why a receipt does not hold.
+/// Why a receipt is not valid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReceiptFault {
-    /// The endorsement is none.
+    /// The endorsement is not valid for this cluster.
     #[error("the receipt's endorsement cannot be trusted: {0}")]
     Endorsement(#[from] EndorsementFault),
-    /// The endorsement is another node's.
+    /// The endorsement is for a different node than the receipt.
     #[error("the receipt is of node {receipt}, but its endorsement is for node {endorsed}")]
     OtherNode {
-        /// Whom the receipt names.
+        /// The node that the receipt names.
         receipt: NodeId,
-        /// Whom the endorsement names.
+        /// The node that the endorsement names.
         endorsed: NodeId,
     },
-    /// The text is not what was signed.
+    /// The node's signature does not match the receipt's content.
     #[error("the receipt was altered: the node's signature does not fit what it says")]
     Altered,
 }
@@ -62,14 +63,14 @@ pub enum ReceiptFault {
 /// A receipt with its node's signature.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignedReceipt {
-    /// What is signed.
+    /// The signed content.
     pub receipt: Receipt,
-    /// Ed25519 by the node that `receipt.log` names, 64 bytes.
+    /// The Ed25519 signature, 64 bytes, of the node that `receipt.log` names.
     pub signature: Vec<u8>,
 }
 
 impl Receipt {
-    /// Signs it with the node's key.
+    /// Signs the receipt with the node's key.
     pub fn sign(self, key: &SigningKey) -> SignedReceipt {
         let bytes = codec::encode(&self).expect("a receipt has a fixed small size");
         SignedReceipt {
@@ -78,8 +79,9 @@ impl Receipt {
         }
     }
 
-    /// A short reference that a person can read out: eight letters of a hash of what was handed in. It is the same on the
-    /// receipts of all nodes: each signs for its own log, so that two receipts of one submission differ in where it lies.
+    /// Returns a short reference that a person can read out: eight hexadecimal digits of a hash of what was handed in.
+    /// It omits the position in the log, which differs between nodes, so all nodes' receipts for one submission have
+    /// the same reference.
     pub fn reference(&self) -> String {
         let handed_in = (self.attempt, self.paper, self.digest, self.answered, self.by);
         let bytes = codec::encode(&handed_in).expect("a receipt has a fixed small size");
@@ -89,12 +91,12 @@ impl Receipt {
 }
 
 impl SignedReceipt {
-    /// Whether it is signed by `key`.
+    /// Returns whether the signature is valid under `key`.
     pub fn is_signed_by(&self, key: &PublicKey) -> bool {
         codec::encode(&self.receipt).is_ok_and(|bytes| is_signed_by(key, CONTEXT, &bytes, &self.signature))
     }
 
-    /// Whether it holds, by the cluster's public key alone. Needs no network.
+    /// Verifies the endorsement and the receipt's signature, using only the cluster's public keys. Needs no network.
     pub fn check(&self, endorsement: &SignedEndorsement, cluster: &ClusterKeys) -> Result<(), ReceiptFault> {
         endorsement.check(cluster)?;
         let endorsed = &endorsement.endorsement;

@@ -1,5 +1,5 @@
-//! A receipt as JSON: what the candidate keeps and anyone can check. Hashes and keys in hexadecimal, the log as text,
-//! because its number does not fit JavaScript's.
+//! A receipt as JSON, which the candidate keeps and anyone can check. Hashes and keys are hexadecimal. The log's id is
+//! a string, because its incarnation does not fit into a JavaScript number.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -17,13 +17,13 @@ use crate::{
 /// A signed receipt in JSON.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReceiptForm {
-    /// What is signed.
+    /// The signed content.
     pub receipt: ReceiptText,
-    /// Ed25519 by the node that the log names, 128 hexadecimal digits.
+    /// The Ed25519 signature of the node that wrote the log, as 128 hexadecimal digits.
     #[schemars(pattern("^[0-9a-f]{128}$"))]
     pub signature: String,
-    /// The cluster's signature on the node's key: with the cluster's public key, anyone can check the receipt offline
-    /// (`parikshactl receipt verify`). A node that joined before its cluster had keys for it has none.
+    /// The cluster's signature on the node's key. With it and the cluster's public key, anyone can check the receipt
+    /// offline (`parikshactl receipt verify`). It is absent if the node joined before its cluster had signing keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub endorsement: Option<EndorsementText>,
 }
@@ -33,21 +33,22 @@ pub struct ReceiptForm {
 pub struct ReceiptText {
     /// The sitting and the candidate that the receipt is for.
     pub attempt: AttemptKey,
-    /// On which paper.
+    /// The paper that was sat.
     pub paper: PaperRef,
     /// The digest of the responses.
     pub digest: Hash,
-    /// Items with a response.
+    /// The number of items that have a response.
     pub answered: u16,
     /// Who handed in.
     pub by: SubmittedBy,
-    /// When it was handed in.
+    /// When the attempt was handed in.
     pub at: Instant,
-    /// The log that holds it: `<node>-<incarnation in 16 hexadecimal digits>`.
+    /// The log that contains the submission: `<node>-<incarnation in 16 hexadecimal digits>`.
     pub log: String,
-    /// The submission's place in that log.
+    /// The submission's sequence number in that log.
     pub sequence: Sequence,
-    /// The frame that holds it: its last sequence and its BLAKE3 hash, to which all that came before is chained.
+    /// The last sequence and the BLAKE3 hash of the frame that contains the submission. The hash covers all earlier
+    /// frames too.
     pub checkpoint: Watermark,
 }
 
@@ -62,13 +63,13 @@ pub struct EndorsementText {
     pub district: DistrictId,
     /// The node's Ed25519 public key.
     pub signing_key: Hash,
-    /// Ed25519 by the cluster, 128 hexadecimal digits.
+    /// The cluster's Ed25519 signature, as 128 hexadecimal digits.
     #[schemars(pattern("^[0-9a-f]{128}$"))]
     pub signature: String,
 }
 
 impl ReceiptForm {
-    /// A signed receipt in JSON.
+    /// Converts a signed receipt and its endorsement to the JSON form.
     pub fn of(signed: &SignedReceipt, endorsement: Option<&SignedEndorsement>) -> Self {
         let receipt = &signed.receipt;
         Self {
@@ -88,7 +89,8 @@ impl ReceiptForm {
         }
     }
 
-    /// The signed receipt; `None` when log or signature are no such things.
+    /// Converts back to a signed receipt, without verifying it. Returns `None` if the log's id or the signature cannot
+    /// be parsed.
     pub fn signed(&self) -> Option<SignedReceipt> {
         let text = &self.receipt;
         Some(SignedReceipt {
@@ -107,14 +109,14 @@ impl ReceiptForm {
         })
     }
 
-    /// The endorsement, if the receipt has a readable one.
+    /// Returns the endorsement, or `None` if it is absent or cannot be parsed.
     pub fn signed_endorsement(&self) -> Option<SignedEndorsement> {
         self.endorsement.as_ref()?.signed()
     }
 }
 
 impl EndorsementText {
-    /// An endorsement in JSON.
+    /// Converts a signed endorsement to the JSON form.
     pub fn of(signed: &SignedEndorsement) -> Self {
         let endorsement = &signed.endorsement;
         Self {
@@ -126,7 +128,7 @@ impl EndorsementText {
         }
     }
 
-    /// The endorsement; `None` when the signature is not hexadecimal.
+    /// Converts back to a signed endorsement, without verifying it. Returns `None` if the signature is not hexadecimal.
     pub fn signed(&self) -> Option<SignedEndorsement> {
         Some(SignedEndorsement {
             endorsement: Endorsement {

@@ -18,7 +18,7 @@ use crate::{
 /// One entry of a node's log: something that happened to one attempt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
-    /// When it was made.
+    /// When the record was made.
     pub when: When,
     /// The attempt that the event happened to.
     pub attempt: AttemptKey,
@@ -26,7 +26,8 @@ pub struct Record {
     pub event: Event,
 }
 
-/// A submission's identity: minted by the client when its review opens, so that a second press is the same submission.
+/// A submission's id. The client generates it when the review screen opens, so that pressing the button twice is the
+/// same submission.
 pub type SubmissionId = [u8; 16];
 
 /// What happened to an attempt.
@@ -35,40 +36,41 @@ pub type SubmissionId = [u8; 16];
 pub enum Event {
     /// The candidate signed in.
     SignedIn {
-        /// On which device.
+        /// The device at which the candidate signed in.
         device: DeviceTag,
     } = 0,
     /// The attempt began.
     Started {
-        /// Its first epoch.
+        /// The attempt's first epoch.
         epoch: Epoch,
-        /// The paper it is sat on.
+        /// The paper that is sat.
         paper: PaperRef,
-        /// Fixed here from the sitting's window and the candidate's extra time.
+        /// The initial deadline, computed from the sitting's window and the candidate's extra time.
         deadline: Instant,
     } = 1,
     /// A response was given, changed or cleared.
     Answered {
-        /// To which item.
+        /// The item that was answered.
         item: ItemNo,
-        /// By which device's stay.
+        /// The stay in which the response was given.
         epoch: Epoch,
-        /// Its place among that device's responses.
+        /// The response's sequence number at that device.
         seq: ResponseSeq,
-        /// What was given; `None` clears.
+        /// The response, or `None` if the candidate cleared the answer.
         response: Option<Response>,
-        /// Whether it is marked for review.
+        /// Whether the item is marked for review.
         marked: bool,
-        /// Whether it came after the deadline that the node knew. Kept all the same; policy decides at scoring.
+        /// Whether the node considered the response late: it arrived after the hand-in, or after the deadline's grace
+        /// period. It is kept anyway, and the late policy decides at scoring.
         late: bool,
     } = 2,
     /// The attempt was handed in.
     Submitted(Submission) = 3,
     /// More time was granted.
     Extended {
-        /// Identifies the grant, so that a repeated record counts once.
+        /// Identifies the grant. Of several records with one id, the greatest `extra_ms` counts.
         id: GrantId,
-        /// How much, in milliseconds.
+        /// The grant's total time.
         extra_ms: u32,
     } = 4,
     /// The clock was stopped.
@@ -76,7 +78,7 @@ pub enum Event {
         /// Identifies the pause; [`Event::Resumed`] names it to end it.
         id: GrantId,
     } = 5,
-    /// The clock goes on after a pause.
+    /// The clock resumed after a pause.
     Resumed {
         /// The id of the [`Event::Paused`] that ends here.
         id: GrantId,
@@ -86,19 +88,20 @@ pub enum Event {
         /// Identifies the reopening, so that a repeated record counts once.
         id: GrantId,
     } = 7,
-    /// The attempt went on at another device or node.
+    /// The attempt moved to another device or node.
     Moved {
-        /// Its new epoch.
+        /// The attempt's new epoch.
         epoch: Epoch,
     } = 8,
-    /// Something an invigilator noted.
+    /// A note, such as an invigilator's remark or a hall entry.
     Incident {
         /// Identifies the note, so that a repeated record counts once.
         id: GrantId,
-        /// At most [`crate::limits::NOTE_CHARS_MAX`] characters.
+        /// The note's text, at most [`crate::limits::NOTE_CHARS_MAX`] characters.
         note: String,
     } = 9,
-    /// What a person hands in, before the submission itself: in several parts where one record does not hold it.
+    /// The answers that a person hands in, logged before the [`Event::Submitted`] itself. They are split into several
+    /// parts if they do not fit into one record.
     HandedIn(HandedInPart) = 10,
 }
 
@@ -111,26 +114,26 @@ pub struct HandedInPart {
     pub digest: Hash,
     /// When the attempt was handed in, in district time.
     pub at: Instant,
-    /// The greatest place among each device's responses that the node had heard of.
+    /// The greatest seq that the node had received from each device.
     pub heard: Vec<(DeviceTag, ResponseSeq)>,
-    /// What is handed in.
+    /// The answers in this part.
     pub answers: Vec<HandedInAnswer>,
 }
 
 /// One answer that is handed in, as it was given.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HandedInAnswer {
-    /// To which item.
+    /// The item that was answered.
     pub item: ItemNo,
-    /// By which device's stay.
+    /// The stay in which the response was given.
     pub epoch: Epoch,
-    /// Its place among that device's responses.
+    /// The response's sequence number at that device.
     pub seq: ResponseSeq,
-    /// What was given; `None` was cleared.
+    /// The response, or `None` if the candidate cleared the answer.
     pub response: Option<Response>,
-    /// Whether it is marked for review.
+    /// Whether the item is marked for review.
     pub marked: bool,
-    /// Whether it came late.
+    /// Whether the response arrived late.
     pub late: bool,
 }
 
@@ -141,7 +144,7 @@ pub struct HandedInAnswer {
 pub enum SubmittedBy {
     /// The candidate handed in at their own device.
     Candidate = 0,
-    /// The node, when the deadline had passed.
+    /// The node handed in automatically, because the deadline had passed.
     Deadline = 1,
     /// An invigilator handed in for the candidate.
     Invigilator = 2,
@@ -150,12 +153,12 @@ pub enum SubmittedBy {
 /// The handing in of an attempt, with the digest of its responses.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Submission {
-    /// Tells a repeat of this submission from another one.
+    /// The id that distinguishes a retry of this submission from a new submission.
     pub id: SubmissionId,
     /// Whether a person or the deadline ended the attempt.
     pub by: SubmittedBy,
-    /// The digest of the responses that it hands in ([`crate::digest`]).
+    /// The digest of the responses that were handed in ([`crate::digest`]).
     pub digest: Hash,
-    /// How many items have a response.
+    /// The number of items that have a response.
     pub answered: u16,
 }

@@ -32,7 +32,7 @@ pub use crate::outline::NoParts;
 /// A candidate's response to one item.
 pub type Response = ResponseOf<BTreeMap<PartNo, PartResponse>>;
 
-/// A response to one part of an item; it has no parts of its own.
+/// A response to one part of an item. A part cannot have parts of its own.
 pub type PartResponse = ResponseOf<NoParts>;
 
 /// A response to an item or to a part of one, by the item's kind. All texts of a response together have at most 55 KiB.
@@ -47,17 +47,18 @@ pub enum ResponseOf<Parts> {
     Choices(BTreeSet<OptionId>) = 1,
     /// A number as typed: optional sign, digits, optional point and digits; 40 characters at most.
     Number(String) = 2,
-    /// A text as typed; never empty. As many characters as the item takes, and no control characters but line ends and tabs.
+    /// A text as typed; never empty. It has at most as many characters as the item allows, and no control characters
+    /// except line feeds and tabs.
     Text(String) = 3,
     /// Options in the order that was given; each at most once, never empty.
     Order(Vec<OptionId>) = 4,
     /// Pairs of options: a row and a column, a word and a gap, or two that belong together (the smaller first); never empty.
     Pairs(BTreeSet<(OptionId, OptionId)>) = 5,
-    /// The responses to an item's parts by their numbers from 1, without those that have none; never empty.
+    /// The responses to an item's parts, keyed by part number from 1. Unanswered parts are omitted; never empty.
     Parts(Parts) = 6,
 }
 
-/// What a response may hold of parts.
+/// The payload of [`ResponseOf::Parts`]: a map of part responses, or [`NoParts`] within a part.
 pub trait Parts {
     /// Writes the canonical text of the parts.
     fn write_canonical(&self, text: &mut String);
@@ -81,14 +82,15 @@ impl Parts for BTreeMap<PartNo, PartResponse> {
 }
 
 impl<P: Parts> ResponseOf<P> {
-    /// The canonical text of the response; the module shows it. What digests are made of, here and in the browser.
+    /// Returns the canonical text of the response, as the module's table shows it. Digests are computed from this text,
+    /// here and in the browser.
     pub fn canonical(&self) -> String {
         let mut text = String::new();
         self.write_canonical(&mut text);
         text
     }
 
-    /// Writing to a string cannot fail.
+    /// Appends the canonical text to `text`. Write errors are ignored, because writing to a string cannot fail.
     pub(crate) fn write_canonical(&self, text: &mut String) {
         match self {
             Self::Choice(option) => {
@@ -111,7 +113,7 @@ impl<P: Parts> ResponseOf<P> {
         }
     }
 
-    /// The kind in words, for error texts.
+    /// Returns the kind in words, for error messages.
     pub fn kind_name(&self) -> &'static str {
         match self {
             Self::Choice(_) => "one choice",

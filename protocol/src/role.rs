@@ -1,4 +1,4 @@
-//! The roles of accounts and named tokens. The centre stores them, and the ops API says what each may do.
+//! The roles of accounts and named tokens. The centre stores them, and the ops API defines what each may do.
 
 use std::{fmt, str::FromStr};
 
@@ -30,7 +30,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// In the order of their numbers.
+    /// All roles, in the order of their numbers.
     pub const ALL: [Self; 8] = [
         Self::Viewer,
         Self::District,
@@ -42,7 +42,7 @@ impl Role {
         Self::Metrics,
     ];
 
-    /// As JSON and the command line write it.
+    /// Returns the role's name in JSON and on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Self::Viewer => "viewer",
@@ -56,7 +56,7 @@ impl Role {
         }
     }
 
-    /// Their names with commas between.
+    /// Joins the names of `roles` with commas.
     pub fn list<'a>(roles: impl IntoIterator<Item = &'a Self>) -> String {
         roles
             .into_iter()

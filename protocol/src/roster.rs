@@ -1,4 +1,4 @@
-//! Who may sit: a candidate as the district's nodes know them, and the access code they sign in with.
+//! Candidates as a district's nodes know them, and the access codes with which they sign in.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,13 +12,13 @@ use crate::{
 pub struct Candidate {
     /// The number on the admit card.
     pub id: CandidateId,
-    /// Where they are registered.
+    /// The district in which the candidate is registered.
     pub district: DistrictId,
-    /// Name as it is shown.
+    /// The name to display.
     pub name: String,
-    /// Roll number as it is shown.
+    /// The roll number to display.
     pub roll: String,
-    /// Which batch; empty for none.
+    /// The candidate's batch, or empty for none.
     pub batch: String,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
@@ -26,13 +26,13 @@ pub struct Candidate {
     pub code_hash: Hash,
 }
 
-/// Characters of an access code without dashes: 16 of 32 letters, 80 bits.
+/// The length of an access code without dashes. Its 16 characters, from an alphabet of 32, carry 80 bits.
 pub const ACCESS_CODE_CHARS: usize = 16;
 
-/// The alphabet of access codes: no letters that look alike.
+/// The alphabet of access codes, which omits characters that look alike.
 const ALPHABET: &[u8; 32] = b"ABCDEFGHJKLMNPQRSTUVWXYZ23456789";
 
-/// An access code of 80 random bits, as it is printed: `ABCD-EFGH-JKLM-NPQR`.
+/// Formats 80 random bits as a printable access code: `ABCD-EFGH-JKLM-NPQR`.
 pub fn access_code(random: [u8; 10]) -> String {
     let bits = random
         .iter()
@@ -48,7 +48,7 @@ pub fn access_code(random: [u8; 10]) -> String {
         .join("-")
 }
 
-/// What a candidate typed, in one form: upper case, without dashes and spaces; `None` when it cannot be a code.
+/// Normalises a typed code to upper case without dashes or spaces. Returns `None` if it cannot be an access code.
 pub fn normal_access_code(typed: &str) -> Option<String> {
     if typed.len() > 64 {
         return None;
@@ -61,13 +61,14 @@ pub fn normal_access_code(typed: &str) -> Option<String> {
     (code.len() == ACCESS_CODE_CHARS && code.bytes().all(|byte| ALPHABET.contains(&byte))).then_some(code)
 }
 
-/// The keyed hash by which a code (in its normal form) is checked. 80 random bits need no slow hash.
+/// Computes the keyed hash against which a normalised code is checked. A code has 80 random bits, so it needs no slow
+/// password hash.
 pub fn access_code_hash(key: &Hash, candidate: CandidateId, normal_code: &str) -> Hash {
     let input = [&candidate.0.to_be_bytes()[..], normal_code.as_bytes()].concat();
     Hash(*blake3::keyed_hash(key.as_bytes(), &input).as_bytes())
 }
 
-/// Whether what was typed is the candidate's code. Compared in constant time.
+/// Returns whether `typed` is the candidate's access code. The hashes are compared in constant time.
 pub fn is_access_code(key: &Hash, candidate: &Candidate, typed: &str) -> bool {
     normal_access_code(typed).is_some_and(|code| {
         // blake3's own comparison is constant-time.

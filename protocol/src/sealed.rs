@@ -1,4 +1,5 @@
-//! The form of a sealed paper: sealed once at the centre, passed on by nodes that never open it, opened by the browser.
+//! The format of a sealed (encrypted) paper. The centre seals it once, nodes pass it on without ever opening it, and
+//! the browser opens it.
 //!
 //! ```text
 //! 0  4  magic "PKS" and the format version
@@ -7,8 +8,9 @@
 //! 16 4  paper id     20 2  paper version    (big-endian)
 //! 22 n  chunks, each AES-256-GCM: ciphertext, then the 16-byte tag
 //! ```
-//! Chunk `i` has the nonce `00 00 00 00 | i as u64 big-endian` and the header (22 bytes) as associated data. The key is
-//! random, for one paper version only, so nonces never repeat under it; the length in the header keeps an end from being cut off.
+//! Chunk `i` has the nonce `00 00 00 00 | i as u64 big-endian` and the header (22 bytes) as associated data. Each paper
+//! version has its own random key, so nonces never repeat under a key. The length in the header makes truncation
+//! detectable.
 
 use crate::ids::{PaperId, PaperRef, PaperVersion};
 
@@ -16,7 +18,7 @@ use crate::ids::{PaperId, PaperRef, PaperVersion};
 pub const HEADER_BYTES: usize = 22;
 /// The tag's length after each chunk.
 pub const TAG_BYTES: usize = 16;
-/// Plain bytes in each chunk but the last.
+/// The size of the plain text in each chunk except the last.
 pub const CHUNK_BYTES: u32 = 64 * 1024;
 
 const MAGIC: [u8; 4] = *b"PKS\x01";
@@ -24,21 +26,21 @@ const MAGIC: [u8; 4] = *b"PKS\x01";
 /// The header of a sealed paper.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SealedHeader {
-    /// Plain bytes in each chunk but the last.
+    /// The size of the plain text in each chunk except the last.
     pub chunk_bytes: u32,
     /// Length of the gzipped plain text.
     pub plain_bytes: u64,
-    /// Which paper it is.
+    /// The paper and version that is sealed.
     pub paper: PaperRef,
 }
 
-/// Bytes that are not a sealed paper.
+/// The error for bytes that do not begin with a valid header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("these bytes are not a sealed paper of a known format")]
 pub struct NotSealed;
 
 impl SealedHeader {
-    /// The header's bytes.
+    /// Encodes the header.
     pub fn to_bytes(self) -> [u8; HEADER_BYTES] {
         let mut bytes = [0; HEADER_BYTES];
         bytes[..4].copy_from_slice(&MAGIC);
@@ -91,7 +93,7 @@ impl SealedHeader {
         })
     }
 
-    /// The nonce of a chunk.
+    /// Returns the nonce for the chunk with this index.
     pub fn nonce(chunk: u64) -> [u8; 12] {
         let mut nonce = [0; 12];
         nonce[4..].copy_from_slice(&chunk.to_be_bytes());

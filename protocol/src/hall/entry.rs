@@ -1,5 +1,5 @@
-//! What happened in a hall, as records of the node's log. An entry is an [`Event::Incident`] whose note is JSON, so every version stores,
-//! copies and merges it. Entries are never changed: a correction is another entry.
+//! Hall entries: what happened in a hall, as records in the node's log. An entry is an [`Event::Incident`] whose note
+//! is JSON, so every version can store, copy and merge it. Entries are never changed: a correction is another entry.
 
 use std::fmt;
 
@@ -15,29 +15,31 @@ use crate::{
     time::Instant,
 };
 
-/// Of the name that stands in an entry.
+/// The maximum length of the invigilator's name in an entry.
 pub const NAME_CHARS_MAX: usize = 60;
-/// The two high bytes of an entry's record id. They stand in logs: never change them.
+/// The two high bytes of an entry's record id. They are stored in logs, so never change them.
 const PREFIX: [u8; 2] = *b"HA";
 
-/// Tells the entries of one attempt apart. The page draws it, so that a request that is sent again counts once, also at another node.
+/// Identifies an entry within one attempt. The hall page chooses it at random, which makes a retried request
+/// idempotent, even at another node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct EntryId(#[serde(with = "hex::serde")] pub [u8; 6]);
 
-/// One thing that was done or measured. The names in its JSON are a stored format.
+/// One action or measurement in a hall. Its JSON names are a stored format.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// In district time.
+    /// When it happened, in district time.
     pub at: Instant,
-    /// The name that the invigilator signed in with; empty where a node or one of its commands wrote the entry.
+    /// The name that the invigilator signed in with. Empty if a node or one of its commands wrote the entry.
     pub by: String,
-    /// Its fields stand beside the others.
+    /// What happened. Its fields are flattened into the entry's JSON object.
     #[serde(flatten)]
     pub act: Act,
 }
 
-/// What an entry says. An act that names a hall stands under [`hall_key`]; the others stand with their candidate's attempt.
+/// What an entry records. An act that names a hall is stored under [`hall_key`]. All others are stored in their
+/// candidate's attempt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "kebab-case")]
 #[allow(missing_docs, reason = "the wording below describes the variants")]
@@ -56,13 +58,14 @@ pub enum Act {
         hall: HallId,
         what: String,
     },
-    /// Attendance stands with the original sitting, also for somebody who sits a reserve.
+    /// The candidate is marked present. Attendance is stored under the original sitting, even for a candidate who sits
+    /// a reserve.
     Present,
     Absent,
     Reseated {
         seat: String,
     },
-    /// One move away from the device of `from`: to `device`, or else to the first that asks.
+    /// Allows one move away from the stay `from`: to `device`, or to the first device that asks if that is `None`.
     Unlocked {
         from: Epoch,
         device: Option<DeviceTag>,
@@ -86,13 +89,13 @@ pub enum Act {
     },
     CodeGiven,
     CodeUsed,
-    /// The candidate's page was not heard from `from` until the entry's time.
+    /// The node had no contact with the candidate's page from `from` until the entry's time.
     Silence {
         from: Instant,
     },
 }
 
-/// What an invigilator can write down with one tap.
+/// The kinds of incident that an invigilator can record with one tap.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 #[allow(missing_docs, reason = "the names say it")]
@@ -105,25 +108,27 @@ pub enum IncidentKind {
 }
 
 impl EntryId {
-    /// An id that every node computes alike.
+    /// Derives an id by hashing `from`, so that every node computes the same id.
     pub fn derived(from: &[u8]) -> Self {
         let mut id = [0; 6];
         blake3::Hasher::new().update(from).finalize_xof().fill(&mut id);
         Self(id)
     }
 
-    /// The id of the entry that ends this one: a sign-out, or the use of a code.
+    /// Returns the id of the entry that ends this entry, such as the sign-out for a sign-in, or the use of a code that
+    /// was given.
     #[must_use]
     pub fn ending(self) -> Self {
         Self::derived(&self.0)
     }
 
-    /// The reverse of [`Self::record_id`]; `None` for the id of another kind of note.
+    /// Converts a record id back to an entry id, reversing [`Self::record_id`]. Returns `None` for the id of another
+    /// kind of note.
     pub fn of_record(id: GrantId) -> Option<Self> {
         Some(Self(id.0.to_be_bytes().strip_prefix(&PREFIX)?.try_into().ok()?))
     }
 
-    /// Under which the log and the merge know it.
+    /// Returns the id that the entry has in the log and in the merged attempt.
     pub fn record_id(self) -> GrantId {
         GrantId(
             PREFIX
@@ -134,7 +139,7 @@ impl EntryId {
     }
 }
 
-/// The reference on a slip, such as `5E1C-A07B`.
+/// Formats the reference that is printed on a slip, such as `5E1C-A07B`.
 impl fmt::Display for EntryId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
@@ -147,7 +152,8 @@ impl fmt::Display for EntryId {
 }
 
 impl Entry {
-    /// Its record. A reason is cut to what a note holds; [`super::FullEntry::events`] cuts nothing.
+    /// Encodes the entry as a log event. A long reason is truncated to fit into a note, whereas
+    /// [`super::FullEntry::events`] truncates nothing.
     pub fn event(mut self, id: EntryId) -> Event {
         loop {
             let note = serde_json::to_string(&self).expect("an entry has no map with keys that JSON lacks");
@@ -171,12 +177,13 @@ impl Entry {
         }
     }
 
-    /// `None` for any other note, and for an act of a later version.
+    /// Parses an incident note as an entry. Returns `None` for any other note, and for an act that a later version
+    /// added.
     pub fn parse(id: GrantId, note: &str) -> Option<(EntryId, Self)> {
         Some((EntryId::of_record(id)?, serde_json::from_str(note).ok()?))
     }
 
-    /// The entries of an attempt, the oldest first.
+    /// Returns the entries of an attempt, oldest first.
     pub fn all_of(attempt: &MergedAttempt) -> Vec<(EntryId, Self)> {
         let mut all: Vec<_> = attempt
             .incidents
@@ -188,7 +195,7 @@ impl Entry {
     }
 }
 
-/// For the board, such as `marked present, by Meera Kale`.
+/// Formats the entry for the board, such as `marked present, by Meera Kale`.
 impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.act {
@@ -232,7 +239,8 @@ impl fmt::Display for Entry {
     }
 }
 
-/// Where the entries about whole halls stand. No candidate has the number 0.
+/// Returns the attempt key under which a sitting's entries about whole halls are stored. It uses the number 0, which no
+/// candidate has.
 pub fn hall_key(original: SittingId) -> AttemptKey {
     AttemptKey {
         sitting: original,
@@ -240,7 +248,8 @@ pub fn hall_key(original: SittingId) -> AttemptKey {
     }
 }
 
-/// By the last entry of attendance, if there is one. `entries` begin with the oldest.
+/// Returns whether the latest attendance entry marks the candidate present, or `None` if there is none. `entries` must
+/// be sorted oldest first.
 pub fn is_present(entries: &[(EntryId, Entry)]) -> Option<bool> {
     let (_, last) = entries
         .iter()
@@ -248,7 +257,8 @@ pub fn is_present(entries: &[(EntryId, Entry)]) -> Option<bool> {
     Some(last.act == Act::Present)
 }
 
-/// How long a candidate's computer was silent in all. Time that two nodes recorded counts once. `entries` begin with the oldest.
+/// Returns the total time for which a candidate's computer was silent. A period that two nodes recorded counts once.
+/// `entries` must be sorted oldest first.
 pub fn silent_ms(entries: &[(EntryId, Entry)]) -> i64 {
     let (mut sum, mut counted_from) = (0i64, Instant(i64::MAX));
     for (_, entry) in entries.iter().rev() {

@@ -1,7 +1,8 @@
-//! Entries with everything that belongs to them. [`Act`] is released and cannot grow, so later acts are [`Deed`]s. An older program reads
-//! the fields that it knows, and keeps the rest as it keeps any note.
+//! Hall entries with all their details. [`Act`] is released and cannot gain variants or fields, so newer acts are
+//! [`Deed`]s. An older program reads the fields that it knows, and stores the rest like any other note.
 //!
-//! **No text is cut.** An entry that is longer than a note is stored whole in parts, followed by a short head that names them.
+//! **No text is truncated.** An entry that is too long for one note is stored in parts, followed by a short head note
+//! that names the parts.
 
 #[cfg(test)]
 mod tests;
@@ -19,104 +20,108 @@ use crate::{
     time::Instant,
 };
 
-/// Of each text in an entry: about two typed pages.
+/// The maximum length of each text in an entry, which is about two typed pages.
 pub const TEXT_CHARS_MAX: usize = 4_000;
-/// Of one report.
+/// The maximum number of witnesses in one report.
 pub const WITNESSES_MAX: usize = 10;
-/// Of a witness's name and position.
+/// The maximum length of one witness's name and position together.
 pub const WITNESS_CHARS_MAX: usize = 200;
 
-/// Begins the note of a part. It stands in logs: never change it.
+/// The prefix of a part's note. It is stored in logs, so never change it.
 const PART: &str = "continued: ";
-/// What a head keeps of a reason, for older programs. It fits even if JSON escapes every character.
+/// The number of characters of a reason that a head note keeps, for older programs. This fits into a note even if JSON
+/// escapes every character.
 const HEAD_CHARS_MAX: usize = 30;
 
-/// One thing that was done or measured. The names in its JSON are a stored format.
+/// One action or measurement in a hall, with all its details. Its JSON names are a stored format.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FullEntry {
-    /// In district time.
+    /// When it happened, in district time.
     pub at: Instant,
-    /// The name that the invigilator signed in with; empty where a node or one of its commands wrote the entry.
+    /// The name that the invigilator signed in with. Empty if a node or one of its commands wrote the entry.
     pub by: String,
-    /// Its fields stand beside the others.
+    /// What happened. Its fields are flattened into the entry's JSON object.
     #[serde(flatten)]
     pub deed: Deed,
 }
 
-/// What a [`FullEntry`] says.
+/// What a [`FullEntry`] records.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Deed {
-    /// Every incident is read as this, never as [`Act::Incident`].
+    /// An incident. Every incident is parsed as this variant, never as [`Act::Incident`].
     Incident {
-        /// [`IncidentKind::Conduct`] where there is a report.
+        /// The kind of incident, which is [`IncidentKind::Conduct`] if there is a report.
         kind: IncidentKind,
         /// What happened; may be empty.
         #[serde(default, skip_serializing_if = "String::is_empty")]
         text: String,
-        /// Makes it a case of unfair means.
+        /// The report that makes the incident a case of unfair means (cheating).
         #[serde(default, skip_serializing_if = "Option::is_none")]
         report: Option<Report>,
     },
-    /// An [`Act::MoreTime`] that also says what the candidate gained.
+    /// An [`Act::MoreTime`] that also records how much time the candidate gained.
     #[serde(rename = "more-time")]
     TimeAdded {
-        /// The total of its kind afterwards, rounded down.
+        /// The candidate's new total of this kind of time (entitled or lost), rounded down to minutes.
         minutes: u16,
-        /// For a disability, and not for lost time.
+        /// Whether the time is for a disability rather than for lost time.
         entitled: bool,
-        /// The reason.
+        /// Why the time was given.
         why: String,
-        /// By how much the deadline moved.
+        /// How far the deadline moved.
         added_ms: u32,
     },
-    /// It stands with the original sitting, as attendance does.
+    /// A correction of the registration. Like attendance, it is stored under the original sitting.
     Corrected(Correction),
-    /// Somebody signed in with a replacement code, which ends all lower ones. It stands under [`super::hall_key`].
+    /// Somebody signed in with a replacement code, which invalidates the codes of all earlier generations. It is stored
+    /// under [`super::hall_key`].
     CodeReplaced {
-        /// Whose code it is.
+        /// The hall that the code is for.
         hall: HallId,
         /// The day that the code is for.
         day: Day,
-        /// Of the code that was used.
+        /// The generation of the code that was used.
         generation: u32,
     },
-    /// An exam was begun at this computer, or moved there.
+    /// The attempt was begun at this computer, or moved to it.
     ComputerUsed(Computer),
-    /// The exam needs a lock, and this computer asked for it without one.
+    /// This computer was refused, because the exam requires a lock and the computer had none.
     ComputerRefused(Computer),
-    /// A device may have this attempt without a lock.
+    /// Staff allowed one device to run this attempt without a lock.
     LockWaived {
-        /// No other may.
+        /// The only device that the waiver applies to.
         device: DeviceTag,
-        /// The reason.
+        /// Why the lock was waived.
         why: String,
     },
-    /// The page says that something else had the screen or the keyboard for some seconds. A system's message does that too.
+    /// The page reports that it lost the screen or the keyboard focus for some seconds. A system dialogue can also
+    /// cause this.
     PageLeft,
-    /// Staff have replaced the photo by which the hall recognises the candidate. It stands with the original sitting.
+    /// Staff have replaced the photo by which the hall recognises the candidate. It is stored under the original
+    /// sitting.
     PhotoReplaced,
-    /// Any other.
+    /// Any other act, in its released form.
     #[serde(untagged)]
     Act(Act),
 }
 
-/// What a report of unfair means says beside what happened.
+/// The details of a report of unfair means, in addition to the incident's text.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Report {
     /// What was found or taken from the candidate.
     pub found: String,
-    /// What the candidate says, or that they refuse to say anything.
+    /// The candidate's statement, or a note that they refused to make one.
     pub statement: String,
-    /// Each one's name and position.
+    /// The name and position of each witness.
     pub witnesses: Vec<String>,
 }
 
-/// A text that is refused, because nothing is ever cut.
+/// The error for an entry that exceeds its limits. It is refused, because texts are never truncated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "a text has at most {TEXT_CHARS_MAX} characters, and a report at most {WITNESSES_MAX} witnesses of {WITNESS_CHARS_MAX} characters each; \
@@ -125,7 +130,7 @@ pub struct Report {
 #[non_exhaustive]
 pub struct TooLong;
 
-/// Stands under the id of a long entry.
+/// The head note of a long entry, stored under the entry's own id.
 #[derive(Serialize)]
 struct Head<'a> {
     at: Instant,
@@ -136,7 +141,8 @@ struct Head<'a> {
     parts: Parts,
 }
 
-/// Names the parts by their content, so that two nodes which took different texts under one id cannot mix them.
+/// Identifies the parts of a long entry. Their ids derive from a hash of the whole text, so parts cannot get mixed if
+/// two nodes accepted different texts under one entry id.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct Parts {
     whole: EntryId,
@@ -146,7 +152,7 @@ struct Parts {
 // === impl FullEntry ===
 
 impl FullEntry {
-    /// The struct is non-exhaustive, so other crates build it here.
+    /// Creates an entry. Other crates need this because the struct is non-exhaustive.
     pub fn new(at: Instant, by: String, deed: impl Into<Deed>) -> Self {
         Self {
             at,
@@ -155,7 +161,8 @@ impl FullEntry {
         }
     }
 
-    /// Its records, in the order in which they must be logged: whoever has the last one has them all.
+    /// Encodes the entry as log events, which must be logged in this order. The head comes last, so a log that has the
+    /// head also has all parts.
     pub fn events(&self, id: EntryId) -> Vec<Event> {
         let record = |id: EntryId, note| Event::Incident {
             id: id.record_id(),
@@ -182,7 +189,7 @@ impl FullEntry {
         all.map(|(id, note)| record(id, note)).collect()
     }
 
-    /// The entries among an attempt's `incidents`, the oldest first.
+    /// Returns the entries among an attempt's `incidents`, oldest first.
     pub fn all_in(incidents: &BTreeMap<GrantId, String>) -> Vec<(EntryId, Self)> {
         let ids = incidents.keys().copied().filter_map(EntryId::of_record);
         let mut all: Vec<_> = ids
@@ -192,7 +199,8 @@ impl FullEntry {
         all
     }
 
-    /// One of them. Of a long entry whose parts were lost, it gives what the head says.
+    /// Reads the entry `id` from an attempt's `incidents`. If the parts of a long entry were lost, it returns the short
+    /// form from the head note.
     pub fn read(incidents: &BTreeMap<GrantId, String>, id: EntryId) -> Option<Self> {
         let note = incidents.get(&id.record_id())?;
         let whole = serde_json::from_str::<Parts>(note).ok().and_then(|parts| {
@@ -204,13 +212,14 @@ impl FullEntry {
         whole.or_else(|| serde_json::from_str(note).ok())
     }
 
-    /// Whether a note is an entry or a part of one. Such a note is never shown as it is stored.
+    /// Returns whether a note is an entry or a part of an entry. Such a note must never be shown in its stored form.
     pub fn owns(id: GrantId, note: &str) -> bool {
         EntryId::of_record(id).is_some() && (note.starts_with(PART) || note.starts_with(r#"{"at":"#))
     }
 }
 
-/// For the board, such as `incident: illness (fainted), by Meera Kale`. Of a report it gives what happened, not the rest.
+/// Formats the entry for the board, such as `incident: illness (fainted), by Meera Kale`. For a report, it shows only
+/// the incident's text.
 impl fmt::Display for FullEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.deed {
@@ -258,7 +267,7 @@ impl fmt::Display for FullEntry {
 // === impl Deed ===
 
 impl Deed {
-    /// Gives the characters of all its texts together, if each is within its bound.
+    /// Checks each text against its limit, and returns their total number of characters.
     pub fn check(&self) -> Result<usize, TooLong> {
         let within = |text: &String, max| Some(text.chars().count()).filter(|n| *n <= max).ok_or(TooLong);
         match self {
@@ -290,7 +299,7 @@ impl Deed {
         }
     }
 
-    /// What an older program can read of it.
+    /// Returns the shortened act for a head note, or `None` if older programs have no such act.
     fn short_act(&self) -> Option<Act> {
         let mut act = match self.clone() {
             Self::Incident { kind, .. } => Act::Incident { kind },
@@ -334,7 +343,7 @@ impl From<Act> for Deed {
 }
 
 impl Report {
-    /// The struct is non-exhaustive, so other crates build it here.
+    /// Creates a report. Other crates need this because the struct is non-exhaustive.
     pub fn new(found: String, statement: String, witnesses: Vec<String>) -> Self {
         Self {
             found,
@@ -351,7 +360,7 @@ impl Parts {
     }
 }
 
-/// The incidents that nobody has crossed out.
+/// Returns the incidents that have not been crossed out.
 pub fn standing_incidents(entries: &[(EntryId, FullEntry)]) -> impl Iterator<Item = &(EntryId, FullEntry)> {
     entries.iter().filter(|(id, entry)| {
         let crossed_out = Deed::Act(Act::CrossedOut { entry: *id });

@@ -1,13 +1,15 @@
-//! A registration as the hall has corrected it. **The hall's word holds, field by field**, whatever the board enters before or after:
-//! the invigilator saw the person, and a node without a line cannot know which came first.
+//! Applies a hall's corrections to a registration. **The hall's correction wins, field by field**, whatever the board
+//! enters before or after it. The invigilator saw the person, and a node without a connection cannot know which change
+//! came first.
 
 use super::{Act, Deed, EntryId, FullEntry, Seat};
 use crate::choices::Choices;
 
-/// A registration's seat and choices after the hall's `entries`, which begin with the oldest. A place counts only while the registration
-/// names its exam centre: somebody whom the board sends to another centre must appear there.
+/// Returns a registration's seat and choices after applying the hall's `entries`, which must be sorted oldest first. A
+/// corrected place applies only while the registration names the same venue, so that a candidate whom the board moves
+/// to another venue is listed there.
 ///
-/// The questions of a begun attempt stay those of [`crate::choices::fixed`].
+/// An attempt that has begun keeps the questions of its [`crate::choices::fixed`] electives.
 pub fn corrected(mut seat: Seat, mut choices: Choices, entries: &[(EntryId, FullEntry)]) -> (Seat, Choices) {
     for (_, entry) in entries {
         match entry.deed.clone() {

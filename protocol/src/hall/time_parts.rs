@@ -1,4 +1,4 @@
-//! A candidate's time by its parts. The hall page, the node's commands and the console all show this.
+//! The breakdown of a candidate's time. The hall page, the node's commands and the console all show it.
 
 use std::fmt;
 
@@ -6,32 +6,34 @@ use serde::{Deserialize, Serialize};
 
 use crate::{amendment::BoardTime, deadline, ids::GrantId, merge::MergedAttempt, sitting::Sitting};
 
-/// In milliseconds. For a begun attempt, [`Self::total_ms`] is the time from its start to its deadline.
+/// The components of a candidate's time, in milliseconds. For a begun attempt, [`Self::total_ms`] is the time from its
+/// start to its deadline.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TimeParts {
-    /// The sitting's.
+    /// The sitting's planned duration.
     pub duration_ms: u32,
-    /// For a disability, by the roster or the registration.
+    /// Extra time for a disability, from the roster or the registration.
     pub roster_ms: u32,
-    /// For a disability, given in the hall beyond that.
+    /// Further time for a disability, granted in the hall.
     pub entitled_ms: u32,
-    /// Given in the hall for lost time, or with a reopening.
+    /// Time granted in the hall for lost time, or with a reopening.
     pub lost_ms: u32,
-    /// Added by the board.
+    /// Time added by the board.
     pub board_ms: u32,
-    /// **Taken off**: they began so late that the planned close cuts their time short.
+    /// Time that is **subtracted**, because the candidate began so late that the planned close cuts the attempt short.
     pub cut_ms: u32,
-    /// What the board's late start gives back of that.
+    /// The part of `cut_ms` that is given back because the board delayed the sitting's start.
     pub late_start_ms: u32,
 }
 
-/// A length of time for people, such as `5 min` or `1 min 30 s`.
+/// Formats milliseconds for people, such as `5 min` or `1 min 30 s`.
 pub(super) struct Span(pub(super) u32);
 
 impl TimeParts {
-    /// `sitting` is [amended](crate::amendment::Amendment::apply), and `extra_permille` is what the candidate's list says now. Somebody who
-    /// has not begun has what a timely start gives.
+    /// Computes a candidate's time. `sitting` must be [amended](crate::amendment::Amendment::apply), and
+    /// `extra_permille` is the candidate's currently listed extra time. A candidate who has not begun is treated as
+    /// starting on time.
     pub fn of(
         sitting: &Sitting,
         board: BoardTime,
@@ -52,7 +54,7 @@ impl TimeParts {
         let plain = deadline::at_start(&board.without_late_start(sitting), start.at, 0);
         let at_start_ms = unsigned(start.deadline.since_ms(plain));
         let entitled_ms = at_start_ms.saturating_add(attempt.entitled_ms());
-        // The roster's later word and the hall's share one grant.
+        // Entitled time that the roster adds after the start shares one grant with entitled time from the hall.
         let roster_ms = due_ms.clamp(at_start_ms, entitled_ms);
         let began_with_ms = start.deadline.since_ms(start.at) - i64::from(at_start_ms);
         Self {
@@ -66,7 +68,7 @@ impl TimeParts {
         }
     }
 
-    /// The sum of the parts.
+    /// Returns the sum of all components, less `cut_ms`.
     pub fn total_ms(&self) -> u32 {
         let parts = self.additions().map(|(ms, _)| ms).into_iter();
         parts
@@ -74,8 +76,9 @@ impl TimeParts {
             .saturating_sub(self.cut_ms)
     }
 
-    /// Extra time is stored in thousandths of the duration, rounded up, so 20 minutes of an hour are 2 seconds longer. People read it
-    /// without those. The hall page's `timeParts` does the same.
+    /// Rounds entitled time down to whole minutes for display, if the excess is only a rounding error. Extra time is
+    /// stored in thousandths of the duration, rounded up, so 20 minutes per hour come out 2 seconds too long. The hall
+    /// page's `timeParts` does the same.
     fn rounded(self) -> Self {
         let whole = |ms: u32| {
             if ms > 60_000 && ms % 60_000 < self.duration_ms / 1000 {
@@ -103,7 +106,8 @@ impl TimeParts {
     }
 }
 
-/// Such as `68 min = 60 min + 7 min by the roster + 1 min for lost time`, or `60 min` alone.
+/// Formats the breakdown as, for example, `68 min = 60 min + 7 min by the roster + 1 min for lost time`, or just
+/// `60 min`.
 impl fmt::Display for TimeParts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let shown = self.rounded();

@@ -1,8 +1,8 @@
-//! The settings of Safe Exam Browser (SEB) for one exam at one site, and their Config Key. The centre writes them into a file, and a node
-//! computes them again to check a start.
+//! The settings of Safe Exam Browser (SEB) for one exam at one site, and their Config Key. The centre writes them into
+//! a file, and a node recomputes them to check a start.
 //!
-//! They depend only on the secret and on the address that SEB opens. So a file stays good when the site's nodes change, and any node can
-//! check a page that came from another.
+//! They depend only on the secret and on the address that SEB opens. So a file stays valid when the site's nodes
+//! change, and any node can check a page that another node served.
 
 use std::cmp::Reverse;
 
@@ -11,22 +11,24 @@ use serde_json::{Value, json};
 use super::ExamLock;
 use crate::hash::Hash;
 
-/// Remote-access programs that SEB 3 for Windows does not refuse by itself.
+/// Remote-access programs that SEB 3 for Windows does not prohibit by default.
 const PROHIBITED: [&str; 3] = ["AnyDesk.exe", "rustdesk.exe", "UltraViewer_Desktop.exe"];
-/// Each screen reader's title, program, and folder under Program Files. SEB also looks in the registry's `App Paths`, where JAWS is.
+/// Each screen reader's title, executable, and folder under Program Files. JAWS needs no folder, because SEB finds it
+/// in the registry's `App Paths`.
 const READERS: [(&str, &str, &str); 2] = [("NVDA", "nvda.exe", "NVDA"), ("JAWS", "jfw.exe", "")];
-/// SEB's number for Windows, and for a filter rule that allows.
+/// SEB's code for the operating system Windows. `ALLOW`, below, is its code for a URL filter rule that allows.
 const WINDOWS: u8 = 1;
 const ALLOW: u8 = 1;
 
-/// One `.seb` file, as JSON values.
+/// The contents of one `.seb` file, as JSON values.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Settings(Value);
 
 impl Settings {
-    /// For the exam page at `url`, of which only scheme, host and port count.
+    /// Builds the settings for the exam page at `url`. Only the URL's scheme, host and port are used.
     ///
-    /// **Any change here voids the files that were handed out**, and a node of another version refuses the new ones.
+    /// **Any change here invalidates the files that were already handed out**, and a node of another version will
+    /// refuse the new files.
     pub fn new(lock: &ExamLock, url: &str) -> Self {
         let origin = origin(url);
         let allowed = |expression: &str, is_regex: bool| json!({ "action": ALLOW, "active": true, "expression": expression, "regex": is_regex });
@@ -34,29 +36,31 @@ impl Settings {
             json!({ "active": true, "executable": name, "originalName": name, "os": WINDOWS, "strongKill": true })
         });
         Self(json!({
-            // It starts an exam, and changes no setting of the computer.
+            // The file starts an exam, and does not reconfigure SEB on the computer.
             "sebConfigPurpose": 0,
             "startURL": format!("{origin}/"),
             "browserViewMode": 1,
             "showInputLanguage": true,
             // On macOS, only the modern engine has the JavaScript API.
             "browserWindowWebView": 3,
-            // By default SEB deletes the profile, and unsent answers with it.
+            // By default SEB deletes the browser profile, which would delete unsent answers too.
             "removeBrowserProfile": false,
             "removeLocalStorage": false,
             "examSessionClearCookiesOnEnd": false,
             "examSessionClearCookiesOnStart": false,
-            // The receipt offers the link. Anything earlier takes the password, which must not be needed after a power cut.
+            // The receipt page links to the quit URL. Quitting earlier requires the password, but restarting after a
+            // power cut must not.
             "quitURL": format!("{origin}/quit"),
             "quitURLConfirm": false,
             "allowQuit": true,
             "hashedQuitPassword": Hash::sha256(quit_password(lock).as_bytes()).to_string(),
             "enableSessionVerification": false,
-            // The answers file and the receipt are downloads of blobs.
+            // The answers file and the receipt are saved as downloads of `blob:` URLs.
             "allowDownUploads": true,
             "allowDownloads": true,
             "downloadAndOpenSebConfig": false,
-            // Only for documents. The page's own policy limits its requests to the site's nodes.
+            // Filter only page navigations. The page's own content security policy limits its requests to the site's
+            // nodes.
             "URLFilterEnable": true,
             "URLFilterEnableContentFilter": false,
             "URLFilterRules": [allowed(&format!("{origin}/*"), false), allowed("^blob:.*$", true)],
@@ -66,16 +70,18 @@ impl Settings {
             "allowSpellCheck": false,
             "allowVirtualMachine": false,
             "prohibitedProcesses": prohibited,
-            // SEB's service takes the Task Manager away. Without it, SEB warns and goes on.
+            // SEB's Windows service disables the Task Manager. If the service is missing, SEB warns and continues.
             "sebServiceIgnore": false,
             "sebServicePolicy": 1,
         }))
     }
 
-    /// The settings for a candidate who uses NVDA or JAWS on Windows. They lock less, and have a Config Key of their own.
+    /// Adapts the settings for a candidate who uses NVDA or JAWS on Windows. They are less strict, and have their own
+    /// Config Key.
     ///
-    /// SEB's maintainers say that a reader needs the kiosk mode "Disable Explorer Shell", and must be a permitted application
-    /// (<https://github.com/SafeExamBrowser/seb-win-refactoring/issues/616> and 835). Any change here voids the files too.
+    /// SEB's maintainers say that a reader needs the kiosk mode "Disable Explorer Shell", and must be a permitted
+    /// application (<https://github.com/SafeExamBrowser/seb-win-refactoring/issues/616> and 835). Any change here also
+    /// invalidates the files that were handed out.
     #[must_use]
     pub fn with_screen_reader(mut self) -> Self {
         // Without `runInBackground`, SEB would end a reader that already runs. `autostart` would start both readers at once.
@@ -88,36 +94,39 @@ impl Settings {
         self.0["createNewDesktop"] = false.into();
         self.0["killExplorerShell"] = true.into();
         self.0["permittedProcesses"] = json!(permitted);
-        // A reader catches keys and sends them on, and newer versions of SEB can drop keys that a program sent.
+        // A screen reader intercepts keystrokes and re-injects them, and newer versions of SEB can drop injected
+        // keystrokes.
         self.0["enableInjected"] = true.into();
         self
     }
 
-    /// A dictionary of texts, whole numbers, booleans, lists and further dictionaries.
+    /// Returns the settings as a dictionary of strings, integers, booleans, lists and nested dictionaries.
     pub fn value(&self) -> &Value {
         &self.0
     }
 
-    /// What `SafeExamBrowser.security.configKey` holds in a page that was loaded from `url` under these settings.
+    /// Returns the value that `SafeExamBrowser.security.configKey` has in a page that was loaded from `url` under these
+    /// settings.
     pub fn page_hash(&self, url: &str) -> Hash {
         let url = url.split('#').next().unwrap_or(url);
         Hash::sha256(format!("{url}{}", config_key(&self.0)).as_bytes())
     }
 }
 
-/// What staff type to leave SEB before the receipt, such as `4f1c-09ab-77e2-d350`. The file has its hash, so it must be long.
+/// Derives the password that staff type to quit SEB before the receipt, such as `4f1c-09ab-77e2-d350`. It must be long,
+/// because the settings file contains its hash.
 pub fn quit_password(lock: &ExamLock) -> String {
     let derived = Hash::sha256(format!("pariksha quit password v1\n{}", lock.secret).as_bytes());
     let groups: Vec<String> = derived.0[..8].chunks(2).map(hex::encode).collect();
     groups.join("-")
 }
 
-/// The Config Key of any settings. A property list's `data` stands as its Base64.
+/// Computes SEB's Config Key for `settings`. A property list's `data` value must be given as its Base64 string.
 pub fn config_key(settings: &Value) -> Hash {
     Hash::sha256(canonical(settings).as_bytes())
 }
 
-/// "SEB-JSON": no white space, no escapes, and no empty dictionaries.
+/// Serialises `value` as "SEB-JSON": sorted keys, no white space, no escapes, and no empty dictionaries.
 fn canonical(value: &Value) -> String {
     match value {
         Value::Object(members) => {
@@ -125,7 +134,7 @@ fn canonical(value: &Value) -> String {
             members.retain(|(key, member)| {
                 *key != "originatorVersion" && !member.as_object().is_some_and(serde_json::Map::is_empty)
             });
-            // Where two keys differ only in case, the small letter comes first.
+            // If two keys differ only in case, the lower-case letter sorts first.
             members.sort_by_cached_key(|(key, _)| (key.to_ascii_lowercase(), Reverse(*key)));
             let members: Vec<_> = members
                 .into_iter()
@@ -139,7 +148,7 @@ fn canonical(value: &Value) -> String {
     }
 }
 
-/// As a browser writes it: in small letters, and without the default port.
+/// Returns the origin of `url` as a browser writes it: in lower case, and without the default port.
 fn origin(url: &str) -> String {
     let url = url.to_ascii_lowercase();
     let (scheme, rest) = url.split_once("://").unwrap_or(("https", url.as_str()));

@@ -1,12 +1,12 @@
-//! What counts of an attempt: the one place that says it. Scoring, exports, digests and reconciliation ask here.
+//! The single definition of which answers of an attempt count. Scoring, exports, digests and reconciliation all use it.
 
 use std::collections::BTreeSet;
 
 use super::{HandedIn, ItemState, LatePolicy, MergedAttempt, Register, Version};
 use crate::{digest, hash::Hash, ids::ItemNo, record::SubmittedBy, response::Response};
 
-/// What counts of an attempt under a policy. While it is open, or when the deadline handed it in, that is the greatest
-/// register of each item. When a person handed it in, it is what they handed in.
+/// A view of the answers of an attempt that count under a policy. While the attempt is open, or if it was submitted at
+/// the deadline, each item's greatest register counts. If a person handed it in, the answers that they handed in count.
 #[derive(Debug, Clone, Copy)]
 pub struct Counting<'a> {
     attempt: &'a MergedAttempt,
@@ -14,18 +14,20 @@ pub struct Counting<'a> {
     handed_in: Option<&'a HandedIn>,
 }
 
-/// Items with answers that do not count because the attempt was handed in without them: a person looks at them.
+/// The items with answers that do not count because the attempt was handed in without them. A person should review
+/// these.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SetAside {
-    /// Given before, while the node that took the submission could not hear of it; something else was handed in.
+    /// Items with an answer that was given before the hand-in but had not reached the node that accepted it, and that
+    /// differs from the answer which counts.
     pub before: BTreeSet<ItemNo>,
-    /// Given after the attempt was handed in.
+    /// Items with an answer that was given after the hand-in.
     pub after: BTreeSet<ItemNo>,
 }
 
 impl MergedAttempt {
-    /// What a person handed in, as far as that submission stands. An attempt whose node was of a version that did not note it
-    /// has none: there the greatest register of each item counts.
+    /// Returns the answers that a person handed in with the submission in force. Returns `None` if there is no such
+    /// submission, or if an older node did not record its answers. In that case each item's greatest register counts.
     pub fn handed_in(&self) -> Option<&HandedIn> {
         let current = &self.submission()?.submission;
         match current.by {
@@ -36,7 +38,7 @@ impl MergedAttempt {
         }
     }
 
-    /// The answers that do not count because of what was handed in.
+    /// Returns the items with answers that the hand-in excludes.
     pub fn set_aside(&self) -> SetAside {
         let mut aside = SetAside::default();
         let Some(handed_in) = self.handed_in() else {
@@ -61,7 +63,7 @@ impl MergedAttempt {
     }
 }
 
-/// What was given for an item without the knowledge of whoever handed in.
+/// Returns the answers to an item that the node which accepted the hand-in had not received.
 fn unheard<'a>(handed_in: &HandedIn, state: &'a ItemState) -> impl Iterator<Item = &'a Version> {
     let versions = state
         .registers()
@@ -80,12 +82,12 @@ impl<'a> Counting<'a> {
         }
     }
 
-    /// The register that counts of an item.
+    /// Returns the register that counts for `item`.
     pub fn register(&self, item: ItemNo) -> Option<&'a Register> {
         self.register_in(item, self.attempt.items.get(&item)?)
     }
 
-    /// The same where the item's state is kept apart from the attempt.
+    /// Like [`Self::register`], for callers that store the item's `state` outside the attempt.
     pub fn register_in(&self, item: ItemNo, state: &'a ItemState) -> Option<&'a Register> {
         match self.handed_in {
             Some(handed_in) => handed_in.register(item, state, self.policy),
@@ -93,12 +95,12 @@ impl<'a> Counting<'a> {
         }
     }
 
-    /// The response that counts of an item: none where it was cleared, or while devices disagree.
+    /// Returns the response that counts for `item`, or `None` if it is unanswered, cleared or under review.
     pub fn response(&self, item: ItemNo) -> Option<&'a Response> {
         self.register(item)?.decided()?.response.as_ref()
     }
 
-    /// The responses that count, by item.
+    /// Returns the responses that count, in item order.
     pub fn responses(self) -> impl Iterator<Item = (ItemNo, &'a Response)> {
         self.attempt.items.iter().filter_map(move |(item, state)| {
             let content = self.register_in(*item, state)?.decided()?;
@@ -106,13 +108,14 @@ impl<'a> Counting<'a> {
         })
     }
 
-    /// Items that count though the exam was handed in without them: another node had acknowledged them before.
+    /// Returns the items that count although the hand-in did not include them, because another node had acknowledged
+    /// them earlier.
     pub fn besides(self) -> impl Iterator<Item = ItemNo> {
         let is_besides = move |item: &ItemNo| self.handed_in.is_some_and(|handed_in| !handed_in.has(*item));
         self.responses().map(|(item, _)| item).filter(is_besides)
     }
 
-    /// The digest of the responses that count, as [`crate::digest`] defines it.
+    /// Returns the digest of the responses that count, as [`crate::digest`] defines it.
     pub fn digest(self) -> Hash {
         digest::of_responses(self.responses())
     }

@@ -1,5 +1,8 @@
-//! What a person handed in, so that neither what is saved afterwards nor the order in which records arrive changes it. Kept
-//! small: an item whose answer is still the one that the attempt holds is only named.
+//! A snapshot of the answers that a person handed in, which neither later saves nor the arrival order of records can
+//! change.
+//!
+//! It has two forms. The *compact* form is stored: an item whose handed-in answer equals the attempt's current answer
+//! is only listed by number. The *expanded* form, used for merging, has a copy of every answer.
 
 use std::collections::BTreeMap;
 
@@ -17,16 +20,16 @@ use crate::{
 pub struct HandedIn {
     /// When the attempt was handed in, in district time.
     pub at: Instant,
-    /// How far the node that took it had heard each device.
+    /// The greatest seq from each device that the node had received when it accepted the submission.
     pub heard: BTreeMap<DeviceTag, ResponseSeq>,
-    /// Items that were handed in as the attempt holds them now, in ascending order.
+    /// The items whose handed-in answer equals the attempt's current answer, in ascending order.
     as_held: Vec<ItemNo>,
-    /// What was handed in for items that the attempt holds otherwise.
+    /// The handed-in answers of all other items.
     otherwise: BTreeMap<ItemNo, ItemState>,
 }
 
 impl HandedIn {
-    /// As a record says; all of it stands here, until [`HandedIn::follow`] has seen what the attempt holds.
+    /// Builds the expanded form from a record. [`HandedIn::follow`] later compacts it against the attempt's items.
     pub(super) fn of(part: &HandedInPart) -> Self {
         let mut otherwise: BTreeMap<ItemNo, ItemState> = BTreeMap::new();
         for answer in &part.answers {
@@ -41,7 +44,7 @@ impl HandedIn {
             let state = otherwise.entry(answer.item).or_default();
             state.take((answer.epoch.number, answer.seq), answer.late, version);
         }
-        // A late answer from another stay than the one in time leaves nothing behind here.
+        // A hand-in keeps only `latest` and `in_time`, not the registers of earlier stays.
         for state in otherwise.values_mut() {
             state.left.clear();
         }
@@ -53,7 +56,8 @@ impl HandedIn {
         }
     }
 
-    /// The same where the attempt holds every answer as it is handed in. The part's items must ascend.
+    /// Builds the compact form directly, for when every handed-in answer equals the attempt's current answer. The items
+    /// in `part` must be in ascending order.
     pub(super) fn all_as_held(part: &HandedInPart) -> Self {
         Self {
             at: part.at,
@@ -63,8 +67,8 @@ impl HandedIn {
         }
     }
 
-    /// Every item's answers, by what the attempt holds.
-    pub(super) fn whole(&self, held: &BTreeMap<ItemNo, ItemState>) -> Self {
+    /// Returns the expanded form, copying the answers of the `as_held` items from the attempt's items `held`.
+    pub(super) fn expanded(&self, held: &BTreeMap<ItemNo, ItemState>) -> Self {
         let as_held = self.as_held.iter();
         let mut otherwise = self.otherwise.clone();
         otherwise.extend(as_held.filter_map(|item| Some((*item, held.get(item)?.dated(self.at)))));
@@ -76,12 +80,12 @@ impl HandedIn {
         }
     }
 
-    /// What was handed in for each item, of one that is whole.
+    /// Returns the handed-in answer of each item. `self` must be in expanded form.
     pub(super) fn answers(&self) -> impl Iterator<Item = (ItemNo, &ItemState)> {
         self.otherwise.iter().map(|(item, given)| (*item, given))
     }
 
-    /// Another part of the same, both whole.
+    /// Merges another part or copy of the same hand-in. Both must be in expanded form.
     pub(super) fn join(&mut self, other: Self) {
         self.at = self.at.min(other.at);
         for (device, seq) in other.heard {
@@ -96,7 +100,7 @@ impl HandedIn {
         }
     }
 
-    /// The attempt holds `now` for an item for which it held `before`.
+    /// Updates the compact form after the attempt's state of `item` has changed from `before` to `now`.
     pub(super) fn follow(&mut self, item: ItemNo, before: &ItemState, now: &ItemState) {
         let index = self.as_held.partition_point(|held| *held < item);
         if self.as_held.get(index) == Some(&item) {
@@ -111,24 +115,25 @@ impl HandedIn {
             self.otherwise.remove(&item);
             self.as_held.insert(index, item);
             if self.otherwise.is_empty() {
-                // An emptied map keeps a leaf of 1 KB.
+                // An emptied `BTreeMap` still owns a leaf node of 1 KB, so replace it.
                 self.otherwise = BTreeMap::new();
             }
         }
     }
 
-    /// Whether the item was handed in as the attempt holds it.
+    /// Returns whether the handed-in answer of `item` equals the attempt's current answer.
     pub fn is_as_held(&self, item: ItemNo) -> bool {
         self.as_held.binary_search(&item).is_ok()
     }
 
-    /// Whether there was an answer to the item, also one that was cleared.
+    /// Returns whether the hand-in includes an answer to `item`, even a cleared one.
     pub(super) fn has(&self, item: ItemNo) -> bool {
         self.is_as_held(item) || self.otherwise.contains_key(&item)
     }
 
-    /// The register that counts of an item: what was handed in; where that has nothing, what was acknowledged before, though
-    /// the node that took the submission had not heard of it.
+    /// Returns the register that counts for `item`, which is the handed-in answer. If the hand-in has none, it is the
+    /// greatest answer that was acknowledged before the hand-in, even though the node that accepted the hand-in had not
+    /// received it.
     pub(super) fn register<'a>(
         &'a self,
         item: ItemNo,
@@ -144,7 +149,7 @@ impl HandedIn {
         given.or_else(|| held.register_by(self.at, policy))
     }
 
-    /// Whether the node that took the submission had heard of an answer.
+    /// Returns whether the node that accepted the submission had received answer `seq` from `device`.
     pub(super) fn has_seen(&self, device: DeviceTag, seq: ResponseSeq) -> bool {
         self.heard.get(&device).is_some_and(|heard| seq <= *heard)
     }

@@ -1,4 +1,4 @@
-//! What was given for one item: registers that are joined, never decided by a clock. Used by the merge alone; others read.
+//! The answers to one item, as registers that merge by rank and never by timestamp. Only the merge changes them.
 
 use std::{
     cmp::Ordering,
@@ -15,60 +15,62 @@ use crate::{
     time::Instant,
 };
 
-/// Earlier stays of which an item's response is kept: more than devices ever had one attempt between two hand-ins.
+/// The maximum number of earlier stays for which an item's answer is kept. No attempt has been at that many devices
+/// between two hand-ins.
 const LEFT_MAX: usize = 8;
 
-/// What was given for one item.
+/// The merged answers to one item. Answers are ranked by (epoch number, seq).
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ItemState {
-    /// The greatest of all.
+    /// The highest-ranked answer, late or not.
     pub latest: Option<Register>,
-    /// The greatest of those that were not late. Policy at scoring chooses between the two.
+    /// The highest-ranked answer that was not late. At scoring, the late policy chooses between this and `latest`.
     pub in_time: Option<Register>,
-    /// The greatest in time of each earlier stay, by its epoch's number: whoever handed in may not have heard of the later
-    /// ones.
+    /// The highest-ranked answer that was not late from each earlier stay, by epoch number. They are kept because a
+    /// hand-in may not have known of the later stays.
     #[serde(default)]
     pub left: BTreeMap<u16, Register>,
 }
 
-/// The contents seen for the greatest (epoch number, seq): one, unless devices disagree.
+/// The contents seen for one (epoch number, seq). There is one content, unless devices disagree.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Register {
     /// The epoch's number.
     pub epoch: u16,
-    /// The place in that epoch.
+    /// The answer's sequence number within that epoch.
     pub seq: ResponseSeq,
-    /// Contents in their order, each once, at most [`VERSIONS_MAX`].
+    /// The distinct contents in sorted order, at most [`VERSIONS_MAX`].
     pub versions: Vec<Version>,
 }
 
-/// One content, with the earliest time it was seen at.
+/// One content of a register, with the earliest time at which it was recorded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Version {
-    /// What was given.
+    /// The answer.
     pub content: Content,
-    /// When it was first seen.
+    /// The earliest time at which a node recorded it.
     pub at: Instant,
 }
 
-/// What a device gave.
+/// An answer as a device sent it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Content {
-    /// By which device.
+    /// The device that gave the answer.
     pub device: DeviceTag,
-    /// The response; `None` when cleared.
+    /// The response, or `None` if the candidate cleared the answer.
     pub response: Option<Response>,
-    /// Whether marked for review by the candidate.
+    /// Whether the candidate marked the item for review.
     pub marked: bool,
 }
 
-/// A response's place: its epoch's number, and its place in that epoch.
+/// The rank of a response: its epoch number, then its sequence number.
 type Rank = (u16, ResponseSeq);
 
 // === impl Register ===
 
 impl Register {
-    /// Takes one version in, which is made only if it is kept: the same as joining a register that holds it alone.
+    /// Merges one version into `held`, exactly as joining a register with only that version would. `version` is not
+    /// called if the rank is too low.
     fn take(held: &mut Option<Self>, (epoch, seq): Rank, version: impl FnOnce() -> Version) {
         match held {
             None => *held = Some(Self::of((epoch, seq), version())),
@@ -119,7 +121,8 @@ impl Register {
         }
     }
 
-    /// The response, if all devices agree on it; `None` inside for a cleared one.
+    /// Returns the register's only content, or `None` if devices disagree. The content's `response` is `None` if the
+    /// answer was cleared.
     pub fn decided(&self) -> Option<&Content> {
         match self.versions.as_slice() {
             [only] => Some(&only.content),
@@ -127,7 +130,7 @@ impl Register {
         }
     }
 
-    /// Whether all of it was given by then.
+    /// Returns whether every version was recorded no later than `at`.
     fn is_by(&self, at: Instant) -> bool {
         self.versions.iter().all(|version| version.at <= at)
     }
@@ -138,7 +141,7 @@ impl Register {
         dated
     }
 
-    /// Whether the same was given at the same place, whenever that was heard of.
+    /// Returns whether both registers have the same rank and contents, ignoring timestamps.
     fn is_given_as(&self, other: &Self) -> bool {
         let contents = |register: &Self| register.versions.len();
         let mut pairs = self.versions.iter().zip(&other.versions);
@@ -151,7 +154,7 @@ impl Register {
 // === impl ItemState ===
 
 impl ItemState {
-    /// Takes one response in.
+    /// Merges one response into the item's state.
     pub(super) fn take(&mut self, rank: Rank, late: bool, version: impl Fn() -> Version) {
         Register::take(&mut self.latest, rank, &version);
         if late {
@@ -172,7 +175,8 @@ impl ItemState {
             .for_each(|register| self.join_in_time(register));
     }
 
-    /// One register for each stay: the latest stay's is the one that is in time, the others are those that were left.
+    /// Merges a register that was not late. One register is kept per stay: the latest stay's in `in_time`, and the
+    /// earlier ones in `left`.
     fn join_in_time(&mut self, mut theirs: Register) {
         match &mut self.in_time {
             Some(ours) if ours.epoch == theirs.epoch => return ours.join(theirs),
@@ -191,14 +195,14 @@ impl ItemState {
         }
     }
 
-    /// Whether the greatest of all came after the time.
+    /// Returns whether the highest-ranked answer was late.
     pub fn is_late(&self) -> bool {
         let rank = |register: &Option<Register>| register.as_ref().map(Register::rank);
         rank(&self.latest) != rank(&self.in_time)
     }
 
-    /// The greatest register under a policy. What counts of an attempt is [`super::Counting`]'s to say: it may have been
-    /// handed in before this was given.
+    /// Returns the highest-ranked register under `policy`. Use [`super::Counting`] to find what counts, because the
+    /// attempt may have been handed in before this answer was given.
     pub fn register(&self, policy: LatePolicy) -> Option<&Register> {
         match policy {
             LatePolicy::InTimeOnly => self.in_time.as_ref(),
@@ -206,19 +210,19 @@ impl ItemState {
         }
     }
 
-    /// The greatest register under a policy of those that were given by then.
+    /// Returns the highest-ranked register under `policy` among those recorded no later than `at`.
     pub(super) fn register_by(&self, at: Instant, policy: LatePolicy) -> Option<&Register> {
         let greatest = self.register(policy).into_iter();
         let mut registers = greatest.chain(&self.in_time).chain(self.left.values().rev());
         registers.find(|register| register.is_by(at))
     }
 
-    /// Every register, some of them twice.
+    /// Returns all registers. `latest` may duplicate one of the others.
     pub(super) fn registers(&self) -> impl Iterator<Item = &Register> {
         self.latest.iter().chain(&self.in_time).chain(self.left.values())
     }
 
-    /// The two that a policy chooses between, as if all had been given at one time.
+    /// Returns a copy with only `latest` and `in_time`, and with all their timestamps set to `at`.
     pub(super) fn dated(&self, at: Instant) -> Self {
         let dated = |register: &Option<Register>| register.as_ref().map(|register| register.dated(at));
         Self {
@@ -228,7 +232,7 @@ impl ItemState {
         }
     }
 
-    /// Whether a policy chooses between the same in both.
+    /// Returns whether both states have the same `latest` and `in_time` answers, ignoring timestamps.
     pub(super) fn is_given_as(&self, other: &Self) -> bool {
         let is_same = |one: &Option<Register>, other: &Option<Register>| match (one, other) {
             (Some(one), Some(other)) => one.is_given_as(other),

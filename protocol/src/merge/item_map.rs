@@ -1,12 +1,12 @@
-//! A map by item number for what is kept of every answer. A `BTreeMap`'s leaves are a third empty, and a `Vec` that doubles
-//! has room for 256 items when it holds 150.
+//! A compact map keyed by item number, for data that is kept for every answer. A `BTreeMap`'s leaves are a third empty,
+//! and a `Vec` that doubles has room for 256 items when it holds 150.
 
 use crate::ids::ItemNo;
 
-/// The most entries by which a map grows at a time.
+/// The maximum number of entries by which a map's capacity grows at a time.
 const GROWTH_MAX: usize = 16;
 
-/// Values in the order of their items, in one allocation.
+/// A map from item number to `T`, stored as one sorted vector.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ItemMap<T>(Vec<(ItemNo, T)>);
 
@@ -17,7 +17,7 @@ impl<T> Default for ItemMap<T> {
 }
 
 impl<T> ItemMap<T> {
-    /// The item's value, if it has one.
+    /// Returns the value for `item`.
     pub fn get(&self, item: ItemNo) -> Option<&T> {
         self.search(item).ok().map(|index| &self.0[index].1)
     }
@@ -35,7 +35,7 @@ impl<T> ItemMap<T> {
         }
     }
 
-    /// All entries, the lowest item first.
+    /// Iterates over the entries in ascending item order.
     pub fn iter(&self) -> impl Iterator<Item = (ItemNo, &T)> {
         self.0.iter().map(|(item, value)| (*item, value))
     }
@@ -50,8 +50,8 @@ impl<T> ItemMap<T> {
         self.0.is_empty()
     }
 
-    /// Where an item is, or would be. Each step of a search misses the processor's cache, so the places of a paper that is
-    /// answered in order are tried first.
+    /// Finds `item`, with the same result as `binary_search`. Each step of a binary search is a cache miss, so it first
+    /// tries the index that the item has if the paper is answered in order.
     fn search(&self, item: ItemNo) -> Result<usize, usize> {
         let by_number = usize::from(item.0).saturating_sub(1);
         match self.0.get(by_number) {

@@ -1,6 +1,7 @@
-//! An answer is overtaken if it comes after the exam has ended, and a later device has answered the item otherwise. No register
-//! keeps it, so the node writes a note beside its record, and the centre lists it by that. A note is an [`Event::Incident`]:
-//! every version reads it, and it never changes what counts.
+//! Overtaken answers. An answer is overtaken if it arrives after the exam has ended, and a later device has given a
+//! different answer to the item. No register keeps such an answer, so the node writes a note beside its record, from
+//! which the centre lists it. The note is an [`Event::Incident`], so every version can read it, and it never changes
+//! what counts.
 
 use std::collections::BTreeSet;
 
@@ -10,25 +11,25 @@ use crate::{
     record::Event,
 };
 
-/// Tells these notes from others. It stands in logs: never change it.
+/// The prefix that distinguishes these notes from others. It is stored in logs, so never change it.
 const NOTE_BEGINS: &str = "an earlier device's answer does not count: ";
 
-/// Where the item stands in a note's identity.
+/// The bit position of the item number in a note's id.
 const ITEM_SHIFT: u32 = 48;
 
-/// Which answer was overtaken.
+/// Identifies an overtaken answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Overtaken {
-    /// To which item.
+    /// The item that was answered.
     pub item: ItemNo,
-    /// The number of the epoch in which it was given.
+    /// The number of the epoch in which the answer was given.
     pub epoch: u16,
-    /// Its place in that epoch.
+    /// The answer's sequence number within that epoch.
     pub seq: ResponseSeq,
 }
 
 impl Overtaken {
-    /// Its note, the same at every node.
+    /// Returns the note that records this answer as overtaken. It is the same at every node.
     pub fn note(self) -> Event {
         Event::Incident {
             id: self.id(),
@@ -36,7 +37,7 @@ impl Overtaken {
         }
     }
 
-    /// Whether the attempt has its note.
+    /// Returns whether `attempt` already has this answer's note.
     pub fn is_noted(self, attempt: &MergedAttempt) -> bool {
         attempt.incidents.contains_key(&self.id())
     }
@@ -48,7 +49,7 @@ impl Overtaken {
 }
 
 impl MergedAttempt {
-    /// The items with an answer that was [`Overtaken`]: a person looks at them.
+    /// Returns the items that have an [`Overtaken`] answer, which a person should review.
     pub fn overtaken(&self) -> BTreeSet<ItemNo> {
         self.incidents
             .iter()

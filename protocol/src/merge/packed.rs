@@ -1,8 +1,10 @@
-//! An attempt's items as nodes and coordinators keep them in memory: 24 bytes each, where [`MergedAttempt::items`] takes 300.
+//! The packed form in which nodes and coordinators keep an attempt's items in memory: 24 bytes each, where
+//! [`MergedAttempt::items`] takes 300.
 //!
-//! Everything else of the attempt stays in a [`MergedAttempt`] without items, the *remainder*. An ordinary answer and an
-//! ordinary hand-in are merged in place. For any other record the items are unpacked, merged by [`MergedAttempt::apply`], and
-//! packed again. The result must always be that of the plain merge, which a property test checks.
+//! The rest of the attempt stays in a [`MergedAttempt`] without items, the *remainder*. An ordinary answer and an
+//! ordinary hand-in are merged in place. For any other answer or hand-in, the items are unpacked, merged by
+//! [`MergedAttempt::apply`], and packed again. The result must always equal that of the unpacked merge, which a
+//! property test checks.
 
 mod plain;
 
@@ -16,19 +18,21 @@ use crate::{
     time::Instant,
 };
 
-/// The items of one attempt. Every record of the attempt goes through [`Self::apply`], always with the same remainder.
+/// The packed items of one attempt. Every record of the attempt must go through [`Self::apply`], always with the same
+/// remainder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PackedItems {
-    /// `None` stands for one of [`Spilled::states`].
+    /// The answered items. `None` means that the item's state is in [`Spilled::states`].
     items: ItemMap<Option<Plain>>,
-    /// Never empty, so that equal attempts compare equal.
+    /// `None` rather than empty, so that equal attempts compare equal.
     spilled: Option<Box<Spilled>>,
-    /// The remainder's greatest epoch while nothing was handed in, otherwise [`Epoch::UNPROVED`]. An answer of this epoch need
-    /// not read the remainder, which is in no cache: candidates answer in turn.
+    /// The remainder's greatest epoch while nothing has been handed in, and otherwise [`Epoch::UNPROVED`]. An answer
+    /// from this epoch is merged without reading the remainder. That avoids a cache miss, since consecutive answers
+    /// come from different candidates.
     open_epoch: Epoch,
 }
 
-/// What does not fit into a [`Plain`].
+/// The responses and item states that do not fit into a [`Plain`].
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct Spilled {
     responses: ItemMap<SpilledResponse>,
@@ -48,14 +52,14 @@ impl Default for PackedItems {
 // === merging ===
 
 impl PackedItems {
-    /// Takes the items out of an attempt, which becomes their remainder.
+    /// Moves the items out of `attempt` and packs them. `attempt` is then their remainder.
     pub fn take_from(attempt: &mut MergedAttempt) -> Self {
         let mut packed = Self::default();
         packed.pack(attempt);
         packed
     }
 
-    /// Folds one record in, as [`MergedAttempt::apply`] does.
+    /// Merges one record, with the same result as [`MergedAttempt::apply`].
     pub fn apply(&mut self, remainder: &mut MergedAttempt, record: &Record) {
         match &record.event {
             Event::Answered {
@@ -106,7 +110,7 @@ impl PackedItems {
         self.pack(remainder);
     }
 
-    /// Merges an answer if the item stays plain by it.
+    /// Merges an answer in place if the item remains a [`Plain`]. Returns `false` if it needs the full merge.
     fn try_answer(&mut self, item: ItemNo, plain: Plain, response: Option<&Response>) -> bool {
         let is_greatest = match self.items.get(item) {
             None => true,
@@ -119,7 +123,8 @@ impl PackedItems {
         true
     }
 
-    /// Whether a hand-in names each of its items once, and changes none.
+    /// Returns whether `part` lists its items in strictly ascending order, each with exactly the answer that is already
+    /// stored.
     fn holds_all_of(&self, part: &HandedInPart) -> bool {
         let is_held = |answer: &HandedInAnswer| {
             let plain = self.items.get(answer.item).copied().flatten();
@@ -128,7 +133,8 @@ impl PackedItems {
         part.answers.is_sorted_by(|one, next| one.item < next.item) && part.answers.iter().all(is_held)
     }
 
-    /// Moves the items that were unpacked back here. Their map goes too: an emptied one keeps a leaf of 1 KB.
+    /// Moves any unpacked items from `remainder` back into the packed form. It takes the whole map, because an emptied
+    /// `BTreeMap` still owns a leaf node of 1 KB.
     fn pack(&mut self, remainder: &mut MergedAttempt) {
         for (item, state) in std::mem::take(&mut remainder.items) {
             if let Some((plain, response)) = Plain::of(&state) {
@@ -168,7 +174,7 @@ impl PackedItems {
 // === reading ===
 
 impl PackedItems {
-    /// Whether no item has an answer, not even a cleared one.
+    /// Returns whether no item has an answer, not even a cleared one.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
     }
@@ -178,7 +184,7 @@ impl PackedItems {
         self.state(item, *self.items.get(item)?)
     }
 
-    /// The greatest epoch number and seq of an item's answers. Allocates nothing.
+    /// Returns the greatest (epoch number, seq) of an item's answers, without allocating.
     pub fn latest_rank(&self, item: ItemNo) -> Option<(u16, ResponseSeq)> {
         if let Some(plain) = self.items.get(item)? {
             return Some(plain.rank());
@@ -187,7 +193,8 @@ impl PackedItems {
         Some((latest.epoch, latest.seq))
     }
 
-    /// The latest answer to each item, by item. Where devices disagree, it is the first of their contents.
+    /// Returns the latest answer to each item, in item order. If devices disagree, it returns the first of their
+    /// contents.
     pub fn latest(&self) -> impl Iterator<Item = HandedInAnswer> {
         self.items.iter().filter_map(|(item, plain)| {
             if let Some(plain) = plain {
@@ -210,7 +217,7 @@ impl PackedItems {
         })
     }
 
-    /// When the latest answers came, in no order.
+    /// Returns the times at which the items' latest answers were recorded, in no particular order.
     pub fn latest_times(&self) -> impl Iterator<Item = Instant> {
         let states = self.spilled.iter().flat_map(|spilled| spilled.states.iter());
         let versions = states
@@ -223,8 +230,9 @@ impl PackedItems {
         plain.chain(versions.map(|version| version.at))
     }
 
-    /// The responses that count under either policy, by item, if every item is plain, came in time, and was handed in as it is held.
-    /// Nothing is under review or set aside then. Any other attempt gives `None`, and must be unpacked.
+    /// Returns the responses that count, in item order, for the common case: every item has a single answer that was
+    /// not late and, after a hand-in, was handed in unchanged. Both policies then agree, and nothing is under review or
+    /// set aside. Returns `None` for any other attempt, which the caller must unpack.
     pub fn ordinary_responses(&self, remainder: &MergedAttempt) -> Option<Vec<(ItemNo, Response)>> {
         let handed_in = remainder.handed_in();
         let mut responses = Vec::new();
@@ -238,7 +246,7 @@ impl PackedItems {
         Some(responses)
     }
 
-    /// The whole attempt.
+    /// Rebuilds the complete attempt from these items and `remainder`.
     pub fn unpack(&self, remainder: &MergedAttempt) -> MergedAttempt {
         MergedAttempt {
             items: self.states().collect(),
@@ -246,12 +254,13 @@ impl PackedItems {
         }
     }
 
-    /// An attempt in which the same counts under `policy`, at half the cost. What counts under the other policy may be missing.
+    /// Like [`Self::unpack`] at half the cost, but correct only under `policy`. Answers that count only under the other
+    /// policy may be missing.
     pub fn unpack_under(&self, remainder: &MergedAttempt, policy: LatePolicy) -> MergedAttempt {
         let handed_in = remainder.handed_in();
         let items = self.items.iter().filter_map(|(item, plain)| {
             if handed_in.is_some_and(|handed_in| !handed_in.is_as_held(item)) {
-                // Which register counts depends on more than the policy.
+                // The hand-in decides which register counts, so unpack the item's full state.
                 return Some((item, self.state(item, *plain)?));
             }
             let register = match plain {

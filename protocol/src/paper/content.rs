@@ -1,5 +1,5 @@
-//! Formatted content: a tree of texts and elements that importers have checked against their list of allowed elements.
-//! It is data, never markup: the page makes each element itself and knows the same list.
+//! Formatted content: a tree of texts and elements, which importers have checked against their list of allowed
+//! elements. It is data and is never parsed as markup. The page creates each element itself, and applies the same list.
 
 use std::collections::BTreeMap;
 
@@ -10,31 +10,32 @@ use crate::ids::{OptionId, PartNo};
 /// Content by language code.
 pub type Flow = BTreeMap<String, Vec<Node>>;
 
-/// A piece of content. In JSON a text is a text, everything else an object that its first member names.
+/// A piece of content. In JSON, a text is a string. Every other node is an object, whose first member identifies its
+/// kind.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Node {
     /// Plain text, never read as markup.
     Text(String),
-    /// An element with what stands in it: `{"tag":"p","content":[…]}`.
+    /// An element with its children: `{"tag":"p","content":[…]}`.
     Element(Element),
     /// A picture: `{"image":"river","alt":"…"}`.
     Image(Image),
-    /// The place of a part of the item: `{"part":1}`.
+    /// The placeholder for a part of the item: `{"part":1}`.
     Part {
         /// The part's position in the item's list of parts, from 1.
         part: PartNo,
     },
     /// A gap that is filled with one of the item's words: `{"gap":1}`.
     Gap {
-        /// Which: the second of a pair in the response.
+        /// The gap's number, which a response uses as the second element of a pair.
         gap: OptionId,
     },
     /// A text that can be chosen: `{"hottext":1,"content":[…]}`.
     Hottext {
         /// The option that a response names to choose this text.
         hottext: OptionId,
-        /// What it says.
+        /// The content that the candidate can select.
         content: Vec<Node>,
     },
 }
@@ -42,12 +43,13 @@ pub enum Node {
 /// An element of formatted content, with its children.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Element {
-    /// Its name: one of HTML's or MathML's that importers keep.
+    /// The name of an HTML or MathML element that importers allow.
     pub tag: String,
-    /// Attributes that importers keep (`lang`, `dir`, `colspan`, `rowspan`, `scope`, `start`, `type`, MathML's).
+    /// The attributes that importers allow: `lang`, `dir`, `colspan`, `rowspan`, `scope`, `start`, `type`, and those of
+    /// MathML.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub attributes: BTreeMap<String, String>,
-    /// What stands in it.
+    /// The child nodes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub content: Vec<Node>,
 }
@@ -55,15 +57,15 @@ pub struct Element {
 /// A picture within content.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Image {
-    /// Its name in [`super::Paper::pictures`].
+    /// The picture's key in [`super::Paper::pictures`].
     #[serde(rename = "image")]
     pub name: String,
-    /// What it shows, in words; empty for a mere ornament.
+    /// The alternative text. Empty for a decorative picture.
     pub alt: String,
-    /// Width in CSS pixels, where the file says it.
+    /// The width in CSS pixels, if the imported file specifies it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub width: Option<u16>,
-    /// Height in CSS pixels, where the file says it.
+    /// The height in CSS pixels, if the imported file specifies it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub height: Option<u16>,
 }

@@ -1,13 +1,13 @@
-//! The instructions with which a paper opens. Like the names of sections, and for the same reason, they are an entry of
-//! [`Paper::stimuli`] that no item is about.
+//! A paper's opening instructions. They are stored as an entry of [`Paper::stimuli`] that no item refers to, because a
+//! new field would be lost by released programs that read and rewrite a paper.
 
 use super::{Element, Node, Paper, Text};
 
-/// The attribute that marks their element. Importers keep none of this name.
+/// The attribute that marks the instructions' element. Importers allow no attribute of this name.
 const INSTRUCTIONS: &str = "instructions";
 
 impl Paper {
-    /// The opening instructions by language, as plain text with line ends. Most papers have none.
+    /// Returns the opening instructions by language, as plain text with line breaks. Most papers have none.
     pub fn instructions(&self) -> Text {
         let text = |(language, nodes): (&String, &Vec<Node>)| {
             let [Node::Element(element)] = nodes.as_slice() else {
@@ -24,7 +24,7 @@ impl Paper {
         self.stimuli.iter().flatten().filter_map(text).collect()
     }
 
-    /// Adds opening instructions. Without any text, the paper stays as it is.
+    /// Adds opening instructions. Does nothing if `texts` is empty.
     pub fn add_instructions(&mut self, texts: Text) {
         let flow = |(language, text)| {
             let element = Element {

@@ -1,4 +1,5 @@
-//! What the page shows to answer with. [`ItemKind::outline`] is the rule by which a node checks the response.
+//! The controls with which the page lets a candidate answer an item. [`ItemKind::outline`] derives the rule by which a
+//! node validates the response.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +12,7 @@ pub type ItemKind = KindOf<Vec<Part>>;
 /// How a part of an item is answered.
 pub type PartKind = KindOf<NoParts>;
 
-/// How an item or a part of one is answered.
+/// How an item or one of its parts is answered.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum KindOf<Parts> {
@@ -19,46 +20,47 @@ pub enum KindOf<Parts> {
     Choice(Vec<Choice>),
     /// The candidate chooses any number of these options.
     Choices(Vec<Choice>),
-    /// Type a number.
+    /// The candidate types a number.
     Number,
-    /// Choose several, within limits. Response: choices.
+    /// The candidate chooses several options, within limits. The response is of the kind `Choices`.
     Select(Select),
-    /// Choose one from a list within a line of text. Response: choice.
+    /// The candidate chooses one option from a list within a line of text. The response is of the kind `Choice`.
     Dropdown(Vec<Choice>),
-    /// Type a text.
+    /// The candidate types a text.
     Text(TextField),
-    /// Put into an order.
+    /// The candidate puts options in order.
     Order(Order),
-    /// Match each with others. Response: pairs of a row and a column.
+    /// The candidate matches rows with columns. The response is pairs of a row and a column.
     Match(Match),
-    /// Find what belongs together. Response: pairs of two of the options, the smaller number first.
+    /// The candidate pairs options that belong together. The response is pairs of two options, the smaller number
+    /// first.
     Associate(Select),
-    /// Fill gaps of the text with words of a list. Response: pairs of a word and a gap.
+    /// The candidate fills gaps in the text with words from a list. The response is pairs of a word and a gap.
     Gaps(Gaps),
-    /// Choose words of the text. Response: choices.
+    /// The candidate selects words in the text. The response is of the kind `Choices`.
     Hottext(Hottexts),
-    /// Choose places of a picture. Response: choices.
+    /// The candidate selects areas of a picture. The response is of the kind `Choices`.
     Hotspot(Hotspots),
-    /// Set a number on a scale. Response: number.
+    /// The candidate sets a number on a scale. The response is of the kind `Number`.
     Slider(Slider),
-    /// Several, each with its own response.
+    /// The item has several parts, each with its own response.
     Parts(Parts),
 }
 
 /// One option that a candidate can choose.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choice {
-    /// The same in every language.
+    /// The option's number, which is the same in every language.
     pub id: OptionId,
-    /// What it says, plain text.
+    /// The option as plain text.
     pub text: Text,
-    /// What it says as it is formatted; empty where the plain text is all there is.
+    /// The formatted option. Empty if `text` is all there is.
     #[serde(default, skip_serializing_if = "Flow::is_empty")]
     pub body: Flow,
-    /// Whether it keeps its place when the others are shuffled (such as "none of these").
+    /// Whether the option keeps its position when the others are shuffled, as "none of these" should.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_fixed: bool,
-    /// In how many pairs it may stand; 0 for any number.
+    /// The maximum number of pairs that may use this option, or 0 for no limit.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub uses_max: u8,
 }
@@ -76,21 +78,21 @@ fn is_zero(number: &u8) -> bool {
 pub struct Select {
     /// The options to choose from.
     pub options: Vec<Choice>,
-    /// How many are asked for at least; shown, never enforced.
+    /// The minimum number that the item asks for. It is shown, but never enforced.
     #[serde(default)]
     pub min: u8,
-    /// How many may be chosen.
+    /// The maximum number of options, or of pairs, that may be chosen.
     pub max: u8,
 }
 
 /// A field for text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TextField {
-    /// Lines that it shows; 1 for a single line.
+    /// The field's height in lines.
     pub lines: u8,
-    /// Characters that it takes.
+    /// The maximum number of characters.
     pub chars_max: u16,
-    /// Characters that are expected: the width of a single line.
+    /// The expected number of characters, which sets the width of a single-line field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chars_expected: Option<u16>,
 }
@@ -100,73 +102,73 @@ pub struct TextField {
 pub struct Order {
     /// The options to put into order.
     pub options: Vec<Choice>,
-    /// How many are asked for at least; shown, never enforced.
+    /// The minimum number of options that the item asks for. It is shown, but never enforced.
     #[serde(default)]
     pub min: u8,
-    /// How many may stand in the order: all, unless the item asks for a selection.
+    /// The maximum number of options in the order. This is all of them, unless the item asks for a selection.
     pub max: u8,
 }
 
 /// Rows to be matched with columns.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Match {
-    /// The first of each pair.
+    /// The options for the first element of a pair.
     pub rows: Vec<Choice>,
-    /// The second of each pair.
+    /// The options for the second element of a pair.
     pub columns: Vec<Choice>,
-    /// How many pairs there may be.
+    /// The maximum number of pairs.
     pub max: u8,
 }
 
-/// Words for the gaps of a text. The gaps stand in the item's body ([`super::Node::Gap`]).
+/// Words for the gaps of a text. The gaps are in the item's body ([`super::Node::Gap`]).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gaps {
     /// The words that can be put into the gaps.
     pub words: Vec<Choice>,
-    /// How many gaps there are.
+    /// The number of gaps.
     pub gaps: u8,
 }
 
-/// Words of a text that can be chosen. They stand in the item's body ([`super::Node::Hottext`]).
+/// Selectable words in a text. The words themselves are in the item's body ([`super::Node::Hottext`]).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hottexts {
-    /// How many there are.
+    /// The number of selectable words.
     pub count: u8,
-    /// How many may be chosen.
+    /// The maximum number that may be selected.
     pub max: u8,
 }
 
-/// Places of a picture.
+/// Selectable areas of a picture.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hotspots {
-    /// The picture that the areas lie on.
+    /// The picture that contains the areas.
     pub image: Image,
     /// The areas that can be chosen.
     pub areas: Vec<Area>,
-    /// How many may be chosen.
+    /// The maximum number of areas that may be chosen.
     pub max: u8,
 }
 
-/// A place of a picture.
+/// One selectable area of a picture.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Area {
     /// The option that a response names to choose this area.
     pub id: OptionId,
-    /// What it is called where it is read out; its number where the file has no name.
+    /// The area's name for screen readers. It is the area's number if the imported file has no name.
     pub text: Text,
-    /// Says how the coordinates are read.
+    /// The shape, which determines the meaning of `coordinates`.
     pub shape: AreaShape,
-    /// Its coordinates in the picture's pixels, as HTML's `area` has them.
+    /// The coordinates in the picture's pixels, as in HTML's `area` element.
     pub coordinates: Vec<i32>,
 }
 
-/// A place's form.
+/// The shape of an [`Area`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum AreaShape {
-    /// Centre and radius.
+    /// A circle, given by its centre and radius.
     Circle,
-    /// Left, top, right, bottom.
+    /// A rectangle, given by its left, top, right and bottom edges.
     Rect,
     /// A polygon, given by its corners.
     Poly,
@@ -181,23 +183,23 @@ pub struct Slider {
     pub from: String,
     /// The greatest number that can be set.
     pub to: String,
-    /// The distance of two that can be set.
+    /// The step between adjacent values.
     pub step: String,
 }
 
-/// A part of an item. Its number is its place in the list, from 1.
+/// A part of an item. Its number is its position in the item's list, counted from 1.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Part {
-    /// What it is called where it is read out; empty where nothing but its place tells.
+    /// The part's name for screen readers. Empty if only its position identifies it.
     #[serde(default)]
     pub label: Text,
-    /// What is asked, as it is formatted; gaps and hottexts of the part stand here.
+    /// The formatted prompt, which also contains the part's gaps and hottexts.
     #[serde(default, skip_serializing_if = "Flow::is_empty")]
     pub body: Flow,
-    /// Whether its options stand in the paper's order.
+    /// Whether the options are shown in the paper's order, unshuffled.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_fixed: bool,
-    /// How it is answered.
+    /// How the part is answered.
     pub kind: PartKind,
 }
 
@@ -206,7 +208,7 @@ fn count<T>(list: &[T]) -> u8 {
 }
 
 impl Choice {
-    /// An option of plain text, with nothing else to it.
+    /// Creates a plain-text option.
     pub fn plain(id: OptionId, text: Text) -> Self {
         Self {
             id,
@@ -219,7 +221,8 @@ impl Choice {
 }
 
 impl<P> KindOf<P> {
-    /// The options of which one or several are chosen or ordered; none where there are other things than options.
+    /// Returns the options that the candidate chooses, pairs or orders. Empty for kinds without a single list of
+    /// options.
     pub fn options(&self) -> &[Choice] {
         match self {
             Self::Choice(options) | Self::Choices(options) | Self::Dropdown(options) => options,
@@ -236,7 +239,8 @@ impl<P> KindOf<P> {
         }
     }
 
-    /// How a response is checked; `None` for parts, which have kinds of their own.
+    /// Returns the rule for validating a response of this kind, or `None` for `Parts`, where each part has its own
+    /// rule.
     fn one<Q>(&self) -> Option<outline::KindOf<Q>> {
         use outline::KindOf as Kind;
         Some(match self {
@@ -287,7 +291,7 @@ impl<P> KindOf<P> {
 }
 
 impl ItemKind {
-    /// How a node checks the response.
+    /// Returns the rule by which a node validates a response to this item.
     pub fn outline(&self) -> outline::ResponseKind {
         match self {
             Self::Parts(parts) => {

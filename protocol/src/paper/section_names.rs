@@ -1,16 +1,16 @@
-//! What sections are called in a paper's other languages. Keys and results name a section by [`super::Item::section`] alone.
+//! Translations of section names. Answer keys and results identify a section only by [`super::Item::section`].
 //!
-//! The names of one section are a heading among [`Paper::stimuli`] that no item is about:
-//! `{"mr":[{"tag":"h2","attributes":{"section":"Geography"},"content":["भूगोल"]}]}`. A member of their own would be lost by released
-//! programs that read and write a paper, and programs that make a [`Paper`] would no longer compile.
+//! A section's translations are stored as a heading in [`Paper::stimuli`] that no item refers to:
+//! `{"mr":[{"tag":"h2","attributes":{"section":"Geography"},"content":["भूगोल"]}]}`. A new field would be lost by
+//! released programs that read and rewrite a paper, and code that constructs a [`Paper`] would no longer compile.
 
 use super::{Element, Node, Paper, Text};
 
-/// The attribute that says whose heading it is. Importers keep none of this name.
+/// The attribute that names a heading's section. Importers allow no attribute of this name.
 const SECTION: &str = "section";
 
 impl Paper {
-    /// The translations of a section's name; none where everybody reads the name itself.
+    /// Returns the translations of a section's name. Empty if the untranslated name is shown in every language.
     pub fn section_names(&self, section: &str) -> Text {
         let name = |(language, nodes): (&String, &Vec<Node>)| {
             let [Node::Element(heading)] = nodes.as_slice() else {
@@ -24,7 +24,7 @@ impl Paper {
         self.stimuli.iter().flatten().filter_map(name).collect()
     }
 
-    /// Adds translations of a section's name. Without any, or without such a section, the paper stays as it is.
+    /// Adds translations of a section's name. Does nothing if `names` is empty or the paper has no such section.
     pub fn name_section(&mut self, section: &str, names: Text) {
         if names.is_empty() || self.items.iter().all(|item| item.section != section) {
             return;

@@ -1,4 +1,5 @@
-//! Whether a response fits its item: all that a node can tell from an outline, before it takes a response into its log.
+//! Validates a response against its item's outline. This is all that a node can check before it writes a response to
+//! its log.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,7 @@ pub enum ResponseError {
     WrongKind {
         /// The number of the item that the response was for.
         item: u16,
-        /// What it takes.
+        /// The kind of response that the item accepts, in words.
         expected: &'static str,
         /// The kind of response that was sent, in words.
         given: &'static str,
@@ -27,9 +28,9 @@ pub enum ResponseError {
     NoSuchOption {
         /// The number of the item that the response was for.
         item: u16,
-        /// What was named.
+        /// The option that the response named.
         option: u8,
-        /// How many it has.
+        /// The number of options that the item has.
         count: u8,
     },
     /// The part does not exist.
@@ -37,9 +38,9 @@ pub enum ResponseError {
     NoSuchPart {
         /// The number of the item that the response was for.
         item: u16,
-        /// What was named.
+        /// The part that the response named.
         part: u8,
-        /// How many it has.
+        /// The number of parts that the item has.
         count: usize,
     },
     /// A selection, order, list of pairs, text or set of parts with nothing in it.
@@ -48,7 +49,7 @@ pub enum ResponseError {
         /// The number of the item that the response was for.
         item: u16,
     },
-    /// An option twice in an order.
+    /// An option appears twice in an order.
     #[error("item {item}: option {option} stands twice in the order; each can stand there once")]
     Twice {
         /// The number of the item that the response was for.
@@ -56,17 +57,17 @@ pub enum ResponseError {
         /// The option that is repeated.
         option: u8,
     },
-    /// More than may be chosen.
+    /// The response has more options or pairs than the item allows.
     #[error("item {item}: {given} were chosen, at most {max} may be")]
     TooMany {
         /// The number of the item that the response was for.
         item: u16,
-        /// How many were.
+        /// The number of options or pairs in the response.
         given: usize,
-        /// How many may be.
+        /// The maximum that the item allows.
         max: u8,
     },
-    /// Not a number.
+    /// The text is not a plain decimal number, or is too long.
     #[error(
         "item {item}: a number is digits with an optional sign and decimal point, at most {NUMBER_CHARS_MAX} characters"
     )]
@@ -74,17 +75,17 @@ pub enum ResponseError {
         /// The number of the item that the response was for.
         item: u16,
     },
-    /// A text with more characters than the item takes.
+    /// The text has more characters than the item allows.
     #[error("item {item}: the text has {given} characters, at most {max} are taken; shorten it")]
     TextTooLong {
         /// The number of the item that the response was for.
         item: u16,
-        /// How many it has.
+        /// The number of characters in the text.
         given: usize,
-        /// How many it may have.
+        /// The maximum that the item allows.
         max: u16,
     },
-    /// A text with codes that no keyboard types.
+    /// The text contains a control character other than a line feed or a tab.
     #[error("item {item}: the text holds a control character (code {code}); remove it")]
     ControlCharacter {
         /// The number of the item that the response was for.
@@ -92,20 +93,20 @@ pub enum ResponseError {
         /// The character's Unicode code point.
         code: u32,
     },
-    /// More bytes than a record takes.
+    /// The response is too large for a record.
     #[error(
         "item {item}: the response has {given} bytes, at most {RESPONSE_BYTES_MAX} are taken; shorten its texts"
     )]
     TooLarge {
         /// The number of the item that the response was for.
         item: u16,
-        /// How many it has.
+        /// The response's size in bytes.
         given: usize,
     },
 }
 
 impl Response {
-    /// Checks the response against what the outline says of the item.
+    /// Validates the response against the item's outline.
     pub fn check(&self, item: &ItemOutline) -> Result<(), ResponseError> {
         let no = item.no.0;
         match (self, &item.kind) {
@@ -244,7 +245,8 @@ fn known(item: u16, option: OptionId, count: u8) -> Result<(), ResponseError> {
     }
 }
 
-/// Whether the text is a plain decimal number: `-12`, `3.5`, `.5`; no exponent, no spaces.
+/// Returns whether `text` is a plain decimal number such as `-12`, `3.5` or `.5`, without exponent or spaces, and
+/// within the length limit.
 pub fn is_number(text: &str) -> bool {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     let (whole, part) = digits.split_once('.').unwrap_or((digits, ""));

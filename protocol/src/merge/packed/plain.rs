@@ -1,5 +1,5 @@
-//! The state of nearly every item, in 22 bytes: one content, which came in time or wholly late. It packs and unpacks, and
-//! decides nothing.
+//! The 22-byte form that fits nearly every item's state: a single content, with no earlier answer to keep. This module
+//! only packs and unpacks, and has no merge rules of its own.
 
 use crate::{
     epoch::Epoch,
@@ -10,7 +10,7 @@ use crate::{
     time::Instant,
 };
 
-/// Aligned like an item's number, so that the two together take 24 bytes.
+/// An item's single answer. It has the alignment of an item number, so that the two together take 24 bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(Rust, packed(2))]
 pub(super) struct Plain {
@@ -23,26 +23,27 @@ pub(super) struct Plain {
     pub(super) late: bool,
 }
 
-/// A response, as far as two bytes hold it.
+/// A response in two bytes, or a marker that it is stored elsewhere.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Inline {
     Cleared,
     Choice(OptionId),
-    /// Bit n is option n + 1.
+    /// A bit set in which bit n means option n + 1.
     Choices(u8),
-    /// It is too long, and kept beside the item.
+    /// The response does not fit, and is stored as a [`SpilledResponse`].
     Spilled,
 }
 
 /// A response that is [`Inline::Spilled`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum SpilledResponse {
-    /// Encoded, and padded with zeros: a number, a word or an order needs no allocation of its own.
+    /// The encoded response, padded with zeros, so that a number, a word or an order needs no allocation of its own.
     Short([u8; SHORT_BYTES]),
     Long(Box<Response>),
 }
 
-/// With the variant's tag, that fills what a pointer and its tag take anyway.
+/// The capacity of [`SpilledResponse::Short`]. With the variant's tag, it fills the space that a pointer and its tag
+/// take anyway.
 const SHORT_BYTES: usize = 15;
 
 impl SpilledResponse {
@@ -66,7 +67,7 @@ impl SpilledResponse {
 }
 
 impl Plain {
-    /// The state and its response, if it is a plain one.
+    /// Packs `state`, and also returns its response. Returns `None` if the state does not fit into this form.
     pub(super) fn of(state: &ItemState) -> Option<(Self, Option<&Response>)> {
         let latest = state.latest.as_ref().filter(|_| state.left.is_empty())?;
         let [Version { content, at }] = latest.versions.as_slice() else {
@@ -89,7 +90,8 @@ impl Plain {
         (self.epoch, self.seq)
     }
 
-    /// Whether the merge keeps only the greater of the two: both are late, or both in time and of one epoch.
+    /// Returns whether merging the two answers keeps only the higher-ranked one. That is so if their ranks differ, and
+    /// both are late or both are in time and from the same epoch.
     pub(super) fn is_ordered_with(self, other: Self) -> bool {
         self.late == other.late && (self.late || self.epoch == other.epoch) && self.rank() != other.rank()
     }

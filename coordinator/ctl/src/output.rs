@@ -1,4 +1,4 @@
-//! What a person or a script sees: tables or JSON on stdout, notes, progress and failures on stderr.
+//! All output of `parikshactl`: tables or JSON on stdout, and notes, progress and failures on stderr.
 
 use std::{fmt::Write as _, io::IsTerminal, time::Duration};
 
@@ -11,13 +11,13 @@ use serde::Serialize;
 
 use super::failure::Failure;
 
-/// Work that takes longer shows that it goes on.
+/// How long work may take before a spinner appears.
 const QUIET: Duration = Duration::from_secs(2);
 const TICK: Duration = Duration::from_millis(120);
-/// Lines with errors that are shown to a person; JSON has all.
+/// The maximum number of input errors printed as text. `--json` prints all of them.
 const ERRORS_SHOWN_MAX: usize = 50;
 
-/// The two streams in the form that was asked for.
+/// Writes to stdout and stderr, as text or as JSON.
 pub(super) struct Output {
     json: bool,
 }
@@ -27,12 +27,12 @@ impl Output {
         Self { json }
     }
 
-    /// Whether JSON was asked for.
     pub(super) fn is_json(&self) -> bool {
         self.json
     }
 
-    /// Data: the value as JSON, or the table that is made of it.
+    /// Prints a command's result on stdout: `value` as JSON with `--json`, and otherwise the text that `table` makes of
+    /// it.
     pub(super) fn show<T: Serialize>(
         &self,
         value: &T,
@@ -46,26 +46,27 @@ impl Output {
         self.data(format!("{}\n", text.trim_end()).as_bytes())
     }
 
-    /// Data as it is. A reader that has gone away is no failure.
+    /// Writes raw bytes to stdout. A closed pipe is not an error.
     #[expect(clippy::unused_self, reason = "all output goes through here")]
     pub(super) fn data(&self, bytes: &[u8]) -> Result<(), Failure> {
         daemon::stdout::bytes(bytes).map_err(|error| Failure::Other(error.to_string()))
     }
 
-    /// A remark for a person.
+    /// Prints a remark on stderr, unless `--json` was given.
     pub(super) fn note(&self, text: &str) {
         if !self.json {
             say(format_args!("{text}"));
         }
     }
 
-    /// A warning on stderr. `--json` does not hide it: a script's log must show it too.
+    /// Prints a warning on stderr, even with `--json`, because a script's log must show it too.
     #[expect(clippy::unused_self, reason = "all output goes through here")]
     pub(super) fn warn(&self, text: &str) {
         say(format_args!("WARNING: {text}"));
     }
 
-    /// Asks a person; nobody who could answer means yes, as scripts expect.
+    /// Asks a yes-or-no question. Returns `true` without asking if there is no terminal or `--json` was given, as
+    /// scripts expect.
     pub(super) fn agreed(&self, question: &str) -> bool {
         if !self.can_ask() {
             return true;
@@ -74,7 +75,7 @@ impl Output {
         matches!(answer.to_lowercase().as_str(), "y" | "yes")
     }
 
-    /// The line that a person types; `None` where nobody could answer, or the input has ended.
+    /// Prompts for a line. Returns `None` without a terminal, with `--json`, or at the end of the input.
     pub(super) fn ask(&self, prompt: &str) -> Option<String> {
         if !self.can_ask() {
             return None;
@@ -89,7 +90,7 @@ impl Output {
         !self.json && std::io::stdin().is_terminal() && std::io::stderr().is_terminal()
     }
 
-    /// Lines about an input, under a heading; nothing where there are none.
+    /// Prints the first [`ERRORS_SHOWN_MAX`] of `errors` under `heading`. Prints nothing if there are none.
     pub(super) fn list(&self, heading: &str, errors: &[InputError]) {
         if !errors.is_empty() {
             self.note(heading);
@@ -107,7 +108,8 @@ impl Output {
         }
     }
 
-    /// The questions that a command left out, under a heading. None is omitted: the command has succeeded, and nobody runs it again.
+    /// Prints all questions that a command left out, under `heading`. The list is never shortened, because the command
+    /// has succeeded and nobody will run it again.
     pub(super) fn left_out(&self, heading: &str, errors: &[InputError]) {
         if !errors.is_empty() {
             self.note(heading);
@@ -127,9 +129,9 @@ impl Output {
         }
     }
 
-    /// Says why the command failed; with `--json` also as an object on stdout.
+    /// Prints why the command failed on stderr. With `--json`, it also prints an error object on stdout.
     pub(super) fn failure(&self, failure: &Failure) {
-        // Its report ends with the counts, and nothing may follow them.
+        // The conformance report must end with its counts, so print nothing after it.
         if matches!(failure, Failure::Differs(_)) {
             return;
         }
@@ -140,7 +142,7 @@ impl Output {
             _ => &[],
         };
         self.input_errors(errors);
-        // The report itself was the data already.
+        // For these failures the report has already been printed as the JSON output.
         if self.json
             && !matches!(
                 failure,
@@ -159,7 +161,7 @@ impl Output {
         }
     }
 
-    /// Runs a piece of work; after two seconds a spinner says that it goes on.
+    /// Awaits `work`, showing a spinner labelled `what` after two seconds.
     pub(super) async fn spin<T>(&self, what: &str, work: impl Future<Output = T>) -> T {
         let mut work = std::pin::pin!(work);
         tokio::select! {
@@ -173,7 +175,7 @@ impl Output {
         done
     }
 
-    /// A progress bar over a known amount; hidden where nobody looks.
+    /// Creates a progress bar, or a spinner if `length` is `None`. It is hidden with `--json` or without a terminal.
     pub(super) fn bar(&self, length: Option<u64>, what: &str) -> ProgressBar {
         if self.json || !std::io::stderr().is_terminal() {
             return ProgressBar::hidden();
@@ -189,24 +191,28 @@ impl Output {
     }
 }
 
-/// Somebody else's text on one line, so that it can neither steer the terminal nor turn the words around it.
+/// Sanitises untrusted text for one line of output, so that it can neither control the terminal nor reverse the
+/// direction of the text around it.
 pub(super) fn printable(text: &str) -> String {
     text.replace(steers, " ")
 }
 
-/// Somebody else's text of several lines. Each is marked, so that none can pass for one of ours.
+/// Sanitises untrusted text of several lines. Each line is marked with a bar, so that it cannot be mistaken for the
+/// program's own output.
 pub(super) fn quoted(text: &str) -> impl Iterator<Item = String> {
     let lines = text.lines().map(printable).filter(|line| !line.trim().is_empty());
     lines.map(|line| format!("  | {}", line.trim()))
 }
 
-/// Control characters, line separators, and the marks, overrides and isolates of direction. The joiners are part of Indian spellings.
+/// Returns whether `letter` is a control character, a line separator, or a bidirectional mark, override or isolate.
+/// Zero-width joiners are allowed, because Indian scripts need them.
 fn steers(letter: char) -> bool {
     letter.is_control()
         || matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-/// The same JSON value, fit for a terminal too: `serde_json` escapes only the control characters below the space.
+/// Escapes the characters in `json` that could control a terminal, without changing its value. `serde_json` escapes
+/// only the control characters below the space.
 fn escaped(json: String) -> String {
     let is_raw = |letter: char| letter != '\n' && steers(letter);
     if !json.contains(is_raw) {
@@ -223,7 +229,6 @@ fn escaped(json: String) -> String {
     text
 }
 
-/// A table with this header.
 pub(super) fn table(header: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
     let mut table = Table::new();
     table

@@ -1,6 +1,7 @@
-//! The commands before the exam: `exam`, `candidate`, `venue`, `paper`, `sitting` and `board`, and the older `roster` and `officer`.
+//! The commands that prepare an exam: `exam`, `candidate`, `venue`, `paper`, `sitting` and `board`, and the older
+//! `roster` and `officer`.
 //!
-//! Subcommands of `exam` that come later are in [`crate::close`] and [`crate::publish`].
+//! The subcommands of `exam` for its later stages are in [`crate::close`] and [`crate::publish`].
 
 pub(crate) mod board;
 pub(crate) mod candidates;

@@ -1,4 +1,4 @@
-//! Workbooks on the disk. Whoever names a file that ends in `.xlsx` gets one.
+//! Writes tables to files, as a workbook if the file's name ends in `.xlsx`.
 
 use std::path::Path;
 
@@ -7,13 +7,13 @@ use reqwest::Response;
 
 use crate::{client, failure::Failure, files};
 
-/// Whether somebody wants a workbook.
+/// Returns whether `path` names a workbook, by its `.xlsx` extension.
 pub(crate) fn is_wanted(path: &Path) -> bool {
     path.extension()
         .is_some_and(|ending| ending.eq_ignore_ascii_case("xlsx"))
 }
 
-/// Writes a long answer in CSV into a new workbook.
+/// Converts a CSV download into a new workbook at `path`.
 pub(crate) async fn save(response: &mut Response, layout: Layout, path: &Path) -> Result<(), Failure> {
     let mut converter = Converter::new(layout);
     while let Some(piece) = client::piece(response).await? {
@@ -22,7 +22,7 @@ pub(crate) async fn save(response: &mut Response, layout: Layout, path: &Path) -
     create(path, &converter.finish()?)
 }
 
-/// Writes a table in CSV, as a workbook if the name asks for one.
+/// Writes a CSV table to `path`, converting it to a workbook if the path ends in `.xlsx`.
 pub(crate) fn write(path: &Path, csv: &[u8]) -> Result<(), Failure> {
     if !is_wanted(path) {
         return files::NewFile::create(path)?.save(csv);
@@ -32,7 +32,7 @@ pub(crate) fn write(path: &Path, csv: &[u8]) -> Result<(), Failure> {
     create(path, &converter.finish()?)
 }
 
-/// Writes a file that is not there yet: a workbook may hold what somebody typed into it.
+/// Writes a workbook. It never overwrites a file, because an existing workbook may contain somebody's edits.
 pub(crate) fn create(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     let why_not = ", and a workbook is not written over; name another file";
     files::create_new(path, bytes, why_not)

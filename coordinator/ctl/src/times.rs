@@ -1,23 +1,23 @@
-//! Times as people type and read them: `now`, `+30m`, `11:00`, RFC 3339 in; Indian Standard Time out.
+//! Parses the times that people type (`now`, `+30m`, `11:00`, RFC 3339), and formats times in Indian Standard Time.
 
 use jiff::{SignedDuration, Timestamp, Zoned, civil::Time, tz::TimeZone};
 use protocol::india;
 
-/// A moment on the command line.
+/// A time as it is given on the command line, possibly relative to a reference time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Moment {
-    /// So long after another moment: after now for an opening, after the opening for a close.
+    /// A duration after the reference time, which is now for an opening, and the opening for a close.
     After(SignedDuration),
-    /// By this machine's clock.
+    /// The current time on this machine's clock.
     Now,
-    /// A time in India, on the day of that other moment.
+    /// A time of day in India, on the day of the reference time.
     OfDay(Time),
     /// An instant that was given with its offset.
     At(Timestamp),
 }
 
 impl Moment {
-    /// The instant in milliseconds, when relative moments count from `from_ms`.
+    /// Returns the time in milliseconds since the epoch, with `from_ms` as the reference time.
     pub(super) fn resolve_ms(self, from_ms: i64) -> i64 {
         match self {
             Self::After(wait) => from_ms.saturating_add(i64::try_from(wait.as_millis()).unwrap_or(i64::MAX)),
@@ -30,7 +30,7 @@ impl Moment {
     }
 }
 
-/// Reads `now`, `+30m`, `11:00` or an RFC 3339 time.
+/// Parses `now`, `+30m`, `11:00` or an RFC 3339 time.
 pub(super) fn moment(text: &str) -> Result<Moment, String> {
     if text == "now" {
         return Ok(Moment::Now);
@@ -48,7 +48,7 @@ pub(super) fn moment(text: &str) -> Result<Moment, String> {
     })
 }
 
-/// Reads a duration such as `60m` or `1h30m`, as milliseconds.
+/// Parses a duration such as `60m` or `1h30m` into milliseconds, which must not be zero.
 pub(super) fn duration_ms(text: &str) -> Result<u32, String> {
     let wait = duration(text)?;
     match u32::try_from(wait.as_millis()) {
@@ -59,7 +59,7 @@ pub(super) fn duration_ms(text: &str) -> Result<u32, String> {
     }
 }
 
-/// Reads a duration as whole seconds.
+/// Parses a duration into whole seconds.
 pub(super) fn seconds(text: &str) -> Result<u32, String> {
     Ok(u32::try_from(duration(text)?.as_secs()).unwrap_or(u32::MAX))
 }
@@ -76,17 +76,17 @@ fn duration(text: &str) -> Result<SignedDuration, String> {
         .ok_or_else(|| format!("`{text}` is not a duration; write for example 45s, 30m, 2h or 1h30m"))
 }
 
-/// A duration for a person, in whole seconds: `1h 30m`.
+/// Formats a duration in whole seconds, such as `1h 30m`.
 pub(super) fn length(ms: i64) -> String {
     format!("{:#}", SignedDuration::from_secs(ms / 1000))
 }
 
-/// An instant for a person, in Indian Standard Time.
+/// Formats a time with its date, in Indian Standard Time.
 pub(super) fn shown(ms: i64) -> String {
     formatted(ms, "%d %b %Y %H:%M:%S IST")
 }
 
-/// The same without its day.
+/// Formats a time of day, in Indian Standard Time.
 pub(super) fn clock(ms: i64) -> String {
     formatted(ms, "%H:%M:%S")
 }
@@ -109,7 +109,7 @@ pub(super) fn now_ms() -> i64 {
     daemon::SystemClock.wall_ms()
 }
 
-/// The day in India, as `2027-01-31`.
+/// Returns today's date in India, such as `2027-01-31`.
 pub(super) fn today() -> String {
     formatted(now_ms(), "%Y-%m-%d")
 }

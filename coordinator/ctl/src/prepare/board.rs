@@ -93,7 +93,8 @@ pub(crate) async fn warn(warnings: &[String], client: &Client, output: &Output) 
     }
 }
 
-/// Names the details that the board has not entered. A centre of 0.5.0 cannot say, which is no reason to fail.
+/// Returns a description of the details that the board has not entered, if any. Errors are ignored, because a centre of
+/// 0.5.0 does not have this operation.
 pub(crate) async fn missing(client: &Client) -> Option<String> {
     client.call(GetBoard {}).await.ok()?.missing()
 }

@@ -1,4 +1,4 @@
-//! `parikshactl candidate`: one person at a time.
+//! `parikshactl candidate` finds, shows, exports, corrects and removes individual candidates.
 
 use std::path::{Path, PathBuf};
 
@@ -228,7 +228,7 @@ fn describe(record: &CandidateRecord) -> String {
     parts.join("\n\n")
 }
 
-/// The roster's entry, and each registration.
+/// Formats the candidate's roster entry, debarments and registrations.
 fn registration(record: &CandidateRecord) -> String {
     let row = &record.candidate;
     let mut parts = vec![if record.in_roster {
@@ -361,7 +361,7 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
     }));
     if let Some(deadline) = exam.deadline {
         fields.push(("time ends", times::shown(deadline)));
-        // A centre before 0.5.0 gives only the sum.
+        // A centre before 0.5.0 reports only the total of extra time.
         let sum = (exam.time.is_none() && exam.more_time_ms > 0).then_some(exam.more_time_ms as i64);
         fields.extend(sum.map(|ms| ("more time", times::length(ms))));
         fields.push(("answered", exam.answered.to_string()));
@@ -403,7 +403,8 @@ fn handed_in_by(by: SubmittedBy) -> &'static str {
     }
 }
 
-/// Leaves empty fields out. A node's note cannot steer the terminal.
+/// Formats labelled fields under `heading`, omitting empty ones. Control characters are replaced, so that a note from a
+/// node cannot control the terminal.
 fn section(heading: String, fields: impl IntoIterator<Item = (&'static str, String)>) -> String {
     let filled = fields.into_iter().filter(|(_, value)| !value.is_empty());
     let lines =

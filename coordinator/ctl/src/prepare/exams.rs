@@ -95,7 +95,7 @@ async fn show(exam: String, client: &Client, output: &Output) -> Result<(), Fail
         .spin("counting", client.call(GetExam { exam: exam.clone() }))
         .await?;
     let mut blockers = Vec::new();
-    // Some roles may read an exam but not its result, so a refusal only leaves the blockers out.
+    // Some roles may read an exam but not its result, so on a refusal just omit the blockers.
     if detail.exam.step == ExamStep::Closed
         && !output.is_json()
         && let Ok(progress) = output
@@ -161,7 +161,7 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
         venues_file: options.venues_file.take(),
     }
     .names()?;
-    // Short enough to be read out, and to survive a program that takes JSON numbers for floats.
+    // Use only 32 bits, so that the seed can be read aloud, and survives programs that parse JSON numbers as floats.
     let seed = options.seed.unwrap_or_else(|| rand::random::<u32>().into());
     if options.seed.is_none() {
         output.note(&format!("the seed is {seed}"));
@@ -204,7 +204,8 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
     Ok(())
 }
 
-/// One exam takes the route that a centre of 0.5.0 has too.
+/// Draws the seats, or previews the draw. A single exam without `--venue` uses the older operation, which a centre of
+/// 0.5.0 also has.
 async fn draw(options: &AllotOptions, seed: u64, client: &Client) -> Result<Vec<Allotment>, Failure> {
     let spare_percent = options.spare;
     let ([name], []) = (options.names.as_slice(), options.venue.as_slice()) else {
@@ -301,7 +302,7 @@ async fn export(options: ExportOptions, client: &Client, output: &Output) -> Res
     })
 }
 
-/// Saves a list that comes as CSV, as a workbook if the path names one.
+/// Downloads a CSV list to `path`, converting it to a workbook if the path ends in `.xlsx`.
 pub(crate) async fn download(
     request: impl ops_api::Operation,
     path: &Path,
@@ -324,7 +325,8 @@ pub(crate) async fn download(
     file.finish()
 }
 
-/// A list may be written over, but access codes are in no other place.
+/// Returns whether `path` is a CSV file of access codes. It must not be overwritten, because the codes exist nowhere
+/// else.
 fn is_codes_file(path: &Path) -> bool {
     let header = path
         .is_file()

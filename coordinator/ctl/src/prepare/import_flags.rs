@@ -1,4 +1,4 @@
-//! Flags that all commands share which read a paper or a roster.
+//! The flags shared by all commands that read a paper or a roster.
 
 use std::io::Read;
 
@@ -68,12 +68,13 @@ impl PaperFlags {
         self.decisions.clone().unwrap_or_default()
     }
 
-    /// The API's parameter `columns`.
+    /// Returns the API's parameter `columns`, or `None` if no column is mapped.
     pub(crate) fn columns(&self) -> Option<String> {
         Some(self.mapping().to_string()).filter(|text| !text.is_empty())
     }
 
-    /// The API's parameter `key_from_emphasis`, which earlier coordinators do not know.
+    /// Returns the API's parameter `key_from_emphasis`. It is `None` rather than `false`, because earlier coordinators
+    /// do not know it.
     pub(crate) fn key_from_emphasis(&self) -> Option<bool> {
         self.key_from_emphasis.then_some(true)
     }

@@ -1,4 +1,5 @@
-//! Words what the main server has found about people across exams, and offers to include their other exams in an act.
+//! Formats the centre's findings about people who appear in several exams or twice, and offers to include their other
+//! exams in an act.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,8 @@ use protocol::wording::{and_more, first_few};
 
 use crate::output::{Output, printable};
 
-/// A state's list has hundreds of people who applied twice, which would push everything else off the screen.
+/// The maximum number of people listed. A state-wide list has hundreds who applied twice, which would push everything
+/// else off the screen.
 const SHOWN_MAX: usize = 20;
 
 pub(crate) fn to_check(found: &PeopleToCheck) -> Vec<String> {
@@ -29,7 +31,8 @@ pub(crate) fn to_check(found: &PeopleToCheck) -> Vec<String> {
     sanctioned.chain(shortened(twice)).collect()
 }
 
-/// Warns of an import's matches. None with a sanction is left out.
+/// Warns about imported applicants who match a sanctioned person or seem to have applied twice. Matches with a sanction
+/// are always listed in full.
 pub(crate) fn warn_of_applicants(summary: &Summary, output: &Output) {
     for line in &summary.sanctioned {
         output.warn(&printable(line));
@@ -83,7 +86,8 @@ pub(crate) fn other_exams(all: &[OtherExam]) -> String {
     lines.join("\n")
 }
 
-/// Asks a person about each exam that is not included. A script includes only those that it names.
+/// Asks at the terminal whether to add each of the candidates' other exams to `also`. A script is not asked, so it
+/// includes only the exams that it names.
 pub(crate) fn offer(all: &[OtherExam], also: &mut BTreeSet<String>, output: &Output) {
     let offered = || all.iter().filter(|other| !other.candidates.is_empty());
     for name in also

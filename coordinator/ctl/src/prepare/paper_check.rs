@@ -1,5 +1,6 @@
-//! `parikshactl paper check`: what a file or a folder of questions is worth, before anything is imported. Asks nobody and
-//! changes nothing. Its reports name every question's faults; whether a paper can be made is left to the import ([`importable`]).
+//! `parikshactl paper check` reports the quality of a file or folder of questions, before anything is imported. It
+//! works offline and changes nothing. Its reports list every question's faults, but the importer decides whether a
+//! paper can be made ([`importable`]).
 
 mod importable;
 
@@ -32,7 +33,7 @@ use crate::{
     },
 };
 
-/// Reasons that a person sees of one file; `--json` has all.
+/// The maximum number of problems printed for one file. `--json` prints all of them.
 const REASONS_SHOWN_MAX: usize = 50;
 
 pub(crate) fn run(paths: &[PathBuf], flags: &PaperFlags, output: &Output) -> Result<(), Failure> {
@@ -61,7 +62,7 @@ fn checked(path: &Path, flags: &PaperFlags, output: &Output) -> Result<Checked, 
         bar.inc(1);
     }
     bar.finish_and_clear();
-    // A document may have its key or its translations in the files beside it.
+    // A document's key or translations may be in the files beside it, so check such a folder as one paper.
     let is_typed = |format: Format| format.is_document() || format == Format::Aiken;
     if path.is_dir()
         && files.iter().filter_map(|file| file.report.format).any(is_typed)
@@ -75,7 +76,8 @@ fn checked(path: &Path, flags: &PaperFlags, output: &Output) -> Result<Checked, 
     Ok(Checked::of(files))
 }
 
-/// Checks the packed files of one paper, which may make sense only together. They are listed below `path`.
+/// Checks the packed files of one paper together, because they may be incomplete on their own. The report lists them
+/// below `path`.
 fn together(path: &Path, input: &Input, flags: &PaperFlags) -> Result<Checked, Failure> {
     let siblings = Siblings {
         read: &|_| None,
@@ -104,7 +106,7 @@ fn together(path: &Path, input: &Input, flags: &PaperFlags) -> Result<Checked, F
     Ok(Checked::of(files))
 }
 
-/// Opens nothing that is no ordinary file.
+/// Checks one entry of a folder. Anything but a regular file is reported as skipped, and never opened.
 fn check(entry: Entry, flags: &PaperFlags) -> Result<Vec<CheckedFile>, Failure> {
     let path = entry.path;
     if let Some(why) = entry.skip_reason {
@@ -131,7 +133,7 @@ fn check(entry: Entry, flags: &PaperFlags) -> Result<Vec<CheckedFile>, Failure> 
         .map_err(|error| Failure::file(&path, &error))
 }
 
-/// A file that a text names. As in the walk, links are not followed.
+/// Reads a file in `folder` that a question refers to. Symbolic links are not followed, as in the folder walk.
 fn beside(folder: &Path, name: &str) -> Option<Vec<u8>> {
     let path = folder.join(name);
     let is_file = std::fs::symlink_metadata(&path).is_ok_and(|held| held.is_file());
@@ -179,7 +181,7 @@ fn outcome(outcome: Outcome) -> &'static str {
     }
 }
 
-/// Why a file is not good, or not all of it can be delivered.
+/// Lists a file's errors, findings and undeliverable questions. Returns `None` if there is nothing to list.
 fn reasons(file: &CheckedFile) -> Option<String> {
     let report = &file.report;
     let ending = file.path.extension().unwrap_or_default();

@@ -1,5 +1,6 @@
-//! `parikshactl paper conformance`: runs published cases of QTI (a folder with an `item.xml` and a `cases.json` each) through
-//! the reader and evaluator that score papers, and says where the outcomes differ. Asks nobody and changes nothing.
+//! `parikshactl paper conformance` runs published QTI test cases through the reader and evaluator that score papers,
+//! and reports where the outcomes differ. The cases are in folders that each have an `item.xml` and a `cases.json`. It
+//! works offline and changes nothing.
 
 use std::{
     fs::File,
@@ -15,12 +16,12 @@ use serde::Serialize;
 
 use crate::{failure::Failure, output::Output};
 
-/// Folders within each other.
+/// The maximum depth of folders searched.
 const DEPTH_MAX: usize = 5;
-/// Folders looked into.
+/// The maximum number of folders searched.
 const FOLDERS_MAX: usize = 10_000;
 
-/// What came of all cases.
+/// The results of all cases.
 #[derive(Debug, Default, Serialize)]
 struct Report {
     passed: usize,
@@ -29,11 +30,11 @@ struct Report {
     folders: Vec<Folder>,
 }
 
-/// What came of one folder's cases.
+/// The results of one folder's cases.
 #[derive(Debug, Serialize)]
 struct Folder {
     path: PathBuf,
-    /// Why its cases could not be read; then it counts as one failed case.
+    /// Why the folder's cases could not be read. Such a folder counts as one failed case.
     error: Option<String>,
     cases: Vec<CaseResult>,
 }
@@ -76,7 +77,7 @@ fn cases(path: PathBuf) -> Result<Folder, Failure> {
     Ok(Folder { path, error, cases })
 }
 
-/// One byte more than is taken shows that the file is too large, whatever its size.
+/// Reads at most `max + 1` bytes of a file, which is enough to tell that it is too large.
 fn read(path: &Path, max: usize) -> Result<Vec<u8>, Failure> {
     let mut bytes = Vec::new();
     File::open(path)
@@ -85,7 +86,7 @@ fn read(path: &Path, max: usize) -> Result<Vec<u8>, Failure> {
     Ok(bytes)
 }
 
-/// The folders with cases, by name; links are not followed.
+/// Returns the folders that contain cases, sorted by path. Symbolic links are not followed.
 fn folders(path: &Path) -> Result<Vec<PathBuf>, Failure> {
     let mut found = Vec::new();
     let mut waiting = vec![(path.to_owned(), 0)];
@@ -122,7 +123,7 @@ fn inner(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(inner)
 }
 
-/// The cases that differ, then those that were expected to, then the counts.
+/// Formats the report: the failed cases, then those skipped as expected failures, then the counts.
 fn text(report: &Report) -> String {
     let mut lines = Vec::new();
     let of = |verdict| {

@@ -1,5 +1,5 @@
-//! `parikshactl paper preview`: a file of questions as candidates will see it, in a browser on this machine, in each of its
-//! languages, with what each answer would be saved as. Asks no centre; the page that it serves holds no key.
+//! `parikshactl paper preview` shows a file of questions in a local browser as candidates will see it, in each of its
+//! languages, with the value that each answer would be saved as. It works offline, and the page contains no answer key.
 
 mod questions;
 mod server;
@@ -18,16 +18,15 @@ use self::{questions::Questions, server::Server};
 use super::import_flags::PaperFlags;
 use crate::{failure::Failure, output::Output};
 
-/// What is printed before the page can be started.
+/// The result that is printed once the server is listening.
 #[derive(Debug, Serialize)]
 struct Started {
-    /// Where the page is.
+    /// The page's URL.
     address: String,
-    /// How many questions it shows.
+    /// The number of questions shown.
     items: usize,
-    /// In which languages.
     languages: Vec<String>,
-    /// What could not be taken from the file.
+    /// The errors of the questions that cannot be shown.
     refused: Vec<InputError>,
 }
 
@@ -64,7 +63,7 @@ async fn preview(questions: Questions, page: PageFiles, output: &Output) -> Resu
     })?;
     server
         .run(async {
-            // Where the signal cannot be had, the process is ended by it.
+            // If the handler cannot be installed, wait for ever: Ctrl-C then kills the process by default.
             if tokio::signal::ctrl_c().await.is_err() {
                 std::future::pending::<()>().await;
             }

@@ -29,7 +29,7 @@ use crate::{
     output::{Output, table},
 };
 
-/// What asks no centre; `None` for everything else.
+/// Runs a `paper` command that needs no centre. Returns `None` for any other.
 pub(crate) fn run_offline(command: &PaperCommand, output: &Output) -> Option<Result<(), Failure>> {
     match command {
         PaperCommand::Template { format, out } => Some(template::run(*format, out.as_deref(), output)),
@@ -130,7 +130,7 @@ pub(crate) async fn run(command: PaperCommand, client: &Client, output: &Output)
             )
             .await
         }
-        // Answered before, or before a client is made.
+        // These are handled above, or by `run_offline`.
         PaperCommand::Check { .. }
         | PaperCommand::Collect { .. }
         | PaperCommand::Conformance { .. }

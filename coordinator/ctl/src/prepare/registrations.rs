@@ -1,5 +1,5 @@
-//! `parikshactl candidate import|cards`, and the older `parikshactl roster`. Files are read and access codes are made here, and the
-//! centre gets them in chunks.
+//! `parikshactl candidate import|cards`, and the older `parikshactl roster`. Files are parsed and access codes are
+//! generated locally, and the rows are sent to the centre in chunks.
 
 mod applicants;
 mod arguments;
@@ -37,33 +37,33 @@ use self::{applicants::List, arguments::Import, past::Stage};
 use super::{import_flags::ColumnFlags, sittings};
 use crate::{client::Client, failure::Failure, files, output::Output, table_file, times};
 
-/// Changes that a person is shown; `--json` has all.
+/// The maximum number of changes printed as text. `--json` prints all of them.
 const CHANGES_SHOWN_MAX: usize = 50;
 
-/// Follows "PATH exists".
+/// The rest of the error message "PATH exists" for a codes file.
 const CODES_KEPT: &str = "; it may hold codes that are in use, so it is not overwritten: name another file";
 
-/// What the command did.
+/// The result of a roster's import, as `--json` prints it.
 #[derive(serde::Serialize)]
 struct ImportReport {
     imported: u64,
     codes_made: usize,
-    /// Candidates of the file whose code was made before: it is in the file of that import.
+    /// The number of candidates who keep an existing code, which is in the codes file of an earlier import.
     codes_kept: usize,
     codes_file: Option<PathBuf>,
     skipped: Vec<InputError>,
     #[serde(flatten)]
     difference: Difference,
     concerned: Vec<Concerned>,
-    /// Past sittings of renamed candidates, without those that were corrected.
+    /// The past sittings of renamed candidates, except those whose results were corrected.
     past: Vec<PastSitting>,
     corrected_results: BTreeMap<SittingId, NamesCorrected>,
-    /// That of the first row, which a correction gives to the candidate's exams too.
+    /// The first row's access code. `candidate correct` sets it in the candidate's exams too.
     #[serde(skip)]
     first_code: Option<String>,
 }
 
-/// What an import would do.
+/// The result of a roster's preview, as `--json` prints it.
 #[derive(serde::Serialize)]
 struct PreviewReport {
     #[serde(flatten)]
@@ -72,11 +72,11 @@ struct PreviewReport {
     past: Vec<PastSitting>,
 }
 
-/// What the command line asked for.
+/// The options of a roster's import.
 struct ImportOptions {
-    /// What a person is told if the roster has errors.
+    /// The error message for a roster with errors.
     refusal: String,
-    /// What finishes an import that broke off, after importing the codes file.
+    /// What to import again after the codes file to finish an interrupted import, for use in a message.
     repeat: String,
     partial: bool,
     codes: Option<PathBuf>,
@@ -220,7 +220,7 @@ fn show(done: &ImportReport, output: &Output) -> Result<(), Failure> {
     })
 }
 
-/// What an import of the file would change. Changes nothing.
+/// Shows what importing the file would change, without changing anything.
 async fn preview(
     file: &Path,
     columns: &ColumnFlags,
@@ -367,10 +367,11 @@ async fn import(
     } else {
         roster_file::name_corrections(&rows, &known.candidates)
     };
-    // Before the roster: if the import breaks off, that must still have the former names when it is repeated.
+    // Correct the results first. If the import is interrupted, the retry needs the roster to still have the former
+    // names.
     let corrected = past::correct(&options.correct_results, &renamed, client).await;
     if let (Err(_), Some(path)) = (&corrected, &codes_file) {
-        // Nobody has these codes, and the file would be in the way of the next try.
+        // Delete the codes file, because none of its codes is in use and it would block the retry.
         let _ = std::fs::remove_file(path);
     }
     let corrected_results = corrected?;
@@ -402,7 +403,7 @@ async fn import(
     })
 }
 
-/// Gives a code to everybody who needs one; returns the numbers of those who got one.
+/// Generates a code for each candidate who needs one, and returns their numbers.
 fn make_codes(
     rows: &mut [RosterRow],
     options: &ImportOptions,
@@ -431,7 +432,7 @@ fn write_codes_file(
     files::create_new(path, &csv()?, CODES_KEPT)
 }
 
-/// Sends rows in chunks; says how many were imported, and whose exams that concerns.
+/// Sends rows in chunks, and returns the merged results: how many were imported, and whose exams that affects.
 async fn send<O: Operation<Output = RosterTaken>>(
     request: impl Fn(RosterChunk) -> O,
     rows: &[&RosterRow],

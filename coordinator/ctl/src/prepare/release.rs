@@ -1,4 +1,5 @@
-//! `parikshactl paper release|schedule|unschedule|withdraw|deal|fetch-share|holders|shares` and `parikshactl officer`: what two officers decide.
+//! `parikshactl paper release|schedule|unschedule|withdraw|deal|fetch-share|holders|shares` and `parikshactl officer`:
+//! the commands for releasing papers, and for the officers who approve that.
 
 pub(crate) mod share_files;
 
@@ -175,7 +176,7 @@ pub(crate) enum OfficerCommand {
 }
 
 impl OfficerToken {
-    /// A client that shows the officer's token too.
+    /// Returns a copy of `client` that also sends the officer's token, if one was given.
     pub(crate) fn on(&self, client: &Client) -> Result<Client, Failure> {
         Ok(match self.read()? {
             Some(token) => client.clone().with_officer(&token),
@@ -183,7 +184,7 @@ impl OfficerToken {
         })
     }
 
-    /// The secret in the file, if one was named.
+    /// Reads the token from its file. Returns `None` if no file was given.
     pub(crate) fn read(&self) -> Result<Option<String>, Failure> {
         let what = "an officer's token: one line, as `parikshactl officer secret FILE` writes it";
         self.officer_token
@@ -193,7 +194,7 @@ impl OfficerToken {
     }
 }
 
-/// Warns of repeated questions before an approval that can let a paper leave the centre.
+/// Warns about repeated questions and asks for confirmation, before an approval that can let a paper leave the centre.
 async fn confirm_repeats(command: &ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     let (ReleaseCommand::Release {
         paper,
@@ -212,7 +213,7 @@ async fn confirm_repeats(command: &ReleaseCommand, client: &Client, output: &Out
     };
     match client.call(GetRepeats { paper: paper.clone() }).await {
         Ok(Some(repeated)) => output.warn(&repeated.to_string()),
-        // An older centre lacks the route. Any other refusal comes again from the approval itself.
+        // An older centre lacks this operation. Any other refusal will be repeated by the approval itself.
         Ok(None) | Err(Failure::Refused(_)) => return Ok(()),
         Err(failure) => return Err(failure),
     }
@@ -278,7 +279,8 @@ pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
     }
 }
 
-/// Approves an act. With a consequence in `dry_run`, it only says what the approval would do.
+/// Approves an act and prints the outcome. If `dry_run` is `Some`, it only checks the act, and prints that text as its
+/// consequence.
 pub(crate) async fn decide(
     request: impl Operation<Output = Decided>,
     dry_run: Option<&str>,
@@ -354,7 +356,8 @@ async fn schedule(paper: String, at: i64, client: &Client, output: &Output) -> R
             ..decided.clone()
         })
     })?;
-    // Two officers who both type `+30m` name different instants. The request stands even if the list cannot be had.
+    // Two officers who both type `+30m` request different instants, so point out any competing request. A failure to
+    // list them does not affect this request.
     for other in client.call(ListRequests {}).await.unwrap_or_default() {
         if let Some(theirs) = other
             .release_at
@@ -377,7 +380,7 @@ pub(crate) async fn officers(
     output: &Output,
 ) -> Result<(), Failure> {
     match command {
-        // Answered before a client is made.
+        // This is handled by `run_offline`.
         OfficerCommand::Secret { .. } => Ok(()),
         OfficerCommand::Add {
             name,
@@ -388,7 +391,7 @@ pub(crate) async fn officers(
             let answer = officer.on(client)?.call(AppointOfficer { body }).await?;
             explain_new_officer(client, output).await;
             if answer.1.token.is_some() {
-                // Not on stdout, so that `> FILE` makes a token's file.
+                // Keep the summary off stdout, so that `> FILE` captures only the token.
                 output.note(&summary(&answer.0));
                 output.note(
                     "the token is shown once: write it to a file that only this officer can read. Whoever sees it can act as \
@@ -421,7 +424,7 @@ pub(crate) async fn officers(
     }
 }
 
-/// Says what follows from an officer who was just added. An older main server, or a failed call, only means that nothing is said.
+/// Warns about the consequences of adding an officer. If the centre is too old or a call fails, it prints nothing.
 pub(crate) async fn explain_new_officer(client: &Client, output: &Output) {
     if client
         .call(ops_api::machines::one_pc::GetInstallation {})
@@ -440,7 +443,7 @@ pub(crate) async fn explain_new_officer(client: &Client, output: &Output) {
     }
 }
 
-/// Whether the act is done, or how a second officer approves it.
+/// Describes the outcome of an approval: that the act is done, or how a second officer can approve it.
 pub(crate) fn summary(decided: &Decided) -> String {
     let all = [decided].into_iter().chain(&decided.also);
     all.map(summary_of_one).collect::<Vec<_>>().join("\n")

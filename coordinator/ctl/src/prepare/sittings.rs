@@ -1,4 +1,4 @@
-//! `parikshactl sitting`: plan, list, show, change, and take back what a restored centre lacks.
+//! `parikshactl sitting` plans, lists, shows and changes sittings, and recovers those that a restored centre has lost.
 
 mod change;
 mod resit;
@@ -216,7 +216,7 @@ async fn create(plan: Plan, client: &Client, output: &Output) -> Result<(), Fail
 
 async fn replan(plan: NewPlan, client: &Client, output: &Output) -> Result<(), Failure> {
     let rows = client.call(ListSittings { recent: false }).await?;
-    // The centre refuses a number that it does not have.
+    // The default of 0 is harmless, because the centre refuses an unknown sitting.
     let planned_opens = rows
         .iter()
         .find(|row| row.id == plan.sitting.0)
@@ -260,7 +260,7 @@ fn warn(PlannedSitting { sitting, warnings }: &PlannedSitting, output: &Output) 
     }
 }
 
-/// What to say of a sitting that no candidate may sit.
+/// Returns the note for a sitting that has no candidates yet.
 fn nobody(row: &SittingRow) -> String {
     if let Some(exam) = &row.exam {
         return format!(

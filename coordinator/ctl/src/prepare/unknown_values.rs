@@ -1,4 +1,5 @@
-//! A file's unknown values on the command line: asked at a terminal, and otherwise listed with the flags that answer them.
+//! Resolves an imported file's unknown values. At a terminal the user is asked what they mean. Otherwise they are
+//! listed with the `--means` flags that would resolve them.
 
 use std::path::Path;
 
@@ -21,7 +22,7 @@ impl From<InvalidOptions> for Failure {
     }
 }
 
-/// Asks the first of these questions. Where nobody answers, it fails with all of them.
+/// Asks the first of `questions` at the terminal. If nobody can answer, it fails with a list of all of them.
 pub(crate) fn ask(questions: &[Question], file: &Path, output: &Output) -> Result<Answer, Failure> {
     while let Some(question) = questions.first() {
         let default = question
@@ -87,7 +88,7 @@ fn choices(question: &Question) -> String {
     format!("{}, or {NONE}", question.choices.join(", "))
 }
 
-/// A flag with its value in quotes, so that a shell passes it on unchanged.
+/// Formats a flag with its value quoted, so that a shell passes the value on unchanged.
 pub(crate) fn flag(name: &str, value: &str) -> String {
     if value.contains(['"', '$', '`', '\\', '!']) {
         format!("{name} '{}'", value.replace('\'', r"'\''"))
@@ -96,7 +97,7 @@ pub(crate) fn flag(name: &str, value: &str) -> String {
     }
 }
 
-/// A question with the flag that answers it.
+/// Turns a question into an error that suggests the `--means` flag which answers it.
 pub(crate) fn advice(question: &Question) -> InputError {
     let answer = question
         .answer(question.suggestion.as_deref().unwrap_or("MEANING"))

@@ -1,4 +1,5 @@
-//! `parikshactl notice`: the board's words to everybody on the portals. A notice to those who sit an exam is a change of their sitting.
+//! `parikshactl notice` manages the board's public notices on the portals. A notice to candidates during an exam is a
+//! change of their sitting instead (`sitting notice`).
 
 use clap::Subcommand;
 use ops_api::publish::portal::{ListNotices, NewNotice, PortalNoticeRow, PostNotice, RemoveNotice};
@@ -50,7 +51,7 @@ impl From<Texts> for NewNotice {
     }
 }
 
-/// Every command ends with the list, which has the ids.
+/// Runs a subcommand, and then prints the list of notices with their ids.
 pub(crate) async fn run(command: NoticeCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         NoticeCommand::Post(texts) => {

@@ -1,4 +1,5 @@
-//! `parikshactl objection`: reading and answering what candidates object to, and the one key correction that follows.
+//! `parikshactl objection` shows and answers candidates' objections, and makes a single key correction from the
+//! accepted ones.
 
 mod arguments;
 #[cfg(test)]
@@ -34,7 +35,7 @@ struct QuestionPage {
     page: ObjectionPage,
 }
 
-/// A file of evidence as `--json` prints it.
+/// The result of saving an evidence file, as `--json` prints it.
 #[derive(Debug, Serialize)]
 struct Saved {
     file: String,

@@ -1,4 +1,5 @@
-//! `parikshactl portal`: which portals there are, whether they have their files, and when they show a publication.
+//! `parikshactl portal` adds and removes portals, checks that they have their files, and schedules publications on
+//! them.
 
 mod arguments;
 pub(crate) mod stick;
@@ -70,7 +71,7 @@ async fn status(wait: Option<Duration>, client: &Client, output: &Output) -> Res
     let look = async {
         loop {
             let rows = client.call(ListPortals {}).await?;
-            // A problem does not end the wait: a portal that does not answer may be starting.
+            // Keep waiting despite a problem, because a portal that does not answer may be starting.
             if !rows.iter().any(is_behind) || wait.is_none_or(|wait| began.elapsed() >= wait) {
                 return Ok::<_, Failure>(rows);
             }
@@ -99,7 +100,7 @@ fn verdict(rows: &[PortalRow], waited: Option<Duration>) -> Result<(), Failure> 
     Err(Failure::Portals(why))
 }
 
-/// One line of an exam's schedule.
+/// Fetches the schedule's row for one of an exam's publications.
 pub(crate) async fn scheduled(
     exam: &str,
     number: u32,
@@ -157,7 +158,8 @@ async fn schedule(
     Ok(())
 }
 
-/// The closing time counts from when the publication goes live, as a sitting's close counts from its opening.
+/// Resolves the times in `options`. The deadline for objections counts from when the publication goes live, just as a
+/// sitting's close counts from its opening.
 fn timing(options: &ScheduleOptions, held_live_at: Option<i64>, now: i64) -> NewTiming {
     let live_at = options.at.map(|at| at.resolve_ms(now));
     let from = live_at.or(held_live_at).map_or(now, |at| at.max(now));

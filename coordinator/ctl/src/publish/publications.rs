@@ -29,7 +29,7 @@ use crate::{
 };
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// How long a coordinator may take to list a publication that the leader has made.
+/// How long to wait for a coordinator to apply a publication that the leader has just made.
 const LAG_MAX: Duration = Duration::from_secs(30);
 
 /// An approval as `--json` prints it.
@@ -37,9 +37,9 @@ const LAG_MAX: Duration = Duration::from_secs(30);
 struct PublicationApproval<'a> {
     #[serde(flatten)]
     decided: Decided,
-    /// What the officer agreed to.
+    /// The preview that the officer agreed to.
     preview: &'a PublicationPreview,
-    /// Null while a second officer is awaited.
+    /// The new publication. `None` while a second officer's approval is pending.
     publication: Option<PublicationRow>,
     /// Where the auditor's set was written.
     folder: Option<&'a Path>,
@@ -84,7 +84,8 @@ async fn publish(options: &PublishOptions, client: &Client, output: &Output) -> 
     finish(exam, (decided, &preview), out, client, output).await
 }
 
-/// After the second approval, writes the folder if one is named. Prints the root and what comes next.
+/// Prints the outcome of an approval. After the second approval, it also writes the auditor's set to `out` if that is
+/// given, and prints the root and the next steps.
 pub(crate) async fn finish(
     exam: &str,
     (decided, preview): (Decided, &PublicationPreview),
@@ -184,7 +185,7 @@ async fn list(options: &ListOptions, client: &Client, output: &Output) -> Result
     output.show(row, view::publication)
 }
 
-/// `exam take-back` with an auditor's set.
+/// Runs `exam take-back` for a publication: sends the auditor's set at `path` to a restored centre.
 pub(crate) async fn take_back(
     exam: &str,
     path: &Path,

@@ -1,4 +1,4 @@
-//! Closings, exceptions and their previews as text.
+//! Formats closings, exceptions and their previews as text.
 
 use ops_api::{
     NamedCandidates,

@@ -1,4 +1,4 @@
-//! Warnings about scores, on stderr whatever form the output has, each with the command that helps.
+//! Warnings about stored scores, each with the command that resolves it. They go to stderr, with or without `--json`.
 
 use std::collections::BTreeSet;
 
@@ -8,10 +8,11 @@ use protocol::ids::SittingId;
 use super::sets;
 use crate::{client::Client, output::Output};
 
-/// The policy under which late answers count, as the API names it.
+/// The API's name for the policy under which late answers count.
 pub(super) const COUNT_LATE: &str = "count-late";
 
-/// Warns about the set that a command has just read: that of this key version, or the current one. Gives its policy.
+/// Fetches and prints the warnings for the set of scores that a command has just read: the set of `key_version`, or
+/// else the current set. Returns that set's policy, if the set is found.
 pub(super) async fn fetch(
     sitting: SittingId,
     key_version: Option<u16>,
@@ -29,12 +30,12 @@ pub(super) async fn fetch(
     Some(set.policy.clone())
 }
 
-/// Says of each exam that has one of these sittings that stored scores are not its result.
+/// Warns, for each exam that one of `sittings` belongs to, that stored scores are not the exam's result.
 pub(super) async fn of_exams(sittings: &[SittingId], client: &Client, output: &Output) {
     if sittings.is_empty() {
         return;
     }
-    // If the centre cannot be asked, the command itself fails next.
+    // Ignore a failure: if the centre is unreachable, the command itself fails next.
     let all = client
         .call(ListSittings { recent: false })
         .await
@@ -50,10 +51,10 @@ pub(super) async fn of_exams(sittings: &[SittingId], client: &Client, output: &O
     }
 }
 
-/// These sittings with their reserves and resits that have scores, because a merit list takes those in.
+/// Returns `sittings` plus their scored reserves and resits, because a merit list includes those.
 pub(super) async fn with_related(mut sittings: Vec<SittingId>, client: &Client) -> Vec<SittingId> {
     let all = client.call(ListSittings { recent: false }).await;
-    // In the order of their numbers, so the reserve of a resit is found too.
+    // The rows are in order of their numbers, so the reserve of a resit is found too.
     for row in all.unwrap_or_default() {
         let id = SittingId(row.id);
         let is_related = row
@@ -70,7 +71,8 @@ pub(super) async fn with_related(mut sittings: Vec<SittingId>, client: &Client) 
     sittings
 }
 
-/// Warns about each sitting of a merit list, and if late answers count in only some of them.
+/// Prints the warnings for each sitting of a merit list, and another if late answers count in only some of the
+/// sittings.
 pub(super) async fn fetch_all(sittings: &[SittingId], client: &Client, output: &Output) {
     let mut counting_late = Vec::new();
     for sitting in sittings {
@@ -86,7 +88,8 @@ pub(super) async fn fetch_all(sittings: &[SittingId], client: &Client, output: &
     }
 }
 
-/// What a merit list's header of warnings says about its slots. No set of scores has these warnings.
+/// Turns the warnings header of a merit list's response into sentences. These warnings concern the comparison of
+/// sittings, so no single set of scores has them.
 pub(super) fn of_slots(header: &str) -> Vec<String> {
     let slots = |kind: WarningKind| {
         let all = header.split(',').filter_map(|one| one.trim().split_once('='));
@@ -112,7 +115,7 @@ pub(super) fn of_slots(header: &str) -> Vec<String> {
     same.into_iter().chain(small).collect()
 }
 
-/// Warns about one of a sitting's sets.
+/// Prints the warnings for `set`, which is one of `all` sets of the sitting.
 pub(super) fn about(sitting: SittingId, set: &ScoreSetRow, all: &[ScoreSetRow], output: &Output) {
     let current = sets::select(all, None).unwrap_or(set);
     let warnings = sets::warnings(set);
@@ -127,14 +130,15 @@ pub(super) fn about(sitting: SittingId, set: &ScoreSetRow, all: &[ScoreSetRow], 
     show(sitting, &current.policy, &warnings, output);
 }
 
-/// `policy` is that of the current scores: the advice must not undo the board's decision on late answers.
+/// Prints `warnings` with advice. `policy` must be that of the current scores, so that the advice does not undo the
+/// board's decision on late answers.
 pub(crate) fn show(sitting: SittingId, policy: &str, warnings: &[ScoreWarning], output: &Output) {
     for line in lines(sitting, policy, warnings) {
         output.warn(&line);
     }
 }
 
-/// The command that scores a sitting again as it was scored before.
+/// Returns the command that scores a sitting again under `policy`.
 pub(super) fn score_again(sitting: SittingId, policy: &str) -> String {
     let flag = if policy == COUNT_LATE { " --count-late" } else { "" };
     format!("parikshactl result score {sitting}{flag}")

@@ -1,4 +1,4 @@
-//! `parikshactl exam …` as it is typed.
+//! The arguments of `parikshactl exam`.
 
 use std::path::PathBuf;
 

@@ -1,4 +1,4 @@
-//! `parikshactl exam schedule`: the releases of all shifts, by one request.
+//! `parikshactl exam schedule` schedules the release of every shift's paper with a single request.
 
 use ops_api::prepare::shifts::{
     PlannedRelease, PreviewReleases, ReleaseLead, ReleasesPreview, ScheduleReleases,

@@ -1,4 +1,4 @@
-//! Exams and allotments as text.
+//! Formats exams and seat allotments as text.
 
 use ops_api::prepare::exams::{Allotment, ExamDetail, ExamRow, ExamStep, SebFile, VenueFill};
 use papers::plural::counted;
@@ -53,7 +53,7 @@ fn step(step: ExamStep) -> &'static str {
     }
 }
 
-/// What comes next, with its command.
+/// Describes the exam's next step, with the command for it.
 pub(super) fn next_step(exam: &ExamRow) -> String {
     let name = &exam.name;
     let command = match exam.step {

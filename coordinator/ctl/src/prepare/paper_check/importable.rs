@@ -1,4 +1,5 @@
-//! The last word of `paper check`: what its reports find good is given to the importer, exactly as `paper import --dry-run` gives it.
+//! The last step of `paper check`: files that its reports accept are run through the importer, exactly as by
+//! `paper import --dry-run`.
 
 use std::{
     collections::BTreeSet,
@@ -10,13 +11,13 @@ use import::{ImportErrors, RowError, format::Format, report};
 use super::{CheckedFile, beside};
 use crate::prepare::{import_flags::PaperFlags, papers::input};
 
-/// The import needs a title, and the check has none.
+/// A placeholder title, because the importer needs one and `paper check` has none.
 pub(super) const TITLE: &str = "checked";
 
-/// Adds the import's refusals to the reports of everything at this path.
+/// Runs the importer on the papers at `path`, and adds its refusals to the reports in `files`.
 pub(super) fn confirm(path: &Path, flags: &PaperFlags, files: &mut Vec<CheckedFile>) {
     let papers = papers(path, files);
-    // A bank is not imported whole, but file by file, each with the pictures beside it.
+    // A folder of several papers is a bank, which is imported file by file, each with the pictures beside it.
     let is_bank = papers.len() > 1;
     for paper in if is_bank { papers } else { [path.to_owned()].into() } {
         let folder = paper.parent().filter(|_| is_bank);
@@ -24,8 +25,8 @@ pub(super) fn confirm(path: &Path, flags: &PaperFlags, files: &mut Vec<CheckedFi
     }
 }
 
-/// What papers are made of below a folder: files, archives, and the folders of QTI's manifests. QTI files without a manifest make one
-/// paper together, so they add none to the folder itself.
+/// Returns the source of each paper below the folder `path`: a file, an archive, or a folder with a QTI manifest. QTI
+/// files without a manifest are not listed, because together they form the single paper of `path` itself.
 fn papers(path: &Path, files: &[CheckedFile]) -> BTreeSet<PathBuf> {
     let mut papers = BTreeSet::new();
     for file in files.iter().filter(|_| path.is_dir()) {
@@ -41,7 +42,7 @@ fn papers(path: &Path, files: &[CheckedFile]) -> BTreeSet<PathBuf> {
     papers
 }
 
-/// Whether a file is imported with a manifest that lies above it in the checked folder.
+/// Returns whether `file` belongs to a QTI package, whose manifest is in one of its parent folders within `checked`.
 fn is_in_package(file: &Path, checked: &Path) -> bool {
     let mut folders = file.ancestors().take_while(|folder| folder.starts_with(checked));
     folders.any(|folder| folder.join("imsmanifest.xml").is_file())

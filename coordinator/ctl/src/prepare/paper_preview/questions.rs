@@ -1,4 +1,4 @@
-//! The questions of a file or folder as a paper, whatever its format; what is right stays behind here.
+//! Reads a file or folder of any format into a paper for the preview. The answer key is dropped here.
 
 use std::path::PathBuf;
 
@@ -11,18 +11,18 @@ use crate::{
     prepare::{import_flags::PaperFlags, papers::input},
 };
 
-/// Characters of a file's name that stand as the title.
+/// The length to which a file's name is truncated for use as the title.
 const TITLE_CHARS_MAX: usize = 100;
 
-/// A paper without its key, and what it lacks.
+/// A paper without its answer key, and the questions that were left out of it.
 #[derive(Debug)]
 pub(super) struct Questions {
     pub(super) paper: Paper,
-    /// What cannot be delivered, and why.
+    /// The errors of the questions that cannot be delivered.
     pub(super) refused: Vec<InputError>,
 }
 
-/// Reads what the command line names.
+/// Reads the files or the folder given on the command line.
 pub(super) fn of_files(
     paths: &[PathBuf],
     format: Option<Format>,

@@ -1,6 +1,6 @@
-//! Serves one paper to a browser on this machine. The address holds a secret, so that other users of the machine cannot
-//! open it, and requests under another host name are refused, so that no page of elsewhere can read it through a name of
-//! its own. Nothing is written anywhere.
+//! Serves one paper to a browser on this machine. The URL contains a secret, so that other users of the machine cannot
+//! open it. Requests for any other host name are refused, which prevents DNS rebinding by other sites. Nothing is
+//! written to the disk.
 
 use std::{net::SocketAddr, sync::Arc};
 
@@ -17,11 +17,11 @@ use tower::limit::GlobalConcurrencyLimitLayer;
 
 use crate::failure::Failure;
 
-/// Requests at a time; a browser makes a dozen.
+/// The maximum number of concurrent requests. A browser makes about a dozen.
 const REQUESTS_MAX: usize = 64;
 const SECRET_BYTES: usize = 16;
 
-/// A server that listens and does not answer yet.
+/// A server that is bound to its port but not yet serving.
 pub(super) struct Server {
     listener: TcpListener,
     address: SocketAddr,
@@ -29,15 +29,15 @@ pub(super) struct Server {
 }
 
 struct Site {
-    /// Where the page stands: `/SECRET/`.
+    /// The page's path, `/SECRET/`.
     folder: String,
-    /// What the browser must call this machine.
+    /// The only accepted value of the `Host` header.
     host: String,
     preview: PaperPreview,
 }
 
 impl Server {
-    /// Listens on a free port of this machine only.
+    /// Binds a free port on the loopback interface.
     pub(super) async fn bind(paper: &Paper, page: PageFiles) -> Result<Self, Failure> {
         let failed = |error| Failure::Other(format!("cannot listen on this machine: {error}"));
         let listener = TcpListener::bind(("127.0.0.1", 0)).await.map_err(failed)?;
@@ -56,12 +56,12 @@ impl Server {
         })
     }
 
-    /// What to open in a browser.
+    /// Returns the URL to open in a browser.
     pub(super) fn url(&self) -> String {
         format!("http://{}{}", self.address, self.site.folder)
     }
 
-    /// Answers until `end`.
+    /// Serves until `end` completes.
     pub(super) async fn run(self, end: impl Future<Output = ()> + Send + 'static) -> Result<(), Failure> {
         let router = Router::new()
             .fallback(answer)

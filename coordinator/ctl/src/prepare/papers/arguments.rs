@@ -1,4 +1,4 @@
-//! `parikshactl paper …` as it is typed.
+//! The arguments of `parikshactl paper`.
 
 use std::path::PathBuf;
 

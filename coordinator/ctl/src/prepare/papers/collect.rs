@@ -1,4 +1,5 @@
-//! `paper collect`: the questions of a folder that have a tag, in a file that is read, printed and imported like any other.
+//! `parikshactl paper collect` gathers the questions with given tags from a folder into one file, which can be
+//! previewed, printed and imported like any other.
 
 use std::path::Path;
 
@@ -12,7 +13,7 @@ use ops_api::{InputError, input_errors};
 use super::input;
 use crate::{failure::Failure, files::NewFile, output::Output, prepare::import_flags::PaperFlags};
 
-/// A file that was written.
+/// The result of the command, as `--json` prints it.
 #[derive(serde::Serialize)]
 struct Collected {
     file: std::path::PathBuf,
@@ -21,7 +22,8 @@ struct Collected {
     skipped: Vec<InputError>,
 }
 
-/// Writes the file. With `partial` questions with errors are left out, without it they are a failure.
+/// Writes the collected questions to `out`. Questions with errors are left out if `partial` is set, and otherwise fail
+/// the command.
 pub(super) fn run(
     folder: &Path,
     tags: &[String],

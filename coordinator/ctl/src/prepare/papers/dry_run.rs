@@ -1,5 +1,5 @@
-//! `parikshactl paper import --dry-run`: what an import would publish, read here and by nobody else. It shows how many
-//! questions of which kind there are and what is wrong; what is right stands in the file alone.
+//! `parikshactl paper import --dry-run` reads a file locally, without sending it anywhere, and summarises what an
+//! import would publish. It shows the number of questions of each kind and any errors, but never the answer key.
 
 use import::{KeepOrder, bank, summary::Summary};
 use ops_api::{InputError, input_errors};
@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::input::Input;
 use crate::{failure::Failure, output::Output, prepare::import_flags::PaperFlags};
 
-/// What would be published.
+/// The result of the dry run, as `--json` prints it.
 #[derive(Debug, Serialize)]
 struct DryRun {
     #[serde(flatten)]
@@ -21,18 +21,19 @@ struct DryRun {
     skipped: Vec<InputError>,
 }
 
-/// How it would be published.
+/// The options of the import that is simulated.
 pub(super) struct ImportOptions<'a> {
     pub(super) flags: &'a PaperFlags,
     pub(super) title: &'a str,
     /// Whether questions with errors are left out.
     pub(super) partial: bool,
-    /// What keeps the file's order.
+    /// Which parts keep the file's order instead of being shuffled.
     pub(super) keep_order: Option<KeepOrder>,
     pub(super) penalty: Option<papers::Marks>,
 }
 
-/// Reads and shows; with `partial` what would be left out is listed, without it that is a failure.
+/// Imports `input` locally and prints the summary. Questions with errors are listed if `options.partial` is set, and
+/// otherwise fail the command.
 pub(super) fn run(input: &Input, options: &ImportOptions<'_>, output: &Output) -> Result<(), Failure> {
     let refused = |errors| Failure::input("nothing would be published", errors);
     let partly = input

@@ -1,5 +1,5 @@
-//! What a paper is imported from: a file, or a folder or several files, packed in memory. Which format it has is detected here, by its
-//! name and first bytes, unless the command line says it.
+//! Reads the input of a paper's import: one file, or a folder or several files packed into an archive in memory. The
+//! format is detected from the file's name and first bytes, unless the command line gives it.
 
 use std::{
     collections::BTreeMap,
@@ -22,21 +22,21 @@ use crate::{
     prepare::import_flags::PaperFlags,
 };
 
-/// A file as it is sent.
+/// A paper's file or archive, as it is uploaded.
 pub(crate) struct Input {
     pub(crate) format: Format,
     pub(crate) bytes: Vec<u8>,
-    /// The language that a document's name says.
+    /// The language that a document's file name indicates, if any.
     named_language: Option<&'static str>,
 }
 
 impl Input {
-    /// The language of texts that name none.
+    /// Returns the default language for texts that do not name one: the file name's, or else `--language`.
     pub(crate) fn language<'a>(&self, flags: &'a PaperFlags) -> &'a str {
         self.named_language.unwrap_or(&flags.language)
     }
 
-    /// Reads the questions as the centre would, in `paper import --dry-run` and in `paper check` alike.
+    /// Imports the questions locally as the centre would. Both `paper import --dry-run` and `paper check` use this.
     pub(crate) fn import(
         &self,
         flags: &PaperFlags,
@@ -53,7 +53,7 @@ impl Input {
         bank::read_with_files(source, beside, &flags.options(), &flags.decisions())
     }
 
-    /// The questions that a preview or a proof can show, and the errors of the others.
+    /// Returns the questions that a preview or a proof can show, with the errors of the others.
     pub(crate) fn showable(&self, path: &Path, flags: &PaperFlags, title: &str) -> Result<Bank, Failure> {
         self.import(flags, title, &|_| None).map_err(|errors| {
             Failure::input(
@@ -64,12 +64,12 @@ impl Input {
     }
 }
 
-/// The path that stands for all in a title or a message.
+/// Returns the first path, which represents all of them in a title or a message.
 pub(crate) fn first(paths: &[PathBuf]) -> &Path {
     paths.first().map_or(Path::new(""), PathBuf::as_path)
 }
 
-/// Reads what the command line names. Several files are packed as if they were alone in a folder.
+/// Reads the paths given on the command line. Several files are packed as if they were alone in one folder.
 pub(crate) fn read_all(paths: &[PathBuf], format: Option<Format>) -> Result<Input, Failure> {
     if let [path] = paths {
         return read(path, format);
@@ -132,7 +132,7 @@ pub(crate) fn read(path: &Path, format: Option<Format>) -> Result<Input, Failure
     })
 }
 
-/// All ordinary files of a folder as an archive; names that begin with a dot are the system's and stay out.
+/// Packs a folder's regular files into an archive, leaving out hidden files and folders.
 fn folder(path: &Path) -> Result<Vec<u8>, Failure> {
     let mut files = BTreeMap::new();
     for entry in entries(path)? {
@@ -152,7 +152,7 @@ fn folder(path: &Path) -> Result<Vec<u8>, Failure> {
     pack(&path.display().to_string(), files)
 }
 
-/// Reads files into an archive under these names. `what` names them all in a message.
+/// Packs the files in `paths` into an archive, each under its key. `what` describes them all in an error message.
 fn pack(what: &str, paths: BTreeMap<String, PathBuf>) -> Result<Vec<u8>, Failure> {
     let (mut files, mut held) = (BTreeMap::new(), 0);
     for (name, path) in paths {

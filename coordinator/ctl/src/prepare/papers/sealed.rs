@@ -1,4 +1,5 @@
-//! `paper compare`, `paper export`, `paper proof`: a paper that was sealed, read again.
+//! `parikshactl paper compare`, `paper export` and `paper proof`, which read a sealed paper again. A proof can also be
+//! made from a file.
 
 use std::path::{Path, PathBuf};
 
@@ -26,7 +27,7 @@ use crate::{
     prepare::import_flags::PaperFlags,
 };
 
-/// What a proof is made of, and how.
+/// The arguments of `paper proof`.
 pub(super) struct ProofOptions<'a> {
     /// Files, a folder, or a paper's version.
     pub(super) what: &'a [PathBuf],
@@ -36,15 +37,15 @@ pub(super) struct ProofOptions<'a> {
     pub(super) out: &'a Path,
 }
 
-/// A file that was written.
+/// The result of an export or a proof, as `--json` prints it.
 #[derive(serde::Serialize)]
 struct Written {
     file: PathBuf,
-    /// Whether the answer key is in it.
+    /// Whether the file includes the answer key.
     has_key: bool,
 }
 
-/// Says whether the sealed paper is this file.
+/// Asks the centre whether the sealed `paper` matches `files`, and fails if it differs.
 pub(super) async fn compare(
     paper: &str,
     files: &[PathBuf],
@@ -95,8 +96,8 @@ pub(super) async fn compare(
     }
 }
 
-/// Writes the paper with its corrected key into a file that can be imported again. With `count_all` no question in it is
-/// dropped or a bonus.
+/// Writes the paper with its corrected key into a file that can be imported again. With `count_all`, dropped and bonus
+/// questions count normally again.
 pub(super) async fn export(
     paper: &str,
     out: &Path,
@@ -157,7 +158,8 @@ fn read(bytes: &[u8]) -> Result<ExportedPaper, Failure> {
     ExportedPaper::read(bytes).map_err(|errors| Failure::Other(errors.to_string()))
 }
 
-/// A proof of a file, which asks no centre; `None` where a paper's version may be meant.
+/// Writes the proof of local files, without the centre. Returns `None` if the argument may be a sealed paper's version
+/// instead.
 pub(super) fn proof_of_file(options: &ProofOptions<'_>, output: &Output) -> Option<Result<(), Failure>> {
     let path = input::first(options.what);
     (path.exists() || path.extension().is_some() || options.what.len() > 1).then(|| {
@@ -176,7 +178,7 @@ pub(super) fn proof_of_file(options: &ProofOptions<'_>, output: &Output) -> Opti
     })
 }
 
-/// A proof of a paper that the centre has.
+/// Writes the proof of a sealed paper, which it fetches from the centre.
 pub(super) async fn proof(
     options: &ProofOptions<'_>,
     client: &Client,

@@ -1,4 +1,5 @@
-//! `parikshactl paper template`: a file to be filled in, with every column and kind. Asks nobody.
+//! `parikshactl paper template` writes an example file to fill in, with every column and kind of question. It works
+//! offline.
 
 use std::{io::Write, path::Path};
 
@@ -23,7 +24,7 @@ pub(crate) enum TemplateFormat {
 }
 
 pub(crate) fn run(format: TemplateFormat, out: Option<&Path>, output: &Output) -> Result<(), Failure> {
-    // Whoever names a file that ends in `.xlsx` gets a workbook.
+    // A file name that ends in `.xlsx` selects a workbook, even without `--format xlsx`.
     let is_workbook = format == TemplateFormat::Xlsx || out.is_some_and(is_wanted);
     let names_document = out
         .and_then(Path::extension)
@@ -62,7 +63,7 @@ pub(crate) fn run(format: TemplateFormat, out: Option<&Path>, output: &Output) -
     }
 }
 
-/// Spreadsheet programs tell UTF-8 by the mark.
+/// Prepends a byte order mark, by which spreadsheet programs recognise UTF-8.
 fn with_mark(text: &str) -> Vec<u8> {
     ["\u{feff}", text].concat().into_bytes()
 }

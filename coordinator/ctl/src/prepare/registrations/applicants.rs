@@ -1,4 +1,5 @@
-//! `parikshactl roster import --exam`: the steps of [`lists::application_file`] on a terminal.
+//! `parikshactl candidate import` and `roster import --exam`, which run the steps of [`lists::application_file`] in a
+//! terminal.
 
 use std::path::{Path, PathBuf};
 
@@ -21,7 +22,7 @@ use crate::{
     },
 };
 
-/// Changes and spellings of one exam that a person is shown.
+/// The maximum number of changes, and of differing spellings, printed for one exam.
 const EXAMPLES_SHOWN_MAX: usize = 10;
 
 #[derive(Debug, clap::Args)]
@@ -46,18 +47,18 @@ pub(crate) struct ExamFlags {
     pub(super) names: bool,
 }
 
-/// A file, and how to read it.
+/// The path of a list of applicants, and the options for reading it.
 pub(super) struct List {
     pub(super) path: PathBuf,
     pub(super) options: Options,
 }
 
-/// What an import did, or would do.
+/// The result of an import or its preview, as `--json` prints it.
 #[derive(Serialize)]
 struct Report<'a> {
     #[serde(flatten)]
     summary: &'a Summary,
-    /// People, as in a roster's report; 0 in a preview.
+    /// The number of people imported, as in a roster's report. It is 0 in a preview.
     imported: usize,
     codes_made: usize,
     codes_file: Option<&'a Path>,
@@ -87,7 +88,7 @@ impl List {
         self
     }
 
-    /// Reads the file, gets its questions answered, and has it checked.
+    /// Reads the file, asks the user about its unknown values, and has the centre check it.
     pub(super) async fn check(self, client: &Client, output: &Output) -> Result<Checked, Failure> {
         let mut file = ApplicationFile::read(
             &input::read(&self.path)?,
@@ -124,7 +125,7 @@ impl List {
     }
 }
 
-/// A file that the centre has checked.
+/// A list of applicants that the centre has checked, with the plan for importing it.
 pub(super) struct Checked {
     path: PathBuf,
     plan: Plan,
@@ -154,7 +155,8 @@ impl Checked {
         !self.plan.errors.is_empty()
     }
 
-    /// The exit code tells a file with errors from one that the centre refuses.
+    /// Returns the failure for a file with errors. Its exit code distinguishes a malformed file from lines that the
+    /// centre refuses.
     pub(super) fn refusal(self, outcome: &str) -> Failure {
         let unknown = self
             .plan
@@ -175,7 +177,7 @@ impl Checked {
         }
     }
 
-    /// Imports the good rows.
+    /// Imports the valid rows, after writing any new access codes to the file `codes`.
     pub(super) async fn import(
         mut self,
         codes: Option<&Path>,
@@ -186,7 +188,7 @@ impl Checked {
             return Err(self.refusal("nothing was imported"));
         }
         let codes_made = self.plan.summary.codes_needed;
-        // This comes before numbers are reserved, because they are never given back.
+        // Check the codes file before `prepare` reserves candidate numbers, because those are never released.
         let codes_file = new_codes_file(codes, codes_made)?;
         self.plan.prepare(client).await?;
         if let Some(path) = codes_file {
@@ -258,7 +260,7 @@ impl Checked {
     }
 }
 
-/// What the import takes although it is in doubt, with the flags that settle it.
+/// Returns warnings about doubtful values that the import accepts, each with the flags that would resolve it.
 fn warnings(plan: &Plan) -> Vec<String> {
     let statuses = plan.statuses().iter().map(|status| {
         let mut conditions = status.conditions();

@@ -1,4 +1,4 @@
-//! `parikshactl roster …` as it is typed.
+//! The arguments of `parikshactl roster`, and of the `candidate` commands that work on a whole list.
 
 use std::path::PathBuf;
 

@@ -1,5 +1,6 @@
-//! `parikshactl roster cards`: admit cards as PDF. The rules are those of [`export::cards`], and the program `pariksha-cards` typesets.
-//! The cards go to it through a pipe, some hundred at a time: access codes are on no command line and in no file but the cards.
+//! `parikshactl candidate cards` makes admit cards as PDF. [`export::cards`] decides their content, and the program
+//! `pariksha-cards` typesets them. The cards are fetched a few hundred at a time and sent to it through a pipe, so that
+//! access codes appear on no command line and in no temporary file.
 
 mod photos;
 mod report;
@@ -193,7 +194,7 @@ async fn typeset(
         .zip(venues.into_iter().map(|venue| venue.candidates))
         .collect();
     if heading.filing == Filing::Each {
-        // The centre stores people in pages by number.
+        // Sort by number, because the centre stores people in pages in that order.
         let mut all: Vec<_> = groups.into_iter().flat_map(|(_, people)| people).collect();
         all.sort_unstable();
         groups = vec![(String::new(), all)];
@@ -202,7 +203,7 @@ async fn typeset(
         Some(groups.iter().map(|(_, people)| people.len() as u64).sum()),
         "making cards",
     );
-    // Started with the first card, so that a run without any leaves no folder.
+    // Start the typesetter only at the first card, so that a run without cards leaves no folder.
     let mut started = None;
     for (venue_file, people) in &groups {
         for some in people.chunks(CARDS_READ_MAX) {

@@ -1,4 +1,5 @@
-//! [`RosterFile::check`] on a terminal: a progress bar, warnings, and the failure that gives the exit code.
+//! Runs [`RosterFile::check`] in a terminal, with a progress bar, warnings, and the failure that determines the exit
+//! code.
 
 use lists::roster_file::{Findings, NoRoom, RosterFile};
 use ops_api::{by_batch::roster::CheckRoster, prepare::candidates::CandidateRow};
@@ -7,7 +8,8 @@ use crate::{client::Client, failure::Failure, output::Output, times};
 
 const NOT_FOUND: u16 = 404;
 
-/// Takes the errors and the refused rows out of `file`. Fails if the centre has no room for the rest.
+/// Has the centre check `file`, removes the refused rows from it, and returns all errors. Fails if the centre has no
+/// room for the remaining rows.
 pub(super) async fn run(
     file: &mut RosterFile,
     client: &Client,
@@ -45,7 +47,7 @@ pub(super) async fn run(
     Err(failure(findings, message))
 }
 
-/// The exit code tells a file with errors from one that the centre refuses.
+/// Returns the failure for `findings`. Its exit code distinguishes a malformed file from lines that the centre refuses.
 pub(super) fn failure(findings: Findings, message: String) -> Failure {
     let errors = findings.errors;
     if findings.is_malformed {
@@ -55,7 +57,8 @@ pub(super) fn failure(findings: Findings, message: String) -> Failure {
     }
 }
 
-/// An outdated file would otherwise undo a removal unnoticed.
+/// Warns about each removed candidate whom the file registers again, so that an outdated file cannot undo a removal
+/// unnoticed.
 pub(super) fn warn_of_removed(findings: &Findings, output: &Output) {
     for CandidateRow {
         number,

@@ -1,4 +1,5 @@
-//! `parikshactl roster import --exam --names`: registers a class list as the console's small test does, and writes its codes file.
+//! `parikshactl candidate import --names` registers a class list, as the console does for a small test, and writes its
+//! codes file.
 
 use std::path::Path;
 
@@ -20,13 +21,13 @@ use super::{
 };
 use crate::{client::Client, failure::Failure, output::Output};
 
-/// What an import did, or would do.
+/// The result of an import or its preview, as `--json` prints it.
 #[derive(Default, Serialize)]
 struct Report<'a> {
-    /// The list's people whom the exam did not have.
+    /// The number of people on the list who were not yet in the exam.
     new: usize,
     unchanged: usize,
-    /// This is 0 in a preview.
+    /// The number of people imported. It is 0 in a preview.
     imported: usize,
     codes_file: Option<&'a Path>,
     warnings: Vec<String>,
@@ -49,7 +50,8 @@ pub(super) async fn import(
     output: &Output,
 ) -> Result<(), Failure> {
     let (exam, file, mut report) = read(&list, client, output).await?;
-    // These codes can be fetched again, so repeating an import that broke off still gives the file.
+    // Write the file even if nobody is new. These codes can be fetched again, so repeating an interrupted import still
+    // produces it.
     report.codes_file = new_codes_file(codes, report.new)?.or(codes.filter(|path| !path.exists()));
     if report.new > 0 {
         report.imported = client
@@ -90,7 +92,8 @@ pub(super) async fn import(
     })
 }
 
-/// Gives the exam's name and the list's new people, and warns of what is doubtful.
+/// Reads the list and warns about doubtful entries. Returns the exam's name, the people who are not yet registered, and
+/// the report.
 async fn read<'a>(
     list: &List,
     client: &Client,

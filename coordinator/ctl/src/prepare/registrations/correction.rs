@@ -1,5 +1,5 @@
-//! `parikshactl candidate correct`: reads the flags as a file of one line, so that a correction meets the same rules. It goes to the
-//! roster, to the candidate's exams, or to both.
+//! `parikshactl candidate correct` treats its flags as a file of one row, so that a correction follows the same rules
+//! as an import. The correction is applied to the roster, to the candidate's exams, or to both.
 
 mod registration;
 
@@ -88,7 +88,7 @@ pub(crate) struct Correction {
     correct_results: Vec<SittingId>,
 }
 
-/// A correction in the roster, and in exams too.
+/// The result of a correction of the roster and, where that applies, of the candidate's exams.
 #[derive(serde::Serialize)]
 struct Report {
     #[serde(flatten)]
@@ -108,7 +108,7 @@ pub(crate) async fn run(correction: Correction, client: &Client, output: &Output
         })
         .await
     {
-        // The roster's own refusal says more, and an older centre has no exams.
+        // Continue with the roster, whose own refusal is more informative. An older centre has no exams anyway.
         Err(Failure::Refused(_)) if correction.exam.is_none() => None,
         answer => Some(answer?),
     };
@@ -144,7 +144,8 @@ pub(crate) async fn run(correction: Correction, client: &Client, output: &Output
     Ok(())
 }
 
-/// `request` is what goes to their exams afterwards, with the same new code.
+/// Corrects the roster entry, and then sends `request`, if any, to correct the candidate's exams. Both get the same new
+/// access code.
 async fn correct_roster(
     correction: &Correction,
     request: Option<CorrectRegistration>,
@@ -214,7 +215,7 @@ fn given<'a, const N: usize>(flags: [(&'static str, &'a Option<String>); N]) -> 
 }
 
 impl Correction {
-    /// What is true of a person, in the roster and in every exam.
+    /// Returns the given fields that apply to the person, in the roster and in every exam alike.
     fn shared_fields(&self) -> Fields<'_> {
         given([
             ("name", &self.name),
@@ -223,7 +224,7 @@ impl Correction {
         ])
     }
 
-    /// What the roster and each exam have of their own.
+    /// Returns the given fields for which the roster and each exam have their own values.
     fn place_fields(&self) -> Fields<'_> {
         given([
             ("roll", &self.roll),
@@ -236,7 +237,7 @@ impl Correction {
         ])
     }
 
-    /// What only exams have.
+    /// Returns the given fields that only exams have.
     fn exam_fields(&self) -> Fields<'_> {
         given([
             ("sitting", &self.sitting),

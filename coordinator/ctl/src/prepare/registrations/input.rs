@@ -1,4 +1,4 @@
-//! Reads a roster from the disk. It may be longer than other input files, but only while it looks like CSV.
+//! Reads a roster from the disk. It may be larger than other input files, but only if it looks like CSV.
 
 use std::{
     fs::File,
@@ -11,7 +11,7 @@ use ops_api::UPLOAD_BYTES_MAX;
 
 use crate::failure::Failure;
 
-/// No line of a roster is so long.
+/// The size of one read. No line of a roster is this long, so a block without a line break is not CSV.
 const BLOCK_BYTES: usize = 1 << 20;
 
 pub(super) fn read(path: &Path) -> Result<Vec<u8>, Failure> {
@@ -29,7 +29,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<u8>, Failure> {
     })
 }
 
-/// The bytes, or the bound that they exceed. Devices and pipes have the `size` 0.
+/// Returns the file's bytes, or the limit that it exceeds. `size` is 0 for devices and pipes.
 fn bounded(mut file: impl Read, size: u64) -> io::Result<Result<Vec<u8>, usize>> {
     let mut max = ROSTER_BYTES_MAX;
     let mut bytes = Vec::with_capacity(size.min(max as u64) as usize);

@@ -1,4 +1,5 @@
-//! What a roster does to the results of past sittings: nothing, unless the clerk says that it corrects them.
+//! The effect of a roster's import on the results of past sittings. They keep the former names, unless
+//! `--correct-results` is given.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +8,7 @@ use protocol::ids::SittingId;
 
 use crate::{client::Client, failure::Failure, mark::stored_scores::names, output::Output};
 
-/// Refuses unknown sittings before anything is imported.
+/// Fails if one of `sittings` does not exist. Call it before anything is imported.
 pub(super) async fn check(sittings: &[SittingId], client: &Client) -> Result<(), Failure> {
     if sittings.is_empty() {
         return Ok(());
@@ -21,7 +22,8 @@ pub(super) async fn check(sittings: &[SittingId], client: &Client) -> Result<(),
     })
 }
 
-/// Gives the names and roll numbers that the rows change to the results of these sittings, where those show the roster's former ones.
+/// Applies the changed names and roll numbers to the results of `sittings`, wherever those still show the roster's
+/// former values.
 pub(super) async fn correct(
     sittings: &[SittingId],
     corrections: &[NameCorrection],
@@ -34,7 +36,7 @@ pub(super) async fn correct(
     Ok(done)
 }
 
-/// Each result that was corrected, and each that was not.
+/// Lists the results that were corrected, and those that were skipped.
 pub(super) fn described(sitting: SittingId, done: &NamesCorrected) -> String {
     let summary = format!(
         "sitting {sitting}: {} of its results corrected; only what changes in the roster now reaches them",
@@ -59,7 +61,7 @@ pub(super) fn described(sitting: SittingId, done: &NamesCorrected) -> String {
         .join("\n")
 }
 
-/// When the clerk hears of past sittings.
+/// The point in an import at which the warning about past sittings is printed. It determines the advice.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Stage {
     Preview,

@@ -10,7 +10,7 @@ use qrcode::{
 
 use crate::{failure::Failure, files::NewFile, output::Output};
 
-/// Refuses before anything is dealt where a share could not be written.
+/// Checks that shares can be written to `out` without overwriting earlier ones. Call it before dealing.
 pub(crate) fn prepare(out: &Path, paper: &str) -> Result<(), Failure> {
     std::fs::create_dir_all(out).map_err(|error| Failure::file(out, &error))?;
     let first = out.join(format!("paper-{paper}-share-1.txt"));
@@ -20,13 +20,13 @@ pub(crate) fn prepare(out: &Path, paper: &str) -> Result<(), Failure> {
             first.display()
         )));
     }
-    // Shows whether files can be written here at all.
+    // Write a test file, to check that the folder is writable.
     let probe = out.join(".share");
     NewFile::create(&probe)?.finish()?;
     std::fs::remove_file(&probe).map_err(|error| Failure::file(&probe, &error))
 }
 
-/// Writes each share as words and as a QR code. There are none while the second approval is missing.
+/// Writes each share as words and as a QR code. `shares` is empty until the second officer has approved.
 pub(crate) fn write(
     out: &Path,
     paper: &str,
@@ -48,7 +48,7 @@ pub(crate) fn write(
     Ok(())
 }
 
-/// Writes the caller's one share, and says where. Its words stay off the terminal.
+/// Writes the signed-in holder's own share, and prints where it is. The share itself is never printed.
 pub(crate) fn write_own(out: &Path, own: &OwnShare, output: &Output) -> Result<(), Failure> {
     std::fs::create_dir_all(out).map_err(|error| Failure::file(out, &error))?;
     write_share(out, &own.paper, (own.shares, own.need), &own.share)?;

@@ -116,7 +116,8 @@ pub(super) async fn change(options: ChangeOptions, client: &Client, output: &Out
 
 pub(super) async fn notice(options: NoticeOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let (sitting, mut question) = (options.sitting, options.question);
-    // The paper's number in the text would be wrong for nearly every candidate.
+    // Move a leading question number from the text into `question`. Questions are shuffled, so that number would be
+    // wrong for nearly every candidate.
     let mut without_number = |text: String| match split_question(&text) {
         Some((item, _)) if *question.get_or_insert(item) != item => Err(Failure::Usage(
             "the notice names two different questions; send one for each".into(),
@@ -160,7 +161,7 @@ impl Confirmation {
             .await
     }
 
-    /// Shows the preview, asks, and makes the request.
+    /// Shows `preview`, asks for confirmation, and sends `request`.
     pub(super) async fn run(
         &self,
         preview: impl Operation<Output = AmendmentPreview>,
@@ -182,7 +183,8 @@ impl Confirmation {
     }
 }
 
-/// After an approval: the resit's number, or the codes for districts without a line. The change stands even if they cannot be fetched.
+/// After the final approval, prints the resit's number, or the telephone codes for sites without a line. Failures are
+/// ignored, because the change is already in force.
 pub(crate) async fn next_steps(preview: &AmendmentPreview, client: &Client, output: &Output) {
     let sitting = preview.sitting;
     if preview.named.is_empty() {
@@ -191,7 +193,7 @@ pub(crate) async fn next_steps(preview: &AmendmentPreview, client: &Client, outp
             .call(ListCodes { sitting, cut_off })
             .await
             .unwrap_or_default();
-        // An older centre lists all.
+        // Filter here too, because an older centre ignores `cut_off` and lists all codes.
         codes.retain(|code| {
             let mut changed = preview.places().map(|row| &row.terms);
             !code.connected
@@ -216,7 +218,8 @@ pub(crate) async fn next_steps(preview: &AmendmentPreview, client: &Client, outp
     }
 }
 
-/// A time of day is on the day that the districts have now. `+30m` counts from the plan, so that repeating it moves nothing.
+/// Resolves the value of `--move`. A time of day refers to the day on which the districts currently open. `+30m` counts
+/// from the original plan, so that repeating the command does not move the sitting further.
 async fn new_opening(
     moment: times::Moment,
     options: &ChangeOptions,

@@ -1,4 +1,4 @@
-//! `parikshactl sitting resit`: another exam for named candidates.
+//! `parikshactl sitting resit` plans another sitting for chosen candidates.
 
 use std::path::{Path, PathBuf};
 

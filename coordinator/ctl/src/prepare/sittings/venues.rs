@@ -20,7 +20,7 @@ impl VenueOptions {
             return Ok(self.venue.clone());
         };
         let listed = names_in(&String::from_utf8_lossy(&files::read_input(path)?));
-        // Without any, a change would be for the whole state.
+        // An empty list would make the change apply to the whole state.
         if listed.is_empty() {
             return Err(Failure::Usage(format!(
                 "{} names no exam centre; write one on each line",
@@ -31,7 +31,7 @@ impl VenueOptions {
     }
 }
 
-/// A spreadsheet puts a name with a comma in quotes.
+/// Parses one name from each line, removing the quotes that a spreadsheet puts around a name with a comma.
 fn names_in(text: &str) -> Vec<String> {
     let names = text
         .trim_start_matches('\u{feff}')

@@ -1,4 +1,4 @@
-//! Sittings, previews and telephone codes as text.
+//! Formats sittings, previews and telephone codes as text.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::{output::table, times};
 
 const MS_PER_MINUTE: u32 = 60_000;
 
-/// Candidates that a person is shown; `--json` has all.
+/// The maximum number of candidates listed. `--json` prints all of them.
 const NAMED_MAX: usize = 20;
 
 pub(crate) fn list(rows: &[SittingRow]) -> String {
@@ -54,7 +54,7 @@ pub(crate) fn list(rows: &[SittingRow]) -> String {
     )
 }
 
-/// An older centre sends no label.
+/// Returns the sitting's label, or its title if the centre is too old to send a label.
 fn title(row: &SittingRow) -> &str {
     if row.label.is_empty() {
         &row.title

@@ -1,4 +1,4 @@
-//! The centre's warnings about a plan, with the commands that help.
+//! Formats the centre's warnings about a sitting's plan, with the commands that resolve them.
 
 use ops_api::{PlanWarning, SittingRow, prepare::sittings::FindSharedSeats};
 use papers::plural::counted;
@@ -6,14 +6,15 @@ use protocol::language::Language;
 
 use crate::{client::Client, output::Output, times};
 
-/// Warns of seats that the roster gives twice. The change is made by now, so a centre that cannot say is no failure.
+/// Warns about seats that the roster gives to two candidates. Errors are ignored, because the change has already been
+/// made.
 pub(crate) async fn of_shared_seats(client: &Client, output: &Output) {
     for warning in client.call(FindSharedSeats {}).await.unwrap_or_default() {
         output.warn(&describe(&warning, &SittingRow::default()));
     }
 }
 
-/// How the electives of a list get the paper's names.
+/// Returns advice on matching the electives in a list of candidates to the paper's names for them.
 pub(crate) fn matching_advice(exam: Option<&str>) -> String {
     match exam {
         Some(exam) => format!(

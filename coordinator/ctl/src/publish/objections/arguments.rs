@@ -1,4 +1,4 @@
-//! `parikshactl objection …` as it is typed.
+//! The arguments of `parikshactl objection`.
 
 use std::path::PathBuf;
 
@@ -198,7 +198,8 @@ fn question(text: &str) -> Result<Question, &'static str> {
     Ok(Question { paper, item })
 }
 
-/// A paper may have a language that has no name here, so other words go to the centre as they are.
+/// Parses a medium. An unknown name is passed to the centre unchanged, because a paper may have a language that this
+/// program does not know.
 fn medium(text: &str) -> Result<String, &'static str> {
     if text.trim().is_empty() {
         return Err("write a language's code or name, such as ur or Urdu");

@@ -1,4 +1,5 @@
-//! Objections as text. Anybody with an admit card wrote them, so their words stand on marked lines of their own, or last in a line.
+//! Formats objections as text. Anybody with an admit card can write one, so their text is untrusted: it is printed on
+//! marked lines of its own, or at the end of a line.
 
 use export::analysis;
 use ops_api::publish::objections::{
@@ -12,9 +13,9 @@ use crate::{
     times,
 };
 
-/// Of a key or a proposed answer in a table.
+/// The length to which a key or a proposed answer is truncated in a table.
 const CELL_CHARS_MAX: usize = 24;
-/// Of the responses that were given most often.
+/// The number of most frequent responses shown for a question.
 const GIVEN_SHOWN: usize = 6;
 
 pub(super) fn questions(all: &[ObjectedQuestion]) -> String {
@@ -60,7 +61,7 @@ pub(super) fn question(one: &ObjectedQuestion) -> String {
     if let Some((sitting, report)) = &one.analysis {
         lines.push(format!("\nquestion analysis of sitting {sitting}:"));
         let cells = analysis::HEADER.iter().zip(analysis::row(report, GIVEN_SHOWN));
-        // The first is the question's number.
+        // Skip the first cell, which is the question's number.
         lines.extend(
             cells
                 .skip(1)
@@ -194,7 +195,8 @@ fn objection(row: &ObjectionRow) -> String {
     if row.awaits_evidence {
         lines.push("  evidence: promised, but the file has not reached the portal".to_owned());
     }
-    // In a question's list, its one answer stands above all objections.
+    // Only rows that name a candidate show the question and the answer. In a question's own list, those are printed
+    // once above all objections.
     if row.candidate.is_some() {
         lines.splice(
             1..1,

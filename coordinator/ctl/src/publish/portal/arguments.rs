@@ -1,4 +1,4 @@
-//! `parikshactl portal …` as it is typed.
+//! The arguments of `parikshactl portal`.
 
 use std::path::PathBuf;
 

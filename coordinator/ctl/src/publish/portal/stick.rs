@@ -1,4 +1,5 @@
-//! What a stick carries to a portal without a line, and back. It may be pulled at any moment, and may hold anything.
+//! Carries files to an offline portal on a USB drive, and objections back. The drive may be unplugged at any moment,
+//! and its contents are untrusted.
 
 use std::{
     collections::BTreeMap,
@@ -28,14 +29,15 @@ use crate::{
     publish::publications::folder::{file_names, read},
 };
 
-/// Of an encrypted file of evidence, which is a little longer than the file.
+/// The maximum size of an encrypted evidence file, which is a little larger than the original.
 const EVIDENCE_BYTES_MAX: u64 = 2 * exams::portal::EVIDENCE_BYTES_MAX as u64;
 const NOT_FOUND: u16 = 404;
 
-/// Keeps the centre's order, so that a stick that is pulled never has a schedule without its publications.
+/// Writes all portal files to `folder`. It keeps the centre's order, so that a drive unplugged midway never has a
+/// schedule without its publications.
 pub(super) async fn export(folder: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
     let files = client.call(ListPortalFiles {}).await?;
-    // Without its parents: they are missing where the stick is not mounted.
+    // Do not create the parents: if they are missing, the drive is not mounted.
     match fs::create_dir(folder) {
         Err(error) if error.kind() == ErrorKind::AlreadyExists && folder.is_dir() => Ok(()),
         made => made.and_then(|()| sync_parent(folder)),
@@ -62,7 +64,8 @@ pub(super) async fn export(folder: &Path, client: &Client, output: &Output) -> R
     Ok(())
 }
 
-/// The file gets its name once it is whole and synced. Everybody may read it, because the portal runs as another user.
+/// Writes a file that gets its final name only once it is complete and synced. It has the default permissions, because
+/// the portal that reads it runs as another user.
 pub(super) async fn write_whole(
     folder: &Path,
     name: &FileName,
@@ -71,7 +74,7 @@ pub(super) async fn write_whole(
     let path = folder.join(name.to_string());
     let beside = folder.join(format!(".{name}.part"));
     let failed = |error| Failure::file(&path, &error);
-    // One that an earlier try left is not written into: it may be a link.
+    // Remove any leftover from an earlier attempt instead of writing into it, because it may be a link.
     let _ = fs::remove_file(&beside);
     let written = async {
         let mut file = File::create_new(&beside).map_err(failed)?;
@@ -98,7 +101,7 @@ pub(super) async fn collect(root: &Path, client: &Client, output: &Output) -> Re
         };
         let work = send_lists((root, &exam), &candidates, send, output);
         let done = match output.spin(&format!("collecting from {exam}"), work).await {
-            // An exam that the centre lacks must not keep the others' objections out.
+            // An exam that the centre does not know must not block the objections of other exams.
             Err(Failure::Refused(problem)) if problem.status == NOT_FOUND => {
                 output.warn(&problem.detail);
                 ObjectionsImported {
@@ -128,7 +131,7 @@ pub(super) async fn collect(root: &Path, client: &Client, output: &Output) -> Re
     }
 }
 
-/// A damaged file does not keep the others back. Returns the first failure.
+/// Uploads an exam's evidence files. It continues after a damaged file, and returns the first failure.
 async fn send_evidence(root: &Path, exam: &str, client: &Client) -> Result<(), Failure> {
     let (folder, mut outcome) = (evidence_folder(root).join(exam), Ok(()));
     for name in if folder.is_dir() {
@@ -165,7 +168,8 @@ async fn send_evidence(root: &Path, exam: &str, client: &Client) -> Result<(), F
     outcome
 }
 
-/// Each exam's candidates by ascending number. Other names, such as the `._NAME` that a Mac leaves, are passed over.
+/// Returns each exam on the drive with the candidates who have a list of objections, sorted by number. Other files,
+/// such as the `._NAME` that a Mac leaves, are skipped.
 pub(super) fn lists(root: &Path) -> Result<Vec<(String, Vec<CandidateId>)>, Failure> {
     let folder = lists_folder(root);
     if !folder.is_dir() {
@@ -193,7 +197,8 @@ pub(super) fn lists(root: &Path) -> Result<Vec<(String, Vec<CandidateId>)>, Fail
     exams.into_iter().map(list).collect()
 }
 
-/// Holds one page at a time. A file that cannot be read does not keep the others back.
+/// Uploads the candidates' lists of objections, with one page in memory at a time. An unreadable file is recorded in
+/// the result, and does not block the others.
 pub(super) async fn send_lists(
     (root, exam): (&Path, &str),
     candidates: &[CandidateId],
@@ -233,7 +238,7 @@ pub(super) async fn send_lists(
     Ok(all)
 }
 
-/// The encrypted file with this id, whoever attached it.
+/// Reads the encrypted evidence file with this `id` from the drive, whichever candidate attached it.
 pub(crate) fn read_evidence(root: &Path, exam: &str, id: Hash) -> Result<Vec<u8>, Failure> {
     let exam = exam.to_lowercase();
     let any = is_exam_name(&exam).then(|| evidence_path(root, &exam, CandidateId(0), id));

@@ -1,4 +1,4 @@
-//! Portals and schedules as text. A portal faces the internet, so what it says is printed like a stranger's text.
+//! Formats portals and schedules as text. A portal faces the internet, so its reports are sanitised as untrusted text.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use crate::{
     times,
 };
 
-/// Of the candidates whose lists are unreadable; `--json` has all.
+/// The maximum number of candidates with unreadable lists who are named. `--json` prints all of them.
 const NAMED_MAX: usize = 20;
 
 pub(super) fn portals(rows: &[PortalRow]) -> String {
@@ -81,7 +81,7 @@ pub(super) fn schedule(rows: &[ScheduledPublication], now: i64) -> String {
     table(&header, rows.iter().map(cells))
 }
 
-/// The end of a sentence about a publication.
+/// Describes when a publication is live and accepts objections, as the predicate of a sentence about it.
 pub(super) fn timing(live_at: i64, objections_until: Option<i64>, now: i64) -> String {
     let objections = objections_until.map_or_else(
         || "no objections".to_owned(),

@@ -1,4 +1,4 @@
-//! The commands that make, fetch and check publications, as they are typed.
+//! The arguments of the commands that make, fetch and verify publications.
 
 use std::path::PathBuf;
 

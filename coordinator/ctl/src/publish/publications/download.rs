@@ -1,4 +1,4 @@
-//! Fetches a publication's files. None is kept unless it fits the root that the centre lists.
+//! Downloads a publication's files. They are kept only if they match the root that the centre lists.
 
 use std::{fmt::Display, path::Path};
 
@@ -13,7 +13,8 @@ use results::{
 use super::folder::{self, FILE_BYTES_MAX};
 use crate::{client::Client, close::closings, failure::Failure, output::Output};
 
-/// Completes a folder that has part of the same publication, and changes no file in it.
+/// Writes the auditor's set to `path`. If the folder already has part of the same publication, it adds the missing
+/// files and changes no existing one.
 pub(super) async fn write_set(
     exam: &str,
     row: &PublicationRow,
@@ -55,7 +56,8 @@ async fn fetch(exam: &str, number: u32, client: &Client) -> Result<(SignedFiles,
     Ok((files, get(names::RESULTS).await?))
 }
 
-/// Only hashes. Computing every result again is the auditor's part.
+/// Checks the files' hashes against the publication's root. It does not recompute the results, which is the auditor's
+/// job.
 fn check(row: &PublicationRow, files: &SignedFiles, results: &[u8]) -> Result<Manifest, Failure> {
     let (publication, root) = files.open().map_err(not_kept)?;
     let leaves = [publication.files.manifest.as_bytes()]

@@ -1,4 +1,5 @@
-//! The auditor's set on the disk. Reading judges nothing: what is false in a folder is for `results::verify` to name.
+//! Reads and writes the auditor's set on the disk. Reading does not validate the contents, so that `results::verify`
+//! can report each fault.
 
 use std::{
     fmt::Display,
@@ -22,10 +23,10 @@ use crate::{
     output::printable,
 };
 
-/// Of the keys, the marks, the decisions or the results. A million results have less than half of it.
+/// The maximum size of the file of keys, marks, decisions or results. A million results take less than half of it.
 pub(super) const FILE_BYTES_MAX: u64 = 1 << 30;
 
-/// Of all editions in one folder together.
+/// The maximum total size of all editions in one folder.
 const EDITIONS_BYTES_MAX: u64 = 4 << 30;
 
 const FILES: [&str; 5] = [
@@ -36,14 +37,14 @@ const FILES: [&str; 5] = [
     names::RESULTS,
 ];
 
-/// Whether the sheets are read with an edition's signed file.
+/// Whether [`read_editions`] also reads the sheets beside each edition's signed file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Sheets {
     Read,
     Skipped,
 }
 
-/// Whether it has any file of an auditor's set, whole or not.
+/// Returns whether `folder` contains any file of an auditor's set, even an incomplete set.
 pub(crate) fn is_set(folder: &Path) -> bool {
     FILES.iter().any(|name| folder.join(name).exists())
 }
@@ -80,11 +81,12 @@ pub(super) fn read_signed(folder: &Path) -> Result<SignedFiles, Failure> {
     })
 }
 
-/// One observer's file, or all of a folder under any name. Those with sheets come first, so that a bare copy does not hide them.
+/// Reads one observer's file, or all such files in a folder, whatever their names. Editions with sheets come first, so
+/// that a bare copy of the same edition does not hide the sheets.
 pub(super) fn read_editions(path: &Path, sheets: Sheets) -> Result<Vec<EditionFiles>, Failure> {
     let mut proofs = vec![path.to_owned()];
     if path.is_dir() {
-        // A Mac leaves `._NAME` on a stick.
+        // Skip hidden files, because a Mac leaves `._NAME` files on a USB drive.
         let names = file_names(path)?
             .into_iter()
             .filter(|name| name.ends_with(PROOF_ENDING) && !name.starts_with('.'));
@@ -124,7 +126,8 @@ fn read_part(folder: &Path, name: &str, bytes_max: u64) -> Result<Vec<u8>, Failu
     Err(not_proved(folder, format!("{name} is missing; {advice}")))
 }
 
-/// Only a plain file: a stranger's folder may have a pipe or a link to a device under any name.
+/// Reads a regular file of at most `bytes_max`. Anything else is refused, because an untrusted folder may have a pipe
+/// or a link to a device under any name.
 pub(crate) fn read(path: &Path, bytes_max: u64) -> Result<Vec<u8>, Failure> {
     let failed = |error| Failure::Other(printable(&Failure::file(path, &error).to_string()));
     let metadata = path.metadata().map_err(failed)?;
@@ -147,12 +150,12 @@ pub(crate) fn read(path: &Path, bytes_max: u64) -> Result<Vec<u8>, Failure> {
     Ok(bytes)
 }
 
-/// Bytes that are no UTF-8 become others, and then fit no hash.
+/// Decodes bytes as UTF-8. Invalid bytes are replaced, so the text then fails its hash check.
 pub(super) fn text(bytes: Vec<u8>) -> String {
     String::from_utf8(bytes).unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned())
 }
 
-/// What a folder has, in the order of the names.
+/// Returns the names in a folder, sorted.
 pub(crate) fn file_names(folder: &Path) -> Result<Vec<String>, Failure> {
     let entries = std::fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let entries = entries.map_err(|error| Failure::file(folder, &error))?;
@@ -164,7 +167,7 @@ pub(crate) fn file_names(folder: &Path) -> Result<Vec<String>, Failure> {
     Ok(names)
 }
 
-/// For a publication that is yet to be made. It is asked before anything is approved, because that cannot be undone.
+/// Checks that `folder` can receive a new publication. Call it before approving, because an approval cannot be undone.
 pub(crate) fn check_unused(folder: &Path) -> Result<(), Failure> {
     check_place(folder)?;
     if is_set(folder) {
@@ -176,7 +179,8 @@ pub(crate) fn check_unused(folder: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The set leaves the board, so it must not be mixed with a closing's names.
+/// Fails if `folder` is a file or contains a closing's names files. The auditor's set leaves the board, so it must not
+/// be mixed with candidates' names.
 fn check_place(folder: &Path) -> Result<(), Failure> {
     if folder.exists() && !folder.is_dir() {
         return Err(Failure::Usage(format!(
@@ -199,7 +203,8 @@ fn check_place(folder: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes the files that the folder lacks, but for the signed root. Writes nothing if the folder has anything of another publication.
+/// Writes the set's missing files, except the signed proof. It writes nothing if the folder has any file of another
+/// publication.
 pub(super) fn write_unsigned(folder: &Path, files: &SignedFiles, results: &[u8]) -> Result<(), Failure> {
     check_place(folder)?;
     check_same_root(folder, files)?;
@@ -221,7 +226,8 @@ pub(super) fn write_unsigned(folder: &Path, files: &SignedFiles, results: &[u8])
         .try_for_each(|(name, bytes)| create(&folder.join(name), bytes))
 }
 
-/// It comes last, so that a folder with it is whole. One that is there may have observers' signatures, and stays.
+/// Writes the signed proof. Call it last, so that a folder with a proof is complete. An existing proof is kept, because
+/// it may have observers' signatures.
 pub(super) fn write_proof(folder: &Path, files: &SignedFiles) -> Result<(), Failure> {
     let path = folder.join(names::PROOF);
     if path.exists() {
@@ -265,7 +271,7 @@ fn check_same_root(folder: &Path, files: &SignedFiles) -> Result<(), Failure> {
     }
 }
 
-/// A file that is there already must have these lines, with line ends of either kind.
+/// Checks that the existing file at `path` has the same lines as `bytes`, ignoring line endings.
 pub(super) fn check_same(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     if lines(&read(path, FILE_BYTES_MAX)?).eq(lines(bytes)) {
         return Ok(());
@@ -273,14 +279,15 @@ pub(super) fn check_same(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     Err(left_alone(path, "it is of another publication, or was altered"))
 }
 
-/// The lines that are not empty, without their line ends.
+/// Iterates over the non-empty lines, without their line endings.
 pub(super) fn lines(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     text.split(|byte| *byte == b'\n')
         .map(<[u8]>::trim_ascii_end)
         .filter(|line| !line.is_empty())
 }
 
-/// With mode 0600. It gets its name once it is whole, and never replaces a file.
+/// Writes a new file with mode 0600. It gets its final name only once it is complete, and never replaces an existing
+/// file.
 pub(super) fn create(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     let write = || {
         let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());

@@ -1,4 +1,5 @@
-//! `parikshactl observer`: somebody from outside the board makes a key, and signs the publications that they have checked.
+//! `parikshactl observer` lets somebody from outside the board make a key, and sign the publications that they have
+//! verified.
 
 use std::path::Path;
 
@@ -14,7 +15,7 @@ use super::{
 };
 use crate::{failure::Failure, files, output::Output};
 
-/// What `observer key` prints. Nothing of it is secret.
+/// The result of `observer key`, as it is printed. None of it is secret.
 #[derive(Serialize)]
 struct NewKey<'a> {
     file: &'a Path,
@@ -30,7 +31,7 @@ struct Signed {
     signed: bool,
 }
 
-/// Asks no centre.
+/// Runs an `observer` command, which needs no centre.
 pub(crate) fn run(command: &ObserverCommand, output: &Output) -> Result<(), Failure> {
     match command {
         ObserverCommand::Key { name, out } => make_key(name, out, output),
@@ -74,7 +75,8 @@ fn make_key(name: &str, file: &Path, output: &Output) -> Result<(), Failure> {
     )
 }
 
-/// Signs the root that was read and checked, whatever the folder has by then.
+/// Verifies the set at `path`, and countersigns it if it has no faults. It signs the root that it read and verified,
+/// even if the folder has changed since.
 fn sign(
     path: &Path,
     key: &Path,

@@ -1,4 +1,5 @@
-//! `parikshactl verify`: reads a publication and the reader's own evidence, and prints what `results::verify` finds. It asks no centre.
+//! `parikshactl verify` reads a publication and the user's own evidence, and prints what `results::verify` finds. It
+//! works offline.
 
 use std::path::Path;
 
@@ -14,19 +15,21 @@ use super::{
 };
 use crate::{failure::Failure, output::Output};
 
-/// Far above a manifest, a sheet with essays, and the keys of several papers.
+/// The maximum size of a candidate's file. It is far above that of a manifest, a sheet with essays, and the keys of
+/// several papers.
 const CANDIDATE_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 const ONLY_IN_FOLDER: &str = "an observer's signature is only in the folder that they signed, and never in a candidate's file from the main server; check this file without --observer, and compare its root with that folder's";
 
-/// Of a file with one key.
+/// The maximum size of a key file.
 pub(super) const KEY_BYTES_MAX: u64 = 4096;
 
 pub(crate) fn run(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
     check(options, output).map_err(as_fault)
 }
 
-/// Files that cannot even be opened have no report, so the message itself has the word that readers look for.
+/// Prefixes a verification failure with "FAULT", the word that readers look for. Files that cannot even be opened get
+/// no report that would contain it.
 pub(super) fn as_fault(failure: Failure) -> Failure {
     match failure {
         Failure::NotProved(why) => Failure::NotProved(format!("FAULT: {why}")),
@@ -47,7 +50,8 @@ fn check(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
     } else {
         let text = folder::text(folder::read(path, CANDIDATE_BYTES_MAX)?);
         let report = verify::candidate_file(&text, &evidence).map_err(|why| folder::not_proved(path, why))?;
-        // Other faults must still be told.
+        // Report the misuse of `--observer` only if the missing signatures are the only faults. Other faults must still
+        // be printed.
         if !evidence.observers.iter().any(|key| has_signature(&text, key))
             && report.faults.len() == evidence.observers.len()
             && !report.faults.is_empty()
@@ -60,7 +64,8 @@ fn check(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
     refuse_faults(&report)
 }
 
-/// Without the closing's sheets: they only say whose sheet differs, so they are read once one does.
+/// Reads the user's evidence, without the closing's sheets. Those only identify whose sheet differs, so [`check_set`]
+/// reads them only if one does.
 pub(super) fn evidence(closing: Option<&Path>, previous: Option<&Path>) -> Result<Evidence, Failure> {
     Ok(Evidence {
         closing: closing.map(kept_roots).transpose()?.unwrap_or_default(),
@@ -114,7 +119,7 @@ pub(super) fn check_set(
     Ok(report)
 }
 
-/// After the report was printed.
+/// Fails if the report has any fault. The failure has no details, so the caller must print the report too.
 pub(super) fn refuse_faults(report: &Report) -> Result<(), Failure> {
     match report.fault_counts.values().sum::<u64>() {
         0 => Ok(()),
@@ -122,7 +127,7 @@ pub(super) fn refuse_faults(report: &Report) -> Result<(), Failure> {
     }
 }
 
-/// Whether a line claims to be signed under this key's name.
+/// Returns whether `text` has a signature line under the name in `key`. It does not verify the signature.
 fn has_signature(text: &str, key: &str) -> bool {
     let name = key.split('+').next().unwrap_or_default();
     text.contains(&format!("\n\u{2014} {name} "))
@@ -135,7 +140,7 @@ fn public_key(given: &str) -> Result<String, Failure> {
     } else {
         given.to_owned()
     };
-    // Any later error would print it.
+    // Refuse a private key here, because any later error message would print it.
     if key.contains("PRIVATE+KEY+") {
         return Err(Failure::Usage(
             "--observer got a private key; give it the file that ends in .pub".into(),

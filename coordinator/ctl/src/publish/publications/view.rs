@@ -1,4 +1,4 @@
-//! Publications, their previews and the verifier's report as text.
+//! Formats publications, their previews and the verifier's report as text.
 
 use ops_api::publish::publications::{PublicationPreview, PublicationRow};
 use protocol::wording::and_more;
@@ -48,7 +48,8 @@ pub(super) fn publication(row: &PublicationRow) -> String {
     lines.join("\n")
 }
 
-/// Anybody can sign a publication with a key of their own, so each of its texts stays within its line. The verdict comes last.
+/// Formats the verifier's report, with the verdict last. Anybody can sign a publication with their own key, so each of
+/// its texts is sanitised to stay within one line.
 pub(super) fn report(report: &Report) -> String {
     let mut lines = vec![
         printable(&format!(
@@ -133,7 +134,7 @@ fn note(text: &str) -> Option<String> {
     (!text.is_empty()).then(|| format!("note: {}", printable(text)))
 }
 
-/// Nothing where there are no lines.
+/// Returns `heading` followed by the indented `lines`, or nothing if there are no lines.
 fn section(heading: &str, lines: &[String]) -> Vec<String> {
     let heading = (!lines.is_empty()).then(|| heading.to_owned());
     heading

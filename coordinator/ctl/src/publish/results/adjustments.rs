@@ -1,4 +1,4 @@
-//! `parikshactl exam annul|award|revoke`: their arguments, and the first officer's steps.
+//! `parikshactl exam annul|award|revoke`: their arguments, and the first officer's approval.
 
 use std::path::{Path, PathBuf};
 
@@ -146,7 +146,7 @@ pub(super) async fn revoke(options: RevokeOptions, client: &Client, output: &Out
     .await
 }
 
-/// Reads the file of any order, and warns of rows that may name somebody else than was meant.
+/// Reads the file that lists an order's candidates, and warns about rows that may name the wrong person.
 pub(super) async fn read_file(
     path: &Path,
     parse: impl FnOnce(&[u8]) -> Result<OrderFile, Vec<InputError>>,

@@ -1,4 +1,4 @@
-//! The commands of `parikshactl exam` about its result, as they are typed.
+//! The arguments of the `parikshactl exam` subcommands for an exam's result.
 
 use std::path::PathBuf;
 

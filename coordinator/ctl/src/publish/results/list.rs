@@ -20,7 +20,7 @@ use crate::{
     table_file,
 };
 
-/// Far above a million rows with long names.
+/// The maximum size of the downloaded list. It is far above a million rows with long names.
 const CSV_BYTES_MAX: usize = 1024 * 1024 * 1024;
 
 pub(super) async fn run(options: &ListOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -154,7 +154,8 @@ async fn heading(options: &ListOptions, client: &Client) -> Result<Heading, Fail
     })
 }
 
-/// A name without an ending gets CSV, as with other commands.
+/// Checks that the path's extension is a supported format. A name without an extension gets CSV, as with other
+/// commands.
 fn check_ending(path: &Path) -> Result<(), Failure> {
     let is_csv = path
         .extension()

@@ -1,4 +1,4 @@
-//! The result by sitting, and what normalisation does to each paper, as text.
+//! Formats an exam's result by sitting, and the effect of normalisation on each paper.
 
 use ops_api::publish::results::{EquatedMarks, EquatingEffect, PaperGroup, SittingResult, Summary};
 use protocol::{ids::CandidateId, wording::first_few};
@@ -6,7 +6,8 @@ use results::rules::Treatment;
 
 use crate::output::{printable, table};
 
-/// With more normalised papers, the table says enough, and `--json` has the rest.
+/// The maximum number of normalised papers that are described in detail. With more, only the table is printed, and
+/// `--json` has the details.
 const DETAILED_PAPERS_MAX: usize = 6;
 const NUMBERS_MAX: usize = 50;
 

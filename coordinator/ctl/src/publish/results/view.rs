@@ -1,4 +1,4 @@
-//! Results, rules, orders and their previews as text.
+//! Formats results, rules, orders and their previews as text.
 
 use std::collections::BTreeMap;
 
@@ -14,15 +14,15 @@ use crate::{
     times,
 };
 
-/// Changed statuses that a person is shown; `--json` has more.
+/// The maximum number of people listed in a preview. `--json` prints more.
 const SHOWN_MAX: usize = 50;
 
-/// Of a question or an answer in a table's cell.
+/// The length to which a question or an answer is truncated in a table.
 const CELL_CHARS_MAX: usize = 40;
 
 const NO_MARKS_YET: &str = "the exam is open, so no marks are shown; the order counts once it is closed";
 
-/// As TOML, so that the output can be edited and given back.
+/// Formats the latest rules as TOML, so that the output can be edited and passed back to `exam rules`.
 pub(super) fn rules(all: &[RulesRow]) -> String {
     let Some(last) = all.last() else {
         return "# no rules are set, so there is no pass mark".to_owned();
@@ -97,7 +97,7 @@ pub(crate) fn adjustment_preview(preview: &AdjustmentPreview) -> String {
     lines.join("\n")
 }
 
-/// The first of the `count` people whom an order names.
+/// Lists the first few of the `count` people whom an order names.
 fn people(all: &[NamedInOrder], count: u32) -> String {
     let line = |one: &NamedInOrder| {
         let award = one.award.map(|marks| format!(": award of {marks}"));
@@ -141,7 +141,7 @@ pub(super) fn orders(rows: &[OrderRow]) -> String {
     rows.iter().map(entry).collect::<Vec<_>>().join("\n")
 }
 
-/// `5 qualified, 2 absent`.
+/// Formats counts by status, such as `5 qualified, 2 absent`.
 pub(crate) fn counts(counts: &Counts) -> String {
     let each: Vec<_> = counts
         .iter()
@@ -150,7 +150,7 @@ pub(crate) fn counts(counts: &Counts) -> String {
     each.join(", ")
 }
 
-/// The counts, the pass marks, and how the papers are compared.
+/// Formats the counts, the pass marks, and how the papers are normalised.
 pub(crate) fn summary(summary: &Summary) -> String {
     let mut lines = vec![format!(
         "{} registered: {}",
@@ -243,7 +243,7 @@ pub(super) fn summary_by_group(all: &Summary) -> String {
         .join("\n")
 }
 
-/// They come last, where a person looks before they answer.
+/// Returns the summary's warnings and blockers. Print them last, where a person looks before confirming.
 pub(crate) fn findings(summary: &Summary) -> impl Iterator<Item = String> {
     let warnings = summary
         .warnings

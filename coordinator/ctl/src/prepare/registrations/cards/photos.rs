@@ -6,18 +6,18 @@ use export::cards::{LeftOut, ReadyCard};
 
 use crate::failure::Failure;
 
-/// A file with such an ending is preferred to another of the same name, such as the application's PDF.
+/// The extensions of photos. Such a file is preferred to another with the same stem, such as the application's PDF.
 const ENDINGS: [&str; 4] = ["jpg", "jpeg", "png", "webp"];
 
 /// The files of one folder, and the people for whom none was found.
 pub(super) struct Photos {
-    /// The names of the files, by their stem in small letters.
+    /// The files' names, keyed by their lowercase stems.
     files: HashMap<String, String>,
     pub(super) missing: LeftOut,
 }
 
 impl Photos {
-    /// Folders within the folder are passed over, as at a node.
+    /// Indexes the files in `folder`. Subfolders are skipped, as they are by a node.
     pub(super) fn list(folder: &Path) -> Result<Self, Failure> {
         let refusal = |why: String| {
             Failure::Usage(format!(
@@ -39,7 +39,7 @@ impl Photos {
         })
     }
 
-    /// Names the person's photo on their card, or notes that they have none.
+    /// Sets the file name of the person's photo on their card, or records that they have none.
     pub(super) fn attach(&mut self, ready: &mut ReadyCard) -> Result<(), Failure> {
         if ready.photo_names.is_empty() {
             return Err(Failure::Other(

@@ -1,4 +1,4 @@
-//! What a run has made, and who got no card.
+//! Reports which admit cards were made, and who got none.
 
 use std::path::PathBuf;
 
@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::{CardsOptions, photos::Photos, typesetter::Typeset};
 use crate::{failure::Failure, output::Output};
 
-/// People whom one warning names; `--json` has all numbers.
+/// The maximum number of people named in one warning. `--json` prints all their numbers.
 const NAMES_SHOWN_MAX: usize = 20;
 
 const NO_CODE: &str =
@@ -19,20 +19,20 @@ const NO_CODE: &str =
 const REPLACED: &str = "their access code was replaced since. Add the file with the new code";
 const PHOTO_NAMES: &str = "Name a photo by candidate or application number. If that number could mean two people, write 200001.candidate.jpg or 200001.application.jpg";
 
-/// The result of `roster cards`, as `--json` prints it.
+/// The result of `candidate cards`, as `--json` prints it.
 #[derive(Debug, Serialize)]
 struct CardsMade<'a> {
     cards: u64,
     /// The PDFs that were written. Empty with `--each`, which writes one for each person.
     files: &'a [PathBuf],
-    /// Candidates of the files who are not selected.
+    /// The number of candidates in the codes files who are outside the selection.
     not_of_this_sitting: u64,
     without_seat: u64,
     without_sitting: &'a [CandidateId],
     without_code: &'a [CandidateId],
     replaced_code: &'a [CandidateId],
     not_typeset: Vec<CandidateId>,
-    /// With `--photos`: those whose card has an empty frame, because their photo is missing or cannot be used.
+    /// With `--photos`, the candidates whose card has an empty frame because their photo is missing or unusable.
     #[serde(skip_serializing_if = "Option::is_none")]
     without_photo: Option<Vec<CandidateId>>,
 }
@@ -112,7 +112,7 @@ fn warn(tally: &Tally, output: &Output) {
     }
 }
 
-/// Warns of the cards that have no photo, and gives their numbers.
+/// Warns about the cards that have no photo, and returns those candidates' numbers.
 fn report_photos(missing: &LeftOut, typeset: &Typeset, output: &Output) -> Vec<CandidateId> {
     if !missing.numbers.is_empty() {
         output.warn(&format!(
@@ -139,7 +139,8 @@ fn names(people: &LeftOut) -> String {
     }
 }
 
-/// Why nobody got a card; `None` if that is as it should be.
+/// Returns the failure that explains why nobody got a card. Returns `None` if that is no error, because `--outdated`
+/// found no outdated card.
 pub(super) fn nobody(options: &CardsOptions, tally: &Tally, people_in_files: usize) -> Option<Failure> {
     let is_foreign = tally.not_selected == people_in_files as u64 && !options.outdated;
     if let Some(sitting) = options.sitting.filter(|_| is_foreign && !options.is_narrowed()) {

@@ -1,4 +1,4 @@
-//! The program `pariksha-cards` at the other end of a pipe. What it says of itself goes to stderr.
+//! Runs the program `pariksha-cards`, and sends it cards through a pipe. Its own messages go straight to stderr.
 
 use std::{
     env,
@@ -14,20 +14,20 @@ use serde::Deserialize;
 use super::CardsOptions;
 use crate::failure::Failure;
 
-/// What makes the cards; it lies beside this program.
+/// The name of the typesetting program, which is installed beside this one.
 const PROGRAM: &str = "pariksha-cards";
 
-/// What the program has made.
+/// The result that the program prints on its stdout.
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct Typeset {
     pub(super) files: Vec<PathBuf>,
-    /// Whose card it could not set, and why.
+    /// The candidates whose cards could not be typeset, with the reasons.
     pub(super) refused: Vec<(CandidateId, String)>,
-    /// Whose photo it could not use, and why. The program of 0.5.0 leaves this out.
+    /// The candidates whose photos could not be used, with the reasons. `None` from the program's version 0.5.0.
     pub(super) unusable_photos: Option<Vec<(CandidateId, String)>>,
 }
 
-/// The running program. If it is dropped unfinished, the program removes what it has written.
+/// A running `pariksha-cards`. If this is dropped before [`Self::finish`], the program removes what it has written.
 pub(super) struct Typesetter {
     child: Option<Child>,
     writer: Option<CardWriter<BufWriter<ChildStdin>>>,
@@ -59,7 +59,7 @@ impl Typesetter {
         })
     }
 
-    /// Waits while the program is busy, so that no cards pile up.
+    /// Sends one card. It blocks while the program is busy, so that cards do not pile up in memory.
     pub(super) fn card(&mut self, file: String, card: AdmitCard) -> Result<(), Failure> {
         if self
             .writer
@@ -73,7 +73,7 @@ impl Typesetter {
     }
 
     pub(super) fn finish(mut self) -> Result<Typeset, Failure> {
-        // The program fails without the last line, and its answer says so.
+        // Ignore a failure here: without the last line the program fails, and `answer` reports that.
         let _ = self.writer.take().map(CardWriter::finish);
         self.answer()
     }
@@ -100,12 +100,13 @@ impl Typesetter {
 
 impl Drop for Typesetter {
     fn drop(&mut self) {
-        // The failure that broke the run off is the one to report.
+        // Ignore the result, because the failure that interrupted the run is the one to report.
         let _ = self.answer();
     }
 }
 
-/// The program of 0.5.0 refuses `--photos` before it gets to `--version`, in words that name no remedy.
+/// Checks that the program supports `--photos`. Version 0.5.0 rejects that flag before it handles `--version`, with a
+/// message that gives no remedy.
 fn check_takes_photos(folder: &Path) -> Result<(), Failure> {
     let tried = Command::new(program())
         .arg("--photos")
@@ -120,7 +121,8 @@ fn check_takes_photos(folder: &Path) -> Result<(), Failure> {
     )))
 }
 
-/// Beside this program where it is there, else wherever the system finds it.
+/// Returns the program's path beside this executable if it is there, and otherwise its bare name for a search of
+/// `PATH`.
 fn program() -> PathBuf {
     let beside = env::current_exe().ok().map(|path| path.with_file_name(PROGRAM));
     let beside = beside.filter(|path| path.is_file());

@@ -1,4 +1,4 @@
-//! The part of a correction that is about exams.
+//! Applies `candidate correct` to a candidate's registrations in exams.
 
 use std::{collections::BTreeMap, path::Path};
 
@@ -21,7 +21,7 @@ use crate::{
     prepare::registrations::{applicants::described, past, write_codes_file},
 };
 
-/// Corrects somebody's registrations, and nothing of the roster.
+/// Corrects a candidate's registrations, leaving the roster unchanged.
 pub(super) async fn run(
     correction: &Correction,
     record: &CandidateRecord,
@@ -82,7 +82,7 @@ pub(super) async fn run(
     Ok(())
 }
 
-/// Makes an access code, and writes it before anything is sent.
+/// Generates an access code and writes it to `path`, so that it is saved before anything is sent.
 fn new_code(path: &Path, record: &CandidateRecord, new_name: Option<&str>) -> Result<String, Failure> {
     let number = record.candidate.number;
     let made = access_code(rand::random());
@@ -107,7 +107,7 @@ fn new_code(path: &Path, record: &CandidateRecord, new_name: Option<&str>) -> Re
     Ok(made)
 }
 
-/// The request that sets these fields, once the centre has said that it would take it.
+/// Builds the request that sets `fields`, and validates it with a dry run at the centre.
 pub(super) async fn checked(
     correction: &Correction,
     fields: &[(&str, &str)],
@@ -142,7 +142,7 @@ pub(super) async fn checked(
     Ok(CorrectRegistration { candidate, body })
 }
 
-/// The person typed flags, and knows of no lines.
+/// Rewrites an error to name the flag instead of a line and column, because the user typed flags.
 pub(super) fn flagged(mut error: InputError) -> InputError {
     error.line = 0;
     if !error.column.is_empty() {

@@ -25,7 +25,7 @@ use crate::{
     text::numbering,
 };
 use blocks::{Block, Entry};
-use rich::Misplaced;
+use rich::LocatedFault;
 pub(crate) use starts::{begins_with_name, category_in};
 
 /// The placeholder that replaces answers embedded in a stem.
@@ -93,7 +93,7 @@ fn take_numbers_off(drafts: &mut [Draft]) {
     }
 }
 
-fn question(block: &Block, language: &str) -> Result<Draft, Misplaced> {
+fn question(block: &Block, language: &str) -> Result<Draft, LocatedFault> {
     let text = block.text.as_str();
     let whole = |reason| (0, reason);
     if let Some(place) = category_in(text) {

@@ -56,8 +56,8 @@ fn paper_table(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<
     let (tables, _) = csv::tables_of(bytes, mapping, crate::drafts::DRAFTS_MAX).ok()?;
     let all = tables.iter().filter_map(|table| {
         let (first, rows) = table.first().ok()?;
-        let is_header = Columns::are_meant_by(first, mapping)
-            || (header::may_be_one(first) && !Columns::are_six_in(first));
+        let is_header = Columns::is_intended_header(first, mapping)
+            || (header::may_be_one(first) && !Columns::is_headerless_question(first));
         is_header.then(|| paper_columns(&Columns::header(first, mapping), rows))
     });
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))

@@ -110,7 +110,7 @@ impl Columns {
 
     /// Returns whether `row` is a header: more than a third of its cells are known names, including the stem and either
     /// the key or the kind.
-    pub(crate) fn are_named_by(row: &Row, mapping: &ColumnMapping) -> bool {
+    pub(crate) fn is_complete_header(row: &Row, mapping: &ColumnMapping) -> bool {
         let header = Self::header(row, mapping);
         let known = header.names.iter().flatten().count();
         has(&header, "stem")
@@ -119,18 +119,18 @@ impl Columns {
     }
 
     /// Returns whether `row` is meant as a header, even if a required column is missing.
-    pub(crate) fn are_meant_by(row: &Row, mapping: &ColumnMapping) -> bool {
+    pub(crate) fn is_intended_header(row: &Row, mapping: &ColumnMapping) -> bool {
         let names = |wanted: &str| row.cells.iter().any(|cell| cell.eq_ignore_ascii_case(wanted));
         let header = Self::header(row, mapping);
         let has_options = has(&header, "a") && has(&header, "b");
-        Self::are_named_by(row, mapping)
+        Self::is_complete_header(row, mapping)
             || names("stem")
             || (names("key") && (names("item") || names("kind")))
             || (has_options && (has(&header, "stem") || has(&header, "key")))
     }
 
     /// Returns whether `row` looks like a question in the layout of [`Self::six`].
-    pub(crate) fn are_six_in(row: &Row) -> bool {
+    pub(crate) fn is_headerless_question(row: &Row) -> bool {
         row.cells.len() == 6 && matches!(bare_option(row.cell(5)), "A" | "B" | "C" | "D")
     }
 

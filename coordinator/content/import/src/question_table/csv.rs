@@ -172,7 +172,9 @@ fn remarks(warnings: &ImportErrors, line: u64) -> Vec<String> {
 
 /// Returns whether `head`, the beginning of a text file of unknown format, is a table of questions.
 pub(crate) fn is_one(head: &[u8]) -> bool {
-    table::has_columns(head, &|row| Columns::are_named_by(row, &ColumnMapping::default()))
+    table::has_columns(head, &|row| {
+        Columns::is_complete_header(row, &ColumnMapping::default())
+    })
 }
 
 /// The result of reading a table: its faultless rows, the errors of the other rows, and warnings.
@@ -241,9 +243,9 @@ pub(crate) fn tables_of(
     // Accept incomplete headers in these cases. A mapping by position may supply the missing column, and a section's
     // sheet must not be skipped for lacking one.
     let is_header = if are_sections || mapping.last_position() > 0 {
-        Columns::are_meant_by
+        Columns::is_intended_header
     } else {
-        Columns::are_named_by
+        Columns::is_complete_header
     };
     let (mut tables, others) = table::read_sheets(bytes, rows_max, &|row| is_header(row, &by_words))?;
     if let [first, second, ..] = &tables[..]
@@ -257,7 +259,7 @@ pub(crate) fn tables_of(
         );
         return Err(ImportErrors::only(0, &Problem::Message(problem)));
     }
-    if !Columns::are_meant_by(tables[0].first()?.0, &by_words) {
+    if !Columns::is_intended_header(tables[0].first()?.0, &by_words) {
         tables = vec![below_title(tables.swap_remove(0), bytes, rows_max, &by_words)?];
     }
     for table in &mut tables {
@@ -277,7 +279,10 @@ fn below_title(
     let table = header::from_first_wide_row(table, bytes, rows_max)?;
     let (first, _) = table.first()?;
     // In a table without a header, the skipped rows may be a damaged question rather than a title.
-    if first.line != line && Columns::are_six_in(first) && !Columns::are_meant_by(first, mapping) {
+    if first.line != line
+        && Columns::is_headerless_question(first)
+        && !Columns::is_intended_header(first, mapping)
+    {
         return Err(ImportErrors::only(line, &Problem::NoHeader(WHAT_IT_NEEDS)));
     }
     Ok(table)
@@ -531,10 +536,10 @@ fn columns_of(
     mapping: &ColumnMapping,
 ) -> Result<(Columns, usize), ImportErrors> {
     let (first, _) = table.first()?;
-    if Columns::are_meant_by(first, mapping) {
+    if Columns::is_intended_header(first, mapping) {
         return Ok((Columns::of_header(first, language, mapping)?, 1));
     }
-    if Columns::are_six_in(first) {
+    if Columns::is_headerless_question(first) {
         return Ok((Columns::six(language), 0));
     }
     Err(Columns::header(first, mapping).unrecognised(WHAT_IT_NEEDS))

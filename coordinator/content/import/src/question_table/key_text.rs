@@ -196,7 +196,7 @@ fn named(list: Vec<(OptionId, Option<Share>)>) -> Named {
 }
 
 /// Fails unless `percent` amounts to full marks.
-fn brings_all(percent: Decimal) -> Result<(), Problem> {
+fn check_full_marks(percent: Decimal) -> Result<(), Problem> {
     if Share::is_nearly_all(percent) {
         Ok(())
     } else {
@@ -218,7 +218,7 @@ pub(crate) fn choice(text: &str, options: usize) -> Result<Named, Problem> {
     if !named.is_weighed {
         return Err(refused());
     }
-    brings_all(greatest(named.shares.values().copied()))?;
+    check_full_marks(greatest(named.shares.values().copied()))?;
     Ok(named)
 }
 
@@ -232,14 +232,14 @@ pub(crate) fn choices(text: &str, options: usize) -> Result<Named, Problem> {
     let named = other_choices(text, options)?;
     if named.is_weighed {
         let percents = named.shares.values().map(|share| share.percent());
-        brings_all(percents.filter(Decimal::is_sign_positive).sum())?;
+        check_full_marks(percents.filter(Decimal::is_sign_positive).sum())?;
     }
     Ok(named)
 }
 
 pub(crate) fn numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
     let numbers = other_numbers(text)?;
-    brings_all(greatest(numbers.iter().map(|one| one.share)))?;
+    check_full_marks(greatest(numbers.iter().map(|one| one.share)))?;
     Ok(numbers)
 }
 
@@ -315,7 +315,7 @@ pub(crate) fn texts(text: &str) -> Result<Vec<TextShare>, Problem> {
     } else {
         vec![text_share(text, None)?]
     };
-    brings_all(greatest(accepted.iter().map(|one| one.share)))?;
+    check_full_marks(greatest(accepted.iter().map(|one| one.share)))?;
     Ok(accepted)
 }
 

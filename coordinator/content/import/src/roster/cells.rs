@@ -12,7 +12,7 @@ use rust_decimal::{Decimal, prelude::ToPrimitive};
 use crate::{
     fault::{Problem, excerpt},
     spreadsheet,
-    tables::table::{date_instead, has_lost_letters, is_shortened_number},
+    tables::table::{accidental_date, has_lost_letters, is_shortened_number},
 };
 
 /// The maximum length of a name.
@@ -65,7 +65,7 @@ pub(super) fn one_line(column: &'static str, cell: &str, max: usize, faults: &mu
     if is_shortened_number(cell) {
         faults.push((column, Problem::ShortenedNumber(cell.to_owned())));
     }
-    if matches!(column, "hall" | "seat" | "roll") && date_instead(cell).is_some() {
+    if matches!(column, "hall" | "seat" | "roll") && accidental_date(cell).is_some() {
         faults.push((column, Problem::DateInstead(cell.to_owned())));
     }
     cell.split_whitespace().collect::<Vec<_>>().join(" ")

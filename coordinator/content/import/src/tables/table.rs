@@ -27,7 +27,9 @@ use crate::{
     fault::{ImportErrors, Problem},
 };
 pub(crate) use batches::Batches;
-pub(crate) use lost::{date_instead, has_lost_letters, is_shortened_number, legacy_font, short_date_instead};
+pub(crate) use lost::{
+    accidental_date, accidental_short_date, has_lost_letters, is_shortened_number, legacy_font,
+};
 pub(crate) use text::{decoded, has_columns, read as read_text};
 pub(crate) use workbook::read as read_workbook;
 
@@ -118,16 +120,16 @@ impl Row {
     }
 
     /// Returns the pictures anchored to the cell in `column`.
-    pub(crate) fn laid_on(&self, column: usize) -> impl Iterator<Item = &AnchoredPicture> {
+    pub(crate) fn pictures_on(&self, column: usize) -> impl Iterator<Item = &AnchoredPicture> {
         self.laid.iter().filter(move |laid| laid.column == column)
     }
 
     /// Returns the pictures of the first of `columns` that has any.
-    pub(crate) fn laid_first(&self, columns: [Option<usize>; 2]) -> Vec<&AnchoredPicture> {
+    pub(crate) fn first_pictures(&self, columns: [Option<usize>; 2]) -> Vec<&AnchoredPicture> {
         let mut laid = columns
             .into_iter()
             .flatten()
-            .map(|column| self.laid_on(column).collect());
+            .map(|column| self.pictures_on(column).collect());
         laid.find(|laid: &Vec<&AnchoredPicture>| !laid.is_empty())
             .unwrap_or_default()
     }
@@ -340,8 +342,12 @@ impl Table {
                 row.formatted.extend(formatted.map(|html| (*column, html)));
                 let number = above.numbers.get(column).cloned();
                 row.numbers.extend(number.map(|number| (*column, number)));
-                row.laid
-                    .extend(above.laid_on(*column).cloned().collect::<Vec<AnchoredPicture>>());
+                row.laid.extend(
+                    above
+                        .pictures_on(*column)
+                        .cloned()
+                        .collect::<Vec<AnchoredPicture>>(),
+                );
             }
         }
     }

@@ -27,7 +27,7 @@ const PROSE_LINES_MAX: usize = 2;
 const QUOTED_MAX: usize = 10;
 
 /// Statistics on the stray lines of the whole document.
-struct Habits {
+struct StrayStats {
     /// For each shape, the number of questions that have a stray line of that shape.
     shapes: BTreeMap<Shape, usize>,
     /// Whether most keys have prose below them. If so, such prose is taken for an explanation.
@@ -93,7 +93,7 @@ fn content(block: &Block, split: &Split) -> Option<&'static str> {
     }
 }
 
-impl Habits {
+impl StrayStats {
     fn of(questions: &[&mut Question]) -> Self {
         let (mut shapes, mut explained) = (BTreeMap::new(), 0);
         for question in questions {
@@ -203,7 +203,7 @@ impl Habits {
 /// Resolves the stray lines of all questions of a document. Returns the shared warning for those classified as
 /// [`Verdict::Usual`].
 pub(super) fn settle(questions: &mut [&mut Question], source: &mut Source) -> Option<Note> {
-    let habits = Habits::of(questions);
+    let habits = StrayStats::of(questions);
     let mut left_out: BTreeMap<Option<Shape>, Vec<Block>> = BTreeMap::new();
     let count = questions.len();
     for (number, question) in (1..).zip(questions) {

@@ -2,7 +2,7 @@
 
 use super::{
     passage,
-    rich::{Misplaced, find, rich, unescaped},
+    rich::{LocatedFault, find, rich, unescaped},
 };
 use crate::{
     draft::{ANSWERS_MAX, Fraction, Markup, Passage},
@@ -32,7 +32,7 @@ pub(super) fn feedback(text: &str, markup: Markup) -> Result<Option<Passage>, Re
 }
 
 /// Splits `=… ~…` into answers.
-pub(super) fn split(body: &str) -> Result<Vec<Answer<'_>>, Misplaced> {
+pub(super) fn split(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
     let mut marks: Vec<usize> = unescaped(body)
         .filter(|(_, character)| matches!(character, '=' | '~'))
         .map(|(place, _)| place)
@@ -63,7 +63,7 @@ pub(super) fn split(body: &str) -> Result<Vec<Answer<'_>>, Misplaced> {
 
 /// Refuses an ambiguous `~=`. It marks the right option among wrong ones, as in Moodle's Cloze. But in `{=\=SUM ~=ADD}`
 /// it is more likely a wrong option whose text begins with `=`.
-fn check_tilde_equals(body: &str, marks: &[usize]) -> Result<(), Misplaced> {
+fn check_tilde_equals(body: &str, marks: &[usize]) -> Result<(), LocatedFault> {
     let with = |sign| marks.iter().filter(move |mark| body[**mark..].starts_with(sign));
     let has_weight = marks.iter().any(|mark| {
         weight(&body[mark + 1..])
@@ -78,7 +78,7 @@ fn check_tilde_equals(body: &str, marks: &[usize]) -> Result<(), Misplaced> {
 }
 
 /// Splits the answers of a gap in Moodle's Cloze syntax, where `~` is a separator and not a prefix: `go~=goes`.
-pub(super) fn split_cloze(body: &str) -> Result<Vec<Answer<'_>>, Misplaced> {
+pub(super) fn split_cloze(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
     let tildes = unescaped(body)
         .filter(|(_, sign)| *sign == '~')
         .map(|(place, _)| place);
@@ -130,7 +130,7 @@ fn open_element(body: &str, mark: usize) -> Option<(usize, &str)> {
     (is_element && is_attribute).then_some((mark, &before[open..]))
 }
 
-fn answer(body: &str, mark: usize, end: usize) -> Result<Answer<'_>, Misplaced> {
+fn answer(body: &str, mark: usize, end: usize) -> Result<Answer<'_>, LocatedFault> {
     let text = &body[mark..end];
     let text = text.strip_prefix('~').unwrap_or(text);
     let is_right = text.starts_with('=');

@@ -3,7 +3,7 @@
 use super::{
     answer::{Answer, feedback, split, split_cloze},
     numbers, passage,
-    rich::{Misplaced, find, rich, written},
+    rich::{LocatedFault, find, rich, written},
     texts,
 };
 use crate::{
@@ -19,7 +19,7 @@ pub(super) struct Answers {
 }
 
 /// Parses the text between the braces. Texts that declare no markup of their own use the question's `markup`.
-pub(super) fn read(text: &str, markup: Markup, language: &str) -> Result<Answers, Misplaced> {
+pub(super) fn read(text: &str, markup: Markup, language: &str) -> Result<Answers, LocatedFault> {
     let at_start = |reason| (0, reason);
     let (body, general) = match find(text, "####") {
         Some(place) => (&text[..place], &text[place + 4..]),
@@ -73,7 +73,7 @@ fn true_or_false(body: &str, markup: Markup) -> Option<Result<Interaction, Reaso
     }))
 }
 
-fn listed(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Interaction, Misplaced> {
+fn listed(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Interaction, LocatedFault> {
     if answers.iter().any(|answer| !answer.is_right) {
         return choices(answers, markup, language);
     }
@@ -90,7 +90,7 @@ fn listed(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Inte
     short_text(answers, markup)
 }
 
-fn short_text(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, Misplaced> {
+fn short_text(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, LocatedFault> {
     let accepted = answers.iter().map(|answer| {
         let (markup_of_it, text) = rich(answer.text, markup);
         Ok(AcceptedText {
@@ -106,7 +106,7 @@ fn short_text(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, Mis
     })
 }
 
-fn options(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Vec<DraftOption>, Misplaced> {
+fn options(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Vec<DraftOption>, LocatedFault> {
     let options = answers.iter().map(|answer| {
         let (markup_of_it, text) = rich(answer.text, markup);
         let text = passage("an option", markup_of_it, &text).map_err(|reason| (answer.place, reason))?;
@@ -120,7 +120,7 @@ fn options(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Vec
     options.collect()
 }
 
-fn choices(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Interaction, Misplaced> {
+fn choices(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Interaction, LocatedFault> {
     let options = options(answers, markup, language)?;
     // As in Moodle, a question with no `=` answer lets candidates choose several options.
     if answers.iter().any(|answer| answer.is_right) {
@@ -130,7 +130,7 @@ fn choices(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Int
     }
 }
 
-fn matching(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, Misplaced> {
+fn matching(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, LocatedFault> {
     let pair = |answer: &Answer<'_>| {
         let arrow = find(answer.text, "->").unwrap_or(answer.text.len());
         let (prompt, rest) = answer.text.split_at(arrow);
@@ -152,6 +152,6 @@ fn matching(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, Mispl
         .iter()
         .map(|answer| pair(answer).map_err(|reason| (answer.place, reason)));
     pairs
-        .collect::<Result<Vec<Pair>, Misplaced>>()
+        .collect::<Result<Vec<Pair>, LocatedFault>>()
         .map(Interaction::Matching)
 }

@@ -1,6 +1,6 @@
 //! Parses the numeric answers of GIFT: `#3`, `#3:0.5`, `#1..5`, or several of them with weights and feedback.
 
-use super::rich::{Misplaced, find, unescaped};
+use super::rich::{LocatedFault, find, unescaped};
 use crate::{
     draft::{AcceptedNumber, Fraction, Markup, NumberRange},
     drafts::Reason,
@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// Parses the text after the first `#`.
-pub(super) fn read(text: &str, markup: Markup) -> Result<Vec<AcceptedNumber>, Misplaced> {
+pub(super) fn read(text: &str, markup: Markup) -> Result<Vec<AcceptedNumber>, LocatedFault> {
     let body = text.trim();
     let is_listed = body.starts_with(['=', '~']);
     // The first number may omit its `=` even if other answers or their feedback follow, as in `3:0~#…`.

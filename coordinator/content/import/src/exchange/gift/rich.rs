@@ -7,7 +7,7 @@ use crate::{draft::Markup, drafts::Reason};
 const ESCAPED: [char; 8] = ['~', '=', '#', '{', '}', ':', '\\', 'n'];
 
 /// The byte offset of a fault, and the fault.
-pub(super) type Misplaced = (usize, Reason);
+pub(super) type LocatedFault = (usize, Reason);
 
 /// A question without its name, split around its answers.
 pub(super) struct Cut<'a> {
@@ -55,7 +55,7 @@ pub(super) fn title(text: &str) -> Option<(Option<String>, usize)> {
 }
 
 /// Splits the text from offset `from` around the braces of its answers.
-pub(super) fn cut(text: &str, from: usize) -> Result<Cut<'_>, Misplaced> {
+pub(super) fn cut(text: &str, from: usize) -> Result<Cut<'_>, LocatedFault> {
     let body = &text[from..];
     let mut braces = unescaped(body).filter(|(_, character)| matches!(character, '{' | '}'));
     let Some((open, brace)) = braces.next() else {

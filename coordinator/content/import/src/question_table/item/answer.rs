@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// The name of a column, and the fault in it.
-type Misplaced = (&'static str, Problem);
+type LocatedFault = (&'static str, Problem);
 
 /// The names of the option columns.
 const OPTIONS: [&str; 26] = [
@@ -29,7 +29,7 @@ pub(super) fn read(
     also: &str,
     options: Vec<Passages>,
     is_case_sensitive: bool,
-) -> Result<Interaction, Misplaced> {
+) -> Result<Interaction, LocatedFault> {
     let in_key = |problem| ("key", problem);
     let count = options.len();
     if !also.is_empty() && !matches!(kind, Kind::Choice | Kind::Number | Kind::Text) {

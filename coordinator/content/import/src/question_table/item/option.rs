@@ -4,7 +4,7 @@
 use crate::{
     digits,
     question_table::columns::{DEVANAGARI, bare_option, letter},
-    tables::table::{date_instead, short_date_instead},
+    tables::table::{accidental_date, accidental_short_date},
 };
 
 /// The sequences with which printed papers label options.
@@ -90,11 +90,13 @@ pub(super) fn lettered(key: &str, has_numbers: bool, letters: Option<&str>) -> S
 
 /// Returns the indices of the options that look like fractions which Excel turned into dates, such as `01-Feb`. Returns
 /// none if any day is above 12, because then they are all real dates.
-pub(super) fn dates_instead(options: &[String]) -> Vec<usize> {
-    let dates = options
-        .iter()
-        .enumerate()
-        .filter_map(|(place, text)| Some((place, date_instead(text).or_else(|| short_date_instead(text))?)));
+pub(super) fn accidental_dates(options: &[String]) -> Vec<usize> {
+    let dates = options.iter().enumerate().filter_map(|(place, text)| {
+        Some((
+            place,
+            accidental_date(text).or_else(|| accidental_short_date(text))?,
+        ))
+    });
     let dates: Vec<(usize, u8)> = dates.collect();
     if dates.iter().any(|(_, day)| *day > 12) {
         return Vec::new();

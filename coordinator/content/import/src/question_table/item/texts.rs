@@ -124,8 +124,9 @@ impl<'a> Reading<'a> {
     /// Returns the number of options in the main language. Records a fault for a gap, or for a number that does not
     /// suit `kind`.
     fn option_count(&mut self, main: &TextColumns, kind: Kind) -> usize {
-        let filled =
-            |column: &usize| !self.row.cell(*column).is_empty() || self.row.laid_on(*column).next().is_some();
+        let filled = |column: &usize| {
+            !self.row.cell(*column).is_empty() || self.row.pictures_on(*column).next().is_some()
+        };
         let last = main
             .options
             .iter()
@@ -170,7 +171,7 @@ impl<'a> Reading<'a> {
         let own = &columns.texts[main].options;
         let row = self.row;
         let pictures: Vec<Vec<&AnchoredPicture>> = (0..options.len())
-            .map(|one| row.laid_first([places[one], own.get(&one).copied()]))
+            .map(|one| row.first_pictures([places[one], own.get(&one).copied()]))
             .collect();
         let mut held: Vec<String> = Vec::with_capacity(options.len());
         for (option, column) in places.iter().enumerate() {
@@ -180,7 +181,7 @@ impl<'a> Reading<'a> {
             }
             held.push(text);
         }
-        for option in option::dates_instead(&held) {
+        for option in option::accidental_dates(&held) {
             self.fault(&name(option), &Problem::DateInstead(held[option].clone()));
         }
         if columns.are_options_lettered {
@@ -211,7 +212,7 @@ impl<'a> Reading<'a> {
     fn laid(&self, language: &str, base: &str, column_of: ColumnOf) -> Vec<&'a AnchoredPicture> {
         let (row, columns) = (self.row, self.columns);
         let of = |language: &str| columns.texts.get(language).and_then(column_of);
-        let mut laid = row.laid_first([of(language), of(&columns.main)]);
+        let mut laid = row.first_pictures([of(language), of(&columns.main)]);
         if base == "stem" {
             let texts: Vec<usize> = columns.texts.values().flat_map(TextColumns::all).collect();
             laid.extend(row.laid.iter().filter(|one| !texts.contains(&one.column)));

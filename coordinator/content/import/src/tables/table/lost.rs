@@ -136,7 +136,7 @@ pub(crate) fn is_shortened_number(text: &str) -> bool {
 }
 
 /// If `text` is a date such as `01-Feb`, which Excel makes of `1/2` or `2-1`, returns its day.
-pub(crate) fn date_instead(text: &str) -> Option<u8> {
+pub(crate) fn accidental_date(text: &str) -> Option<u8> {
     const MONTHS: [&str; 12] = [
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
     ];
@@ -145,9 +145,9 @@ pub(crate) fn date_instead(text: &str) -> Option<u8> {
     day.parse().ok().filter(|_| is_date)
 }
 
-/// Like [`date_instead`], but for LibreOffice's form `01/02/26`. Which part is the day depends on the computer, so the
+/// Like [`accidental_date`], but for LibreOffice's form `01/02/26`. Which part is the day depends on the computer, so the
 /// greater is returned. Use it only where no real value looks like this, as a roll number might.
-pub(crate) fn short_date_instead(text: &str) -> Option<u8> {
+pub(crate) fn accidental_short_date(text: &str) -> Option<u8> {
     let parts: Vec<u8> = text
         .split('/')
         .map(|part| part.parse().ok())

@@ -67,7 +67,7 @@ pub(crate) fn date(value: &calamine::ExcelDateTime, code: &str, id: Option<u32>)
         return Err(NotShown::OfTheComputer);
     }
     let shown = date::shown(value, code).ok_or_else(|| NotShown::Format(code.to_owned()))?;
-    if date::is_instead(value, code) {
+    if date::is_accidental(value, code) {
         return Err(NotShown::Instead(shown));
     }
     Ok(shown)

@@ -226,7 +226,7 @@ fn is_on(start: &BytesStart<'_>, name: &str, when_absent: bool) -> bool {
 }
 
 /// Returns whether `text` is the marker of a hidden row.
-pub(super) fn says_hidden(text: &str) -> bool {
+pub(super) fn is_hidden_row_marker(text: &str) -> bool {
     text == HIDDEN_ROW
 }
 

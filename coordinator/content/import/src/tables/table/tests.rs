@@ -136,11 +136,11 @@ fn text_that_was_lost_is_told_from_text_that_is_meant() {
             "15/08/1947",
             "1/2"
         ]
-        .map(short_date_instead),
+        .map(accidental_short_date),
         [Some(4), Some(15), None, None, None, None]
     );
     // Roll numbers look so too.
-    assert_eq!(["01-Feb", "05/12/34"].map(date_instead), [Some(1), None]);
+    assert_eq!(["01-Feb", "05/12/34"].map(accidental_date), [Some(1), None]);
     let lost = ["Dr. ??? Patil", "Jos?", "Ramesh ?", "Asha Patil"].map(has_lost_letters);
     assert_eq!(lost, [true, true, false, false]);
 }

@@ -32,7 +32,7 @@ pub(crate) fn read(
     rows_max: usize,
     is_header: IsHeader<'_>,
 ) -> Result<Table, ImportErrors> {
-    checked(the_one(all(archive, rows_max, is_header)?)?, rows_max)
+    checked(select_sheet(all(archive, rows_max, is_header)?)?, rows_max)
 }
 
 /// Reads every visible sheet that has the header, and returns the names of the other non-empty sheets.
@@ -54,7 +54,7 @@ pub(crate) fn read_sheets(
     });
     let mut names: Vec<String> = filled.filter_map(|(table, _)| table.sheet.clone()).collect();
     if found.is_empty() {
-        let table = checked(the_one(others)?, rows_max)?;
+        let table = checked(select_sheet(others)?, rows_max)?;
         names.retain(|name| Some(name) != table.sheet.as_ref());
         return Ok((vec![table], names));
     }
@@ -152,7 +152,7 @@ fn tables(
 }
 
 /// Returns the sheet with the header, or else the first non-empty sheet. Fails if several have the header.
-fn the_one(mut tables: Vec<Found>) -> Result<Table, ImportErrors> {
+fn select_sheet(mut tables: Vec<Found>) -> Result<Table, ImportErrors> {
     let mut found = (0..tables.len()).filter(|place| tables[*place].1);
     let (first, second) = (found.next(), found.next());
     let name = |place: usize| tables[place].0.sheet.clone().unwrap_or_default();
@@ -266,11 +266,11 @@ impl Row {
             self.dates.push((column, (year, month, day)));
         }
         let read = match value {
-            DataRef::SharedString(text) if signs::says_hidden(text) => {
+            DataRef::SharedString(text) if signs::is_hidden_row_marker(text) => {
                 self.is_hidden = true;
                 return;
             }
-            DataRef::String(text) if signs::says_hidden(text) => {
+            DataRef::String(text) if signs::is_hidden_row_marker(text) => {
                 self.is_hidden = true;
                 return;
             }

@@ -41,7 +41,7 @@ fn shares(options: &[DraftOption]) -> Result<BTreeMap<OptionId, Share>, Undelive
 /// Builds the key of a single-choice question. It is a plain key if one option is right and all others cost the same.
 /// Otherwise each option has its own share.
 pub(super) fn of_choice(options: &[DraftOption], draft: &Draft) -> Result<Rule, Undeliverable> {
-    let (right, others): (Vec<_>, Vec<_>) = with_ids(options).partition(|(_, one)| brings_all(*one));
+    let (right, others): (Vec<_>, Vec<_>) = with_ids(options).partition(|(_, one)| earns_full_marks(*one));
     if right.is_empty() {
         return Err(Undeliverable::NoKey);
     }
@@ -93,7 +93,7 @@ pub(super) fn of_choices(
 /// Builds the key of a numeric question, in which the first matching range counts. A range that earns nothing is kept
 /// only if it overlaps a later one.
 pub(super) fn of_numbers(accepted: &[AcceptedNumber]) -> Result<Key, Undeliverable> {
-    if !accepted.iter().any(|number| brings_all(number.fraction)) {
+    if !accepted.iter().any(|number| earns_full_marks(number.fraction)) {
         return Err(Undeliverable::NoKey);
     }
     let mut numbers: Vec<NumberShare> = Vec::with_capacity(accepted.len());
@@ -116,12 +116,12 @@ pub(super) fn of_numbers(accepted: &[AcceptedNumber]) -> Result<Key, Undeliverab
     })
 }
 
-fn brings_all(fraction: Fraction) -> bool {
+fn earns_full_marks(fraction: Fraction) -> bool {
     Share::is_nearly_all(fraction.percent())
 }
 
 pub(super) fn of_texts(accepted: &[AcceptedText], is_case_sensitive: bool) -> Result<Key, Undeliverable> {
-    if !accepted.iter().any(|text| brings_all(text.fraction)) {
+    if !accepted.iter().any(|text| earns_full_marks(text.fraction)) {
         return Err(Undeliverable::NoKey);
     }
     let texts = accepted.iter().map(|text| {

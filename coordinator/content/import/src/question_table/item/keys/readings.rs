@@ -179,7 +179,8 @@ fn without_shares<'a>(names: impl Iterator<Item = &'a str>) -> Vec<Piece<'a>> {
 fn option_texts(row: &Row, columns: &Columns) -> Vec<Vec<String>> {
     let mut options: Vec<Vec<String>> = Vec::new();
     for texts in columns.texts.values() {
-        let is_filled = |column: usize| !row.cell(column).is_empty() || row.laid_on(column).next().is_some();
+        let is_filled =
+            |column: usize| !row.cell(column).is_empty() || row.pictures_on(column).next().is_some();
         let filled = texts.options.iter().filter(|(_, column)| is_filled(**column));
         let (places, cells): (Vec<usize>, Vec<&str>) =
             filled.map(|(place, column)| (*place, row.cell(*column))).unzip();

@@ -82,7 +82,7 @@ pub(super) fn shown(value: &ExcelDateTime, code: &str) -> Option<String> {
 
 /// Returns whether the date may have been typed as a fraction or a range. LibreOffice takes `3/4` for a date, gives the
 /// cell a short format, and shows `03/04/26`.
-pub(super) fn is_instead(value: &ExcelDateTime, code: &str) -> bool {
+pub(super) fn is_accidental(value: &ExcelDateTime, code: &str) -> bool {
     let (_, _, day, ..) = value.to_ymd_hms_milli();
     let code = code.split_once(']').map_or(code, |(_, code)| code);
     let is_short = matches!(

@@ -57,7 +57,7 @@ impl Acceptor {
             };
             let door = self.clone();
             self.tasks.spawn_brief("link", async move {
-                let accepted = door.let_in(incoming).await;
+                let accepted = door.complete_handshake(incoming).await;
                 drop(permit);
                 if let Some(accepted) = accepted {
                     door.serve(accepted).await;
@@ -66,7 +66,7 @@ impl Acceptor {
         }
     }
 
-    async fn let_in(&self, incoming: Incoming) -> Option<Accepted> {
+    async fn complete_handshake(&self, incoming: Incoming) -> Option<Accepted> {
         match incoming.establish().await {
             Ok(accepted) => Some(accepted),
             Err(error) => {

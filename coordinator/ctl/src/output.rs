@@ -194,7 +194,7 @@ impl Output {
 /// Sanitises untrusted text for one line of output, so that it can neither control the terminal nor reverse the
 /// direction of the text around it.
 pub(super) fn printable(text: &str) -> String {
-    text.replace(steers, " ")
+    text.replace(is_unsafe_for_terminal, " ")
 }
 
 /// Sanitises untrusted text of several lines. Each line is marked with a bar, so that it cannot be mistaken for the
@@ -206,7 +206,7 @@ pub(super) fn quoted(text: &str) -> impl Iterator<Item = String> {
 
 /// Returns whether `letter` is a control character, a line separator, or a bidirectional mark, override or isolate.
 /// Zero-width joiners are allowed, because Indian scripts need them.
-fn steers(letter: char) -> bool {
+fn is_unsafe_for_terminal(letter: char) -> bool {
     letter.is_control()
         || matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
@@ -214,7 +214,7 @@ fn steers(letter: char) -> bool {
 /// Escapes the characters in `json` that could control a terminal, without changing its value. `serde_json` escapes
 /// only the control characters below the space.
 fn escaped(json: String) -> String {
-    let is_raw = |letter: char| letter != '\n' && steers(letter);
+    let is_raw = |letter: char| letter != '\n' && is_unsafe_for_terminal(letter);
     if !json.contains(is_raw) {
         return json;
     }

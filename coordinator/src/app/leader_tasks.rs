@@ -60,11 +60,11 @@ impl LeaderTasks {
     pub(crate) async fn run(self, stop: CancellationToken) {
         tokio::select! {
             () = stop.cancelled() => {}
-            () = self.care() => {}
+            () = self.run_loop() => {}
         }
     }
 
-    async fn care(&self) {
+    async fn run_loop(&self) {
         let mut seen = None;
         let turns_a_retirement = (self.retire_every.as_millis() / EVERY.as_millis()) as u64;
         for turn in 0u64.. {

@@ -45,8 +45,9 @@ impl Maintenance {
     /// [`Self::run`] finishes the work.
     pub(crate) async fn bootstrap(&self, stop: &CancellationToken) {
         let steps = async {
-            let (has_founded, has_buried) = (self.found().await?, self.bury().await?);
-            if has_founded || has_buried {
+            let (has_founded, has_removed_lost) =
+                (self.found().await?, self.remove_lost_coordinators().await?);
+            if has_founded || has_removed_lost {
                 self.announce().await;
             }
             self.tend_lan_certificates().await;
@@ -65,13 +66,13 @@ impl Maintenance {
     pub(crate) async fn run(self, stop: CancellationToken) -> Result<()> {
         tokio::select! {
             () = stop.cancelled() => Ok(()),
-            founded = self.care() => founded,
+            founded = self.run_loop() => founded,
         }
     }
 
-    async fn care(&self) -> Result<()> {
+    async fn run_loop(&self) -> Result<()> {
         self.found().await?;
-        self.bury().await?;
+        self.remove_lost_coordinators().await?;
         let mut key_checked = false;
         loop {
             key_checked = key_checked || self.check_cluster_key();
@@ -117,12 +118,13 @@ impl Maintenance {
             return Ok(false);
         };
         if self.centre.read(|state| state.cluster().is_none()) {
-            self.insist("init", command).await;
+            self.propose_with_retry("init", command).await;
         }
-        self.insist("init", Command::FinishUpgrade { level: LEVEL }).await;
+        self.propose_with_retry("init", Command::FinishUpgrade { level: LEVEL })
+            .await;
         if founding_file::is_one_pc(&self.data) && !self.centre.read(State::is_one_pc) {
             let command = state::SubjectCommand::OnePc(state::one_pc::OnePcCommand::Found);
-            self.insist("init", Command::Subject(command)).await;
+            self.propose_with_retry("init", Command::Subject(command)).await;
         }
         founding_file::remove(&self.data).context("founding.bin cannot be removed")?;
         Ok(true)
@@ -130,24 +132,26 @@ impl Maintenance {
 
     /// Removes from the registry the coordinators that `recover` or `restore` declared lost, so that their requests are
     /// refused. Returns `false` if there were none.
-    async fn bury(&self) -> Result<bool> {
+    async fn remove_lost_coordinators(&self) -> Result<bool> {
         let lost = lost_file::read(&self.data).context("lost.json cannot be read")?;
         for id in lost.iter().copied() {
-            self.insist("recover", Command::RemoveCoordinator { id }).await;
+            self.propose_with_retry("recover", Command::RemoveCoordinator { id })
+                .await;
         }
         if lost.is_empty() {
             return Ok(false);
         }
         if self.centre.read(State::has_exams) {
             let command = state::SubjectCommand::Closing(state::closings::ClosingCommand::NoteRestored);
-            self.insist("recover", Command::Subject(command)).await;
+            self.propose_with_retry("recover", Command::Subject(command))
+                .await;
         }
         lost_file::remove(&self.data).context("lost.json cannot be removed")?;
         Ok(true)
     }
 
     /// Proposes `command`, retrying until it is applied or rejected.
-    async fn insist(&self, by: &str, command: Command) {
+    async fn propose_with_retry(&self, by: &str, command: Command) {
         while let Err(error) = self.centre.propose(by, command.clone()).await {
             if let ProposeError::Rejected(why) = error {
                 return tracing::warn!(command = command.spec().name, %why, "the centre says no");

@@ -239,7 +239,7 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
     let context = flags
         .context
         .as_deref()
-        .map(|file| leading_to(place, file))
+        .map(|file| context_with_own_url(place, file))
         .transpose()?;
     let held = taken(&flags.file, key, &place.data)?;
     let known = TrustAnchor::Trusted(Authorities::from_pem(&held.cluster.ca_certificate)?);
@@ -283,7 +283,7 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
 }
 
 /// Reads an `ops.json`, and puts this machine's URL first in its list.
-fn leading_to(place: &MachineArguments, file: &Path) -> Result<ContextFile> {
+fn context_with_own_url(place: &MachineArguments, file: &Path) -> Result<ContextFile> {
     let read = || anyhow::Ok(serde_json::from_slice::<ContextFile>(&fs::read(file)?)?);
     let mut context = read().with_context(|| format!("{} is not a copy of ops.json", file.display()))?;
     context.urls.retain(|url| *url != place.ops_url());

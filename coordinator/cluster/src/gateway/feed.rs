@@ -131,7 +131,11 @@ impl Gateway {
         match *proved {
             Some((at, is_so)) if at.elapsed() < PROVED_FOR => is_so,
             _ => {
-                let is_so = self.inner.centre.may_speak(CERTAIN_WITHIN).await;
+                let is_so = self
+                    .inner
+                    .centre
+                    .is_up_to_date_or_leader_is_old(CERTAIN_WITHIN)
+                    .await;
                 *proved = Some((Instant::now(), is_so));
                 is_so
             }

@@ -43,7 +43,7 @@ impl Gateway {
             tracing::warn!(%node, count = forged.len(), "a node names closings that this cluster never signed; they are ignored");
         }
         let centre = &self.inner.centre;
-        centre.read(|state| genuine.retain(|one| is_news(state, one.exam, one.number)));
+        centre.read(|state| genuine.retain(|one| is_unrecorded_loss(state, one.exam, one.number)));
         genuine.sort_unstable();
         genuine.into_iter().map(|one| (one.exam, one.number)).collect()
     }
@@ -54,7 +54,7 @@ impl Gateway {
         let centre = &self.inner.centre;
         for (exam, number) in lost {
             tracing::warn!(%node, number, "a node knows a closing that the centre has lost; parikshactl status says what to do");
-            while centre.read(|state| is_news(state, exam, number)) {
+            while centre.read(|state| is_unrecorded_loss(state, exam, number)) {
                 let note = SubjectCommand::Closing(ClosingCommand::NoteLost(exam, number));
                 match centre.propose("node", Command::Subject(note)).await {
                     Ok(_) => break,
@@ -139,7 +139,7 @@ fn note(site: Site, change: LostChange) -> Command {
 }
 
 /// Whether the centre neither has this edition's signature nor knows that it lacks it.
-fn is_news(state: &State, exam: ExamId, number: u32) -> bool {
+fn is_unrecorded_loss(state: &State, exam: ExamId, number: u32) -> bool {
     let signature = state.edition(exam, number).and_then(EditionRow::signature);
     signature.is_none() && state.lost_edition(exam) < Some(number)
 }

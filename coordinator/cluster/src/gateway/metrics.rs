@@ -47,7 +47,7 @@ impl GatewayMetrics {
     }
 
     /// Counts one batch as waiting until the returned guard is dropped.
-    pub(super) fn one_waits(&self) -> Counted {
+    pub(super) fn count_waiting_batch(&self) -> Counted {
         Counted::one(&self.batches_waiting)
     }
 }

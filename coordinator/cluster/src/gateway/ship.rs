@@ -247,7 +247,7 @@ impl Gateway {
             log,
             bytes: frames.iter().map(Bytes::len).sum(),
             frames,
-            _waits: self.inner.metrics.one_waits(),
+            _waits: self.inner.metrics.count_waiting_batch(),
         }
     }
 

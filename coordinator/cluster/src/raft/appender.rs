@@ -91,7 +91,7 @@ async fn transfer(target: Target, append: Append, mut pace: Pace) -> TransferOut
     let request = (append.vote, append.prev_log_id);
     let appended = tokio::select! {
         appended = deliver(&target, append, &mut pace) => appended,
-        higher = target.keep_following(request.0) => Ok(HigherVote(higher)),
+        higher = target.send_transfer_heartbeats(request.0) => Ok(HigherVote(higher)),
     };
     // Record progress while the follower is still catching up, even if each batch finishes before a heartbeat is due.
     if let Ok(PartialSuccess(Some(held))) = &appended

@@ -188,11 +188,11 @@ impl Centre {
         }
     }
 
-    /// Like [`Self::may_speak`], but retries through an election. Returns `false` early if this coordinator is not in
+    /// Like [`Self::is_up_to_date_or_leader_is_old`], but retries through an election. Returns `false` early if this coordinator is not in
     /// contact with a majority.
     pub async fn read_barrier(&self, within: Duration) -> bool {
         let passed = async {
-            while !self.may_speak(BARRIER_TRY_WITHIN).await {
+            while !self.is_up_to_date_or_leader_is_old(BARRIER_TRY_WITHIN).await {
                 if !self.hears_majority() {
                     return false;
                 }
@@ -205,7 +205,7 @@ impl Centre {
 
     /// Like [`Self::is_up_to_date`], but returns `true` if the leader is too old to serve a read index. It decides
     /// whether nodes may be told that they have everything.
-    pub async fn may_speak(&self, within: Duration) -> bool {
+    pub async fn is_up_to_date_or_leader_is_old(&self, within: Duration) -> bool {
         let Some(leader) = self.leader() else {
             return false;
         };

@@ -199,7 +199,7 @@ impl RaftNetwork<TypeConfig> for Caller {
         let sent = tokio::select! {
             closed = cancel => return Err(StreamingError::Closed(closed)),
             sent = self.send_snapshot(vote) => sent,
-            higher = target.keep_following(vote) => Ok(higher),
+            higher = target.send_transfer_heartbeats(vote) => Ok(higher),
         };
         match sent {
             Ok(vote) => Ok(SnapshotResponse::new(vote)),

@@ -72,7 +72,7 @@ impl Centre {
             let outcomes = join_all(greeted).await;
             self.learn(&outcomes, begun.elapsed());
             self.measure_lags();
-            self.look_for_silent(&others).await;
+            self.locate_silent_peers(&others).await;
             let may_stand = self.guard().may_stand(self.last_entry());
             self.inner.raft.runtime_config().elect(may_stand);
             self.remember().await;
@@ -81,7 +81,7 @@ impl Centre {
     }
 
     /// Asks the live peers for the current addresses of the peers that are silent towards this coordinator.
-    async fn look_for_silent(&self, others: &[(CoordinatorId, String)]) {
+    async fn locate_silent_peers(&self, others: &[(CoordinatorId, String)]) {
         let book = &self.inner.others;
         let (speaking, silent): (Vec<_>, Vec<_>) = others
             .iter()
@@ -215,7 +215,7 @@ impl Centre {
         let Some(address) = self.address_of(peer) else {
             return false;
         };
-        let looking = self.inner.peers.who_is_at(peer, &address);
+        let looking = self.inner.peers.probe_life_at(peer, &address);
         timeout(LOOK_WITHIN, looking).await.ok().flatten() == Some(life)
     }
 

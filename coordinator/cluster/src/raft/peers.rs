@@ -102,7 +102,7 @@ impl Link {
         }
     }
 
-    fn drop_it(&mut self, why: &str) {
+    fn disconnect(&mut self, why: &str) {
         if let LinkState::Up(connection) = &self.state {
             connection.close(why);
             self.state = LinkState::Down {
@@ -214,19 +214,19 @@ impl Peers {
         } else {
             link.silences += 1;
             if link.silences >= SILENCES_MAX && link.is_silent_for(SILENCE) {
-                link.drop_it("it did not answer");
+                link.disconnect("it did not answer");
             }
         }
     }
 
     /// Called when a peer has dialled this coordinator. Drops our outgoing link to it if that is unresponsive, because
     /// the peer has probably restarted.
-    pub(super) fn has_linked_to_us(&self, id: CoordinatorId) {
+    pub(super) fn on_incoming_link(&self, id: CoordinatorId) {
         if let Some(link) = self.lock().get_mut(&id)
             && link.silences > 0
             && link.is_silent_for(RESTART)
         {
-            link.drop_it("it was restarted");
+            link.disconnect("it was restarted");
         }
     }
 
@@ -341,7 +341,7 @@ impl Peers {
     }
 
     /// Opens a separate connection to `address`, and returns the life of the coordinator `id` that answers there.
-    pub(super) async fn who_is_at(&self, id: CoordinatorId, address: &str) -> Option<u64> {
+    pub(super) async fn probe_life_at(&self, id: CoordinatorId, address: &str) -> Option<u64> {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
         let connection = self.endpoint.connect_to(address, expected).await.ok()?;
         let word = self.send_first_heartbeat(&connection).await;

@@ -38,7 +38,7 @@ pub(crate) async fn serve(
     peer: CoordinatorId,
     link: Connection,
 ) {
-    centre.inner.peers.has_linked_to_us(peer);
+    centre.inner.peers.on_incoming_link(peer);
     let source = Arc::new(HeartbeatSource::on(&link, peer));
     let permits = Arc::new(Semaphore::new(STREAMS_MAX));
     let mut streams = JoinSet::new();
@@ -99,7 +99,7 @@ async fn answer(
         PeerRequest::Append(entries) => append(centre, entries).await,
         PeerRequest::Snapshot(offer) => match centre.guard().refuses_lead(&offer.vote) {
             Some(why) => PeerResponse::Failed(why),
-            None => take_over(centre, peer, offer, &mut stream).await?,
+            None => accept_snapshot(centre, peer, offer, &mut stream).await?,
         },
         PeerRequest::ReadFrom => centre.read_from_here().await,
         PeerRequest::Places => PeerResponse::Places(centre.inner.others.live_peers()),
@@ -156,7 +156,7 @@ async fn append(centre: &Centre, entries: Append) -> PeerResponse {
 
 /// Receives a snapshot's bytes, fetches the frames that it refers to, and installs it. While fetching and installing,
 /// it sends a keep-alive every second.
-async fn take_over(
+async fn accept_snapshot(
     centre: &Centre,
     sender: CoordinatorId,
     offer: SnapshotOffer,

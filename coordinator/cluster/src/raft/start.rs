@@ -101,7 +101,7 @@ impl StartError {
     }
 
     /// Returns whether the stored data is at fault, rather than the machine or the settings.
-    fn is_of_the_data(&self) -> bool {
+    fn is_caused_by_data(&self) -> bool {
         match self {
             Self::Wiped(_)
             | Self::Log(WalError::Damaged { .. } | WalError::Gap { .. })
@@ -162,7 +162,7 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     for member in centre.members().into_iter().filter(|member| member.id != id) {
         centre.inner.peers.greet(member.id, &member.link_address);
     }
-    tasks.spawn("raft", watch_over(centre.clone(), data, tasks.clone()));
+    tasks.spawn("raft", supervise_raft(centre.clone(), data, tasks.clone()));
     run_until_stopped(tasks, "rest", centre.clone().evict_periodically());
     run_until_stopped(tasks, "archiver", centre.clone().archive_periodically());
     run_until_stopped(tasks, "scrubber", centre.clone().scrub_archive());
@@ -309,7 +309,7 @@ async fn open(
         let is_new = !has_begun(&data);
         let others_have_it = has_seeds || others.addresses().iter().any(|(other, _)| *other != id);
         let (stores, lost) = match open_stores(id, &data, &settings, &eviction_policy, is_new) {
-            Err(error) if error.is_of_the_data() && others_have_it => {
+            Err(error) if error.is_caused_by_data() && others_have_it => {
                 let aside = set_aside(&data).map_err(io)?;
                 let lost = format!(
                     "machine {id} of the main server could not use what was on its disk ({}) and takes everything from the others; what was there lies in {}, to be deleted once all machines are in order",
@@ -408,7 +408,7 @@ pub(super) fn set_mark(data: &Path) -> io::Result<()> {
 
 /// Supervises Raft: stops the daemon if Raft fails, and shuts Raft down when the daemon stops. It also creates the
 /// marker file once the log has an entry, purges the log and, on the leader, starts due membership changes.
-async fn watch_over(centre: Centre, data: PathBuf, tasks: Tasks) -> Result<(), StartError> {
+async fn supervise_raft(centre: Centre, data: PathBuf, tasks: Tasks) -> Result<(), StartError> {
     let stop = tasks.shutdown_token();
     let raft = &centre.inner.raft;
     let mut metrics = raft.metrics();

@@ -186,7 +186,7 @@ impl StateDisk {
         self.remove_other_generations(old)?;
         let generation = old.generation + 1;
         let checksum = self.write_all(generation, rows)?;
-        self.sum_sets_anew(generation)?;
+        self.recompute_set_checksums(generation)?;
         Ok(Manifest {
             generation,
             checksum,

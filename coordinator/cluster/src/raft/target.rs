@@ -56,7 +56,7 @@ impl Target {
 
     /// Sends heartbeats until the future is dropped, or until the follower responds with a higher vote, which is
     /// returned.
-    pub(super) async fn keep_following(&self, vote: Vote) -> Vote {
+    pub(super) async fn send_transfer_heartbeats(&self, vote: Vote) -> Vote {
         let every = self.heartbeat_every;
         let mut ticks = interval_at(Instant::now() + every, every);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);

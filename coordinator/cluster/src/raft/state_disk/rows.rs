@@ -46,7 +46,7 @@ impl StateDisk {
             }
             Ok(())
         });
-        read.inspect_err(|_| self.doubt_sets())
+        read.inspect_err(|_| self.invalidate_set_checksums())
     }
 
     /// Calls `visit` with each value of this `kind` whose key starts with `beginning`.

@@ -53,7 +53,7 @@ impl StateDisk {
         let whole = |sums: &Sums| sums.values().copied().chain([alone]).sum::<Checksum>();
         let mut sums = self.sums(&[])?;
         if whole(&sums) != manifest.checksum {
-            sums = self.sum_sets_anew(manifest.generation)?;
+            sums = self.recompute_set_checksums(manifest.generation)?;
         }
         self.check(whole(&sums), manifest.checksum)?;
         Ok((result, sums))
@@ -101,7 +101,7 @@ impl StateDisk {
         Ok(())
     }
 
-    pub(super) fn sum_sets_anew(&self, generation: u64) -> Result<Sums, StateDiskError> {
+    pub(super) fn recompute_set_checksums(&self, generation: u64) -> Result<Sums, StateDiskError> {
         let (mut sums, mut batch) = (Sums::new(), Batch::default());
         self.visit_packed(generation, &[], |key, value| {
             sums.entry(state::set_of(key).to_vec())
@@ -123,7 +123,7 @@ impl StateDisk {
             return Ok(());
         }
         let (held, expected) = (found.rows, expected.rows);
-        self.doubt_sets();
+        self.invalidate_set_checksums();
         Err(StateDiskError::Damaged(format!(
             "{held} rows are held where {expected} belong, or some were altered"
         )))
@@ -131,7 +131,7 @@ impl StateDisk {
 
     /// Stores a bogus checksum that belongs to no set. The next startup then reads every score, and so finds the damage
     /// too.
-    pub(super) fn doubt_sets(&self) {
+    pub(super) fn invalidate_set_checksums(&self) {
         let noted = || -> Result<(), StateDiskError> {
             let mut batch = Batch::default();
             batch.put(&key(&[]), &codec::encode(&Checksum::of(&[StoredRow::default()]))?);

@@ -96,7 +96,7 @@ impl View {
                     })
                     .inspect_err(|error| {
                         if matches!(error, StateDiskError::Damaged(_)) {
-                            self.disk.doubt_sets();
+                            self.disk.invalidate_set_checksums();
                         }
                     }),
             )

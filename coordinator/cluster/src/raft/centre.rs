@@ -188,8 +188,8 @@ impl Centre {
         }
     }
 
-    /// Like [`Self::is_up_to_date_or_leader_is_old`], but retries through an election. Returns `false` early if this coordinator is not in
-    /// contact with a majority.
+    /// Like [`Self::is_up_to_date_or_leader_is_old`], but retries through an election. Returns `false` early if this
+    /// coordinator is not in contact with a majority.
     pub async fn read_barrier(&self, within: Duration) -> bool {
         let passed = async {
             while !self.is_up_to_date_or_leader_is_old(BARRIER_TRY_WITHIN).await {

@@ -1,6 +1,8 @@
-//! How often each hall's code of a day was replaced. The codes themselves are derived, and stored nowhere.
+//! Counts how often each hall's code for a day was replaced. That count is the code's **generation**. The codes
+//! themselves are derived, and are stored nowhere.
 //!
-//! A generation only grows: by the board's command, or by a node's entry that names a later one, as after a restore.
+//! A generation only grows: by the board's command, or when a node's entry names a later generation, which happens
+//! after a restore.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +27,8 @@ use crate::{
     storage::{any_table::tables, table::Table},
 };
 
-/// Halls and days with a replaced code in one district. Their document stays far below a message's size.
+/// The maximum number of (hall, day) pairs with a replaced code in one district. It keeps their feed document far below
+/// the message size limit.
 const REPLACED_MAX: usize = 2_000;
 const DAYS_AHEAD_MAX: i64 = 366;
 
@@ -37,27 +40,28 @@ tables! {
     }
 }
 
-/// What changes a hall's code.
+/// The command that replaces a hall's code.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HallCodeCommand {
-    /// Ends the code that the hall has for a day.
+    /// Invalidates a hall's code for one day, by moving to the next generation.
     Replace {
-        /// Halls of two districts may have one name.
+        /// The hall's district, which is needed because halls in different districts may have the same name.
         district: DistrictId,
-        /// The proposer has checked that somebody sits there.
+        /// The hall. The proposer has checked that somebody sits there.
         hall: Hall,
-        /// From yesterday on, because an evening's code holds past midnight.
+        /// The day of the code. It may be yesterday, because an evening's code stays valid past midnight.
         day: Day,
-        /// One more than the present one, so that two people who ask at once cannot both read out a code.
+        /// The new generation. It must be the current one plus one, so that only one of two concurrent requests
+        /// succeeds.
         generation: u32,
-        /// For the audit log.
+        /// The reason, for the audit log.
         reason: String,
     } = 0,
 }
 
 impl State {
-    /// The generation of the code that holds.
+    /// Returns the generation of a hall's current code for a day, which is 0 if it was never replaced.
     pub fn hall_code_generation(&self, district: DistrictId, hall: HallId, day: Day) -> u32 {
         let row = self.subjects.hall_codes.by_district.get(&district);
         row.and_then(|(_, all)| all.get(&(hall, day)).copied())
@@ -73,7 +77,8 @@ impl State {
         Some(all.clone().into_iter().collect())
     }
 
-    /// Does nothing for a generation that is not higher, for a day that is over, or at the bound.
+    /// Raises a code's generation. Does nothing if `generation` is not higher, the day is out of range, or the district
+    /// has reached [`REPLACED_MAX`].
     pub(crate) fn raise_hall_code(
         &mut self,
         district: DistrictId,
@@ -92,7 +97,8 @@ impl State {
         }
     }
 
-    /// A district's generations without the days that are over, if they may get this key.
+    /// Checks that `key` can be added to a district's generations. Returns the generations without `key` and without
+    /// expired days.
     fn generations_with_room(
         &self,
         district: DistrictId,

@@ -1,5 +1,6 @@
-//! What happened that a person should know of: alarms about logs, and what nodes noted that belongs to no candidate. Each is kept for
-//! ever, and asks for attention until a person has seen it. Read by the ops API.
+//! Incidents: events that a person should know about. They are alarms about logs, irregularities, and nodes' notes that
+//! belong to no candidate. An incident needs attention until a person marks it as seen, and is kept afterwards. The ops
+//! API reads them.
 
 use numbered::numbered;
 use protocol::time::Instant;
@@ -20,61 +21,63 @@ use crate::{
     subjects::{irregularities::Irregularity, portal::PortalIrregularity},
 };
 
-/// Incidents that a person has seen: 30 bytes each.
+/// The maximum number of incidents marked as seen. Each takes 30 bytes.
 const SEEN_MAX: usize = 1_000_000;
-/// The incidents of one [`IncidentCommand::See`].
+/// The maximum number of incidents in one [`IncidentCommand::See`].
 pub const SEEN_PER_COMMAND_MAX: usize = 5000;
 
-/// What people do about incidents.
+/// The command that acknowledges incidents.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum IncidentCommand {
-    /// A person has seen these incidents: they are alarms no more. Proposed as [`crate::Command::SeeIncidents`].
+    /// Marks these incidents as seen, so that they no longer need attention. It is proposed as
+    /// [`crate::Command::SeeIncidents`].
     See {
-        /// As [`Incident`] names them.
+        /// The [`Incident::id`] of each incident.
         ids: Vec<u64>,
     } = 0,
 }
 
 tables! {
     pub(crate) struct Incidents {
-        /// By [`Incident::id`].
+        /// The incidents that were marked as seen, by [`Incident::id`].
         seen: Table<Number, ()> = Table::new(45_u8),
     }
 }
 
-/// An event that asks for attention until a person has seen it.
+/// An event that needs attention until a person marks it as seen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Incident {
-    /// By what [`IncidentCommand::See`] names it. An alarm that is raised again gets another.
+    /// The id by which [`IncidentCommand::See`] refers to the incident. An alarm gets a new id each time that it is
+    /// raised again.
     pub id: u64,
-    /// What the state holds about it.
+    /// The incident's origin and details.
     pub source: IncidentSource,
-    /// Whether a person has seen it.
     pub is_seen: bool,
 }
 
-/// Where an incident comes from.
+/// The origin of an incident, with its details.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum IncidentSource {
     /// The centre found a fault in a log.
     Log(Alarm),
     /// A node wrote this text into its log.
     Note(String),
-    /// Something may have bent a result.
+    /// Something happened that may have distorted a result.
     Irregular(Irregularity),
-    /// One person changed what the portals show or take.
+    /// One person alone changed what the portals show or accept.
     Portal(PortalIrregularity),
 }
 
 impl State {
-    /// All of them: alarms about logs, irregularities, then the nodes' notes, the newest first.
+    /// Returns all incidents: alarms about logs, then irregularities, then the nodes' notes with the newest note first.
     pub fn incidents(&self) -> Vec<Incident> {
         let alarms = self.alarms.iter().map(|(number, alarm)| {
             let id = number.0.rotate_left(32) ^ alarm.count;
             (id, IncidentSource::Log(alarm.clone()))
         });
-        // A note begins with its date. Those of earlier nodes begin with a letter.
+        // Sort the notes by their leading date. Notes from older node versions begin with a letter instead, and count
+        // as oldest.
         let notes = self.notes();
         let mut notes: Vec<_> = notes.iter().collect();
         notes.sort_by_key(|(_, note)| (note.starts_with(|first: char| first.is_ascii_digit()), *note));
@@ -113,7 +116,8 @@ impl Rules for IncidentCommand {
 
     fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
         match self {
-            // Never asks whether there is such a note: what is evicted differs from coordinator to coordinator.
+            // Do not check that the incidents exist: that could depend on what is evicted, which differs between
+            // coordinators.
             Self::See { ids } => {
                 let seen = state.subjects.incidents.seen.len();
                 count_within("incidents at once", ids.len(), SEEN_PER_COMMAND_MAX)?;
@@ -147,7 +151,8 @@ impl Rules for IncidentCommand {
 }
 
 impl SubjectCommand {
-    /// What [`crate::Command::SeeIncidents`] stands for. That number was released, so it stays; a new command has no such twin.
+    /// Converts [`crate::Command::SeeIncidents`] to the equivalent subject command. That variant remains only because
+    /// its number was released; new commands need no such duplicate.
     pub(crate) fn see_incidents(ids: &[u64]) -> Self {
         Self::Incidents(IncidentCommand::See { ids: ids.to_vec() })
     }

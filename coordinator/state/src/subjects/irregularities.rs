@@ -1,7 +1,9 @@
-//! What one person did, or a node recorded, that may bend a result. It is allowed, so it is kept for ever instead: as an incident, as a
-//! warning on the sitting's scores, and in the preview of a closing.
+//! Irregularities: actions by a single person, or records from a node, that may distort a result. They are allowed, but
+//! are recorded permanently. Each appears as an incident, as a warning on the sitting's scores, and in the preview of a
+//! closing.
 //!
-//! A cluster without officers records only what arrives after a closing: whoever has the operators' token there has nobody to answer to.
+//! A cluster without officers records only the irregularities found in frames, such as answers after a closing. Whoever
+//! has the operators' token there is accountable to nobody.
 
 use std::collections::BTreeSet;
 
@@ -28,7 +30,7 @@ use crate::{
     subjects::countersigned::is_own_name,
 };
 
-/// The candidates that one row names.
+/// The maximum number of candidates that one row names.
 const NAMED_MAX: usize = 20;
 
 tables! {
@@ -41,17 +43,16 @@ tables! {
 /// All occurrences of one kind in one sitting, by one person or node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Irregularity {
-    /// Whose results it may bend.
+    /// The sitting whose results may be affected.
     pub sitting: SittingId,
-    /// Decides the words of the incident and of the warning.
     pub kind: Kind,
-    /// As the audit log names callers, or `node NAME`.
+    /// The author in the form that the audit log uses, or `node NAME` for a node.
     pub by: String,
-    /// When the centre last recorded one.
+    /// When the centre recorded the latest occurrence.
     pub last: Instant,
-    /// In how many commands or frames.
+    /// The number of commands or frames in which it occurred.
     pub count: u64,
-    /// The first whom it concerned.
+    /// The first candidates who were affected, at most 20.
     pub candidates: BTreeSet<CandidateId>,
 }
 
@@ -59,19 +60,19 @@ pub struct Irregularity {
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
-    /// Outside an exam: an attempt began, was reopened or got answers after its key had opened.
+    /// Outside an exam: an attempt began, was reopened or received answers after its answer key was opened.
     AnsweredAfterKey = 0,
-    /// The same for answers that count only if late ones do.
+    /// Like `AnsweredAfterKey`, for late answers, which count only under a policy that counts them.
     LateAfterKey = 1,
-    /// Outside an exam: results were given other names.
+    /// Outside an exam: candidates' names were changed in the results.
     Renamed = 2,
-    /// Outside an exam: the sitting was planned after another of its paper had opened.
+    /// Outside an exam: the sitting was planned after another sitting of the same paper had opened.
     FurtherSitting = 3,
-    /// Outside an exam: marks were entered under the name of another account, or withdrawn.
+    /// Outside an exam: marks were entered or withdrawn under the name of another person's account.
     OthersMarks = 4,
-    /// Outside an exam: the operators' token corrected the key.
+    /// Outside an exam: the answer key was corrected with the operators' token, without two officers.
     KeyCorrectedAlone = 5,
-    /// The centre had an attempt reopened: in an exam, or after its key had opened.
+    /// The centre ordered an attempt to be reopened, either in an exam or after its answer key was opened.
     Reopened = 6,
     /// In an exam: registrations changed after a sitting had opened.
     Registrations = 7,
@@ -79,17 +80,17 @@ pub enum Kind {
     AfterClosing = 8,
 }
 
-/// What must be read before a command is applied.
+/// The possible irregularities of a command, determined before it is applied.
 #[derive(Default)]
 pub(crate) struct Watch {
     found: Vec<(SittingId, Kind, Vec<CandidateId>)>,
-    /// The candidates of the sittings by batch that have not closed.
+    /// The candidates of each sitting by batch that has not closed, to detect who the command takes out.
     members: Vec<(SittingId, RoaringBitmap)>,
     is_further_sitting: bool,
 }
 
 impl Irregularity {
-    /// As an incident. Another occurrence gives another.
+    /// Returns the id of this irregularity as an incident. It changes with each further occurrence.
     pub fn id(&self) -> u64 {
         number(&format!(
             "{} {} {} {}",
@@ -98,7 +99,7 @@ impl Irregularity {
         .0
     }
 
-    /// In words, as a clause about its sitting.
+    /// Describes the irregularity, as a clause in which "it" refers to the sitting.
     pub fn text(&self) -> String {
         let more = if self.candidates.len() < NAMED_MAX {
             ""
@@ -151,12 +152,13 @@ pub fn is_material(record: &Record) -> bool {
 }
 
 impl State {
-    /// Those of all sittings.
+    /// Returns the irregularities of all sittings.
     pub fn irregularities(&self) -> impl Iterator<Item = &Irregularity> {
         self.subjects.irregularities.all.values()
     }
 
-    /// Whether these are records after a closing that an exception for their district's logs has admitted since.
+    /// Whether `one` reports records after a closing, and an exception for their district's logs has admitted them
+    /// since.
     pub fn is_admitted(&self, one: &Irregularity) -> bool {
         let admitted = || {
             let original = self.original_of(one.sitting).ok()?;
@@ -209,7 +211,7 @@ impl State {
                     );
                 }
             }
-            // From level 10 on, `differences` finds these.
+            // From level 10 on, the module `differences` detects these changes instead.
             Command::Subject(SubjectCommand::Exam(command)) if !self.records_differences() => {
                 if let Some((sitting, changed)) = self.changed_after_opening(command, *at) {
                     add(sitting, Kind::Registrations, changed);
@@ -268,7 +270,8 @@ impl State {
         }
     }
 
-    /// Looks into a frame that was just merged, if its log has a sitting that is closed or whose key is open.
+    /// Records irregularities in a frame that was just merged. It reads the frame only if its log has a sitting that is
+    /// closed or whose answer key is open.
     pub(crate) fn watch_frame(&mut self, frame: &Frame, at: Instant, changes: &mut Changes) {
         let log = frame.log();
         let opened = |id: SittingId| self.key_opened(self.sitting(id)?.paper);
@@ -307,7 +310,8 @@ impl State {
         }
     }
 
-    /// Raises the alarm at once if one person has added, removed or renamed candidates of a running exam.
+    /// Records an irregularity if one person alone has added, removed or renamed candidates of a running exam, so that
+    /// it appears at once as an incident.
     pub(crate) fn record_changed_persons(
         &mut self,
         sitting: SittingId,

@@ -1,4 +1,5 @@
-//! Which exams had their seats drawn together. An auditor needs that to repeat a draw, because a seed gives other seats to one exam alone.
+//! Records which exams had their seats drawn together. An auditor needs that to repeat a draw, because the same seed
+//! gives different seats when an exam is drawn alone.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,7 @@ use crate::{
     storage::{any_table::tables, row::Number, table::Table},
 };
 
-/// The most exams in one draw.
+/// The maximum number of exams in one draw.
 pub const JOINT_EXAMS_MAX: usize = 16;
 
 tables! {
@@ -28,23 +29,22 @@ tables! {
     }
 }
 
-/// What records a draw of several exams. Its seats follow as [`ExamCommand::Seat`].
+/// The command that records a seat draw across several exams. The seats follow in [`ExamCommand::Seat`] commands.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JointDrawCommand {
-    /// Does what [`ExamCommand::Draw`] does in each exam, and notes that they belong together.
+    /// Applies [`ExamCommand::Draw`] to each exam, and records that the draws belong together.
     Draw {
-        /// The exams whose seats are drawn.
         exams: BTreeSet<ExamId>,
-        /// What the draw is made with.
+        /// The seed of the draw's random numbers.
         seed: u64,
-        /// The share of computers that it keeps spare.
+        /// The percentage of computers that the draw keeps spare.
         spare_percent: u8,
     } = 0,
 }
 
 impl State {
-    /// The names of the other exams that took part in an exam's draw. Draws count from 1.
+    /// Returns the names of the other exams that took part in an exam's draw. Draws are numbered from 1.
     pub fn drawn_with(&self, exam: ExamId, draw: u64) -> Vec<String> {
         let all = self.subjects.joint_draws.exams.get(&(exam, Number(draw)));
         self.sorted_names(all.into_iter().flatten().filter(|other| **other != exam))

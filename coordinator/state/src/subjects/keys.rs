@@ -1,7 +1,8 @@
-//! When an answer key is open. In an exam, the closing opens it. Outside one it opens when somebody first uses it after its sittings, and
-//! that moment is recorded: whatever changes a result afterwards is irregular.
+//! Decides when an answer key is open (readable by staff). In an exam, the closing opens it. Outside an exam, it opens
+//! when somebody first uses it after its sittings. That moment is recorded, and anything that changes a result
+//! afterwards is an irregularity.
 //!
-//! Candidates' answers are sealed like the key, because the most frequent answers are the key.
+//! Candidates' answers are sealed like the key, because the most frequent answers would reveal it.
 
 use std::collections::BTreeSet;
 
@@ -31,28 +32,30 @@ use crate::{
     tables::ledger::Folded,
 };
 
-/// Each comparison tells whether one guess at the whole key is right.
+/// The maximum number of comparisons with a sealed key in 24 hours, because each reveals whether one guess at the whole
+/// key is right.
 const COMPARISONS_PER_DAY_MAX: usize = 10;
 const DAY_MS: i64 = 24 * 3_600_000;
-/// Below this command level, planning another version of a paper seals a closed exam's key again.
+/// The level from which a closed exam's key stays open. Below it, planning another version of the paper seals the key
+/// again.
 const KEYS_STAY_OPEN_LEVEL: u16 = 10;
 
-/// What is recorded about the use of an answer key.
+/// The commands that record a use of an answer key.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum KeyCommand {
-    /// The key of a paper outside any exam is used for the first time after its sittings.
+    /// Opens the key of a paper outside any exam, on its first use after the paper's sittings.
     Open(PaperRef) = 0,
-    /// A file is compared with a paper and its key.
+    /// Records that a file is compared with a paper and its key. Comparisons with a sealed key are rate-limited.
     Compare(PaperRef) = 1,
 }
 
 tables! {
     pub(crate) struct Keys {
         opened: Table<PaperRef, Instant> = Table::new(87_u8),
-        /// The times of the last day's comparisons with a key that is not open.
+        /// For each key that is not open, the times of its comparisons in the last 24 hours.
         comparisons: Table<PaperRef, Vec<Instant>> = Table::new(88_u8),
-        /// Who was taken out of a sitting by batch before its close.
+        /// The candidates who were taken out of a sitting by batch before it closed.
         pub(crate) taken_out: Table<SittingId, roaring::RoaringBitmap> = Table::new(89_u8),
     }
 }
@@ -63,20 +66,20 @@ impl State {
         !self.approves_alone() && self.registry.consent.active().next().is_some()
     }
 
-    /// Since when a paper's answer key has been open.
+    /// Returns when a paper's answer key was opened, or `None` if it has not been.
     pub fn key_opened(&self, paper: PaperRef) -> Option<Instant> {
         self.subjects.keys.opened.get(&paper).copied()
     }
 
-    /// Whether staff must not be shown a sitting's answers or their digests: it belongs to an exam, and its closing is not signed yet.
-    /// That includes a sitting that a restored centre knows only from its nodes.
+    /// Whether a sitting's answers and their digests must be hidden from staff, because it belongs to an exam and its
+    /// closing is not signed yet. This also covers a sitting that a restored centre knows only from its nodes.
     pub fn are_answers_sealed(&self, sitting: SittingId) -> bool {
         let lost = || self.lost_sittings().find(|one| one.id == sitting);
         let exam = self.sitting(sitting).or_else(lost).and_then(Sitting::exam_name);
         exam.is_some() && !self.is_closed(sitting)
     }
 
-    /// The sittings with sealed answers of which a log has any record, even if that is only a sign-in.
+    /// Returns the sittings with sealed answers of which a log has any record, even just a sign-in.
     pub fn sealed_sittings_in(&self, log: &LogId) -> BTreeSet<SittingId> {
         let held = self.ledger.folded.get(log);
         let sittings = held.into_iter().flat_map(Folded::sittings);
@@ -88,7 +91,8 @@ impl State {
         self.ledger.folded.values().any(|log| log.answers_of(sitting) > 0)
     }
 
-    /// Whether a paper has left the centre and had its sitting. Until then, no sitting that is past opens its key: one officer can plan that.
+    /// Whether a paper was really sat: answers have arrived, or it was released and one of its sittings has opened. A
+    /// past sitting alone must not open the key, because a single officer can plan one.
     pub fn was_sat(&self, paper: PaperRef, now: Instant) -> bool {
         let took_place = |one: &Sitting| {
             self.all_terms(one)
@@ -98,7 +102,8 @@ impl State {
         sittings.any(|one| self.has_answers(one.id) || (self.is_released(paper) && took_place(one)))
     }
 
-    /// Whether somebody was taken out of a sitting, and has not handed its paper in anywhere. One officer could put them back.
+    /// Whether a candidate was taken out of a sitting and has not handed in its paper in any sitting. A single officer
+    /// could put them back.
     pub fn may_be_refilled(&self, sitting: &Sitting) -> bool {
         let same_paper: Vec<_> = self.sittings_on(sitting.paper).map(|one| one.id).collect();
         let has_handed_in = |candidate| {
@@ -120,7 +125,8 @@ impl State {
         !taken_out.map(CandidateId).all(has_handed_in)
     }
 
-    /// The open exam that keeps a paper's key sealed, or else the last exam that had this version. Earlier exams had it as an unused reserve.
+    /// Returns the name of the open exam that keeps a paper's key sealed, or else of the last exam that used this
+    /// version. Any earlier exam had it only as an unused reserve.
     pub fn exam_of_paper(&self, paper: PaperRef) -> Option<&str> {
         let own = || self.sittings_on(paper).filter_map(Sitting::exam_name).last();
         self.sittings_sealing(paper)
@@ -128,7 +134,7 @@ impl State {
             .or_else(own)
     }
 
-    /// Why a paper's key is sealed for everybody, if an exam keeps it so.
+    /// Returns a message that explains why an exam keeps a paper's key sealed, or `None` if no exam does.
     pub fn sealed_by_exam(&self, paper: PaperRef) -> Option<String> {
         let exam = self.exam_of_paper(paper)?;
         if self.sittings_sealing(paper).next().is_some() {
@@ -141,8 +147,9 @@ impl State {
         self.key_opened(paper).is_none().then(unused)
     }
 
-    /// The sittings whose closing a paper's key waits for. Versions share most of their key, so any version counts. But a key that a
-    /// closing has opened is public, and sealing it again for a later version would only lock the closed exam.
+    /// Returns the sittings that must be closed before a paper's key opens. Sittings of any version of the paper count,
+    /// because versions share most of their key. The exception is a key that a closing has already opened: it is
+    /// public, and resealing it for a later version would only block work on the closed exam.
     fn sittings_sealing(&self, paper: PaperRef) -> impl Iterator<Item = &Sitting> {
         let is_public = self.level() >= KEYS_STAY_OPEN_LEVEL
             && self.key_opened(paper).is_some()
@@ -151,13 +158,13 @@ impl State {
             .filter(move |one| !is_public || one.paper == paper)
     }
 
-    /// The sittings in exams that have any version of a paper and are not closed.
+    /// Returns the unclosed exam sittings that use any version of a paper.
     fn open_sittings_of(&self, paper: PaperRef) -> impl Iterator<Item = &Sitting> {
         self.sittings_on_any_version(paper.paper)
             .filter(move |one| one.exam_name().is_some() && !self.is_closed(one.id))
     }
 
-    /// Why a paper cannot be sat in this exam or, with `None`, by batch.
+    /// Checks that a paper may be sat in `exam`, or in a sitting by batch if `exam` is `None`.
     pub(crate) fn check_paper_for(&self, exam: Option<ExamId>, paper: PaperRef) -> Result<(), Rejection> {
         let refused = |why: String| Err(Rejection::NotPossible(format!("paper {paper} {why}")));
         if let Some(other) = self.open_sittings_of(paper).find(|one| one.exam() != exam) {

@@ -1,5 +1,5 @@
-//! What an installation in one local network needs: a node on a coordinator's own machine, a CA for private addresses, and the address
-//! that candidates type. Decision 55 has the reasons.
+//! The records of an installation in a single local network: nodes that run on a coordinator's machine, a CA for
+//! private addresses, and the address that candidates type. Decision 55 has the reasons.
 
 use numbered::numbered;
 use protocol::{
@@ -20,31 +20,32 @@ use crate::{
     storage::{any_table::tables, table::Table},
 };
 
-/// What coordinators and `pariksha serve` note about the local network.
+/// The commands by which coordinators and `pariksha serve` record facts about the local network.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LanCommand {
-    /// The coordinator has seen that this node runs on its own machine. The node may then claim that coordinator's hosts.
+    /// Records that the coordinator has verified that this node runs on its own machine. The node may then claim that
+    /// coordinator's host names and addresses.
     ShareMachine(NodeId, CoordinatorId) = 0,
-    /// Stores the LAN CA. The first one stays, because browsers may trust it already.
+    /// Stores the LAN CA. Only the first one is kept, because browsers may already trust it.
     SetAuthority(LanAuthority) = 1,
-    /// Says what candidates type from now on.
+    /// Sets the address that candidates type.
     SetAddress(String) = 2,
 }
 
-/// The CA that signs browsers' certificates for private addresses.
+/// The CA that signs the certificates which browsers see at private addresses.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LanAuthority {
-    /// The intermediate's certificate and then the root's, PEM. A CA that 0.6.0 made has only the root.
+    /// The intermediate certificate followed by the root, in PEM. A CA created by 0.6.0 has only the root.
     pub certificate: String,
     /// The private key of the first certificate, wrapped under the cluster key.
     pub wrapped_key: Vec<u8>,
 }
 
-/// The short address of the exam page, as slips show it.
+/// The short address of the exam page, as printed on slips.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TypedAddress {
-    /// What candidates type now.
+    /// The current address.
     pub address: String,
     /// The address before the last change, and the time of that change.
     pub former: Option<(String, Instant)>,
@@ -59,12 +60,12 @@ tables! {
 }
 
 impl State {
-    /// The LAN CA, which only an installation has that began on one PC.
+    /// Returns the LAN CA. Only an installation that began on one PC has one.
     pub fn lan_authority(&self) -> Option<&LanAuthority> {
         self.subjects.lan.authority.get(&())
     }
 
-    /// What candidates type, once `pariksha serve` has said it.
+    /// Returns the address that candidates type, once `pariksha serve` has set it.
     pub fn typed_address(&self) -> Option<&TypedAddress> {
         self.subjects.lan.address.get(&())
     }

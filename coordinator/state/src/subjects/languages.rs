@@ -1,4 +1,5 @@
-//! The languages of sealed papers. A node never opens a paper, so the feed tells it which mediums the paper lacks.
+//! The languages of sealed papers. A node never opens a paper, so it learns from the feed which mediums the paper
+//! lacks.
 
 use numbered::numbered;
 use protocol::{hash::Hash, ids::PaperRef, limits::LANGUAGES_MAX, time::Instant};
@@ -21,21 +22,22 @@ const ROWS_MAX: usize = 1_000_000;
 
 tables! {
     pub(crate) struct Languages {
-        /// By the hash of the sealed bytes.
+        /// Each paper's language codes, keyed by the hash of the sealed paper.
         by_blob: Table<Hash, Vec<String>> = Table::new(176_u8),
     }
 }
 
-/// What records a paper's languages.
+/// The command that records a paper's languages.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LanguageCommand {
-    /// Comes before the paper with these sealed bytes is published, so that its document can share the paper's revision.
+    /// Stores the language codes of the sealed paper with this hash. It is proposed before the paper is published, so
+    /// that its feed document can share the paper's revision.
     Note(Hash, Vec<String>) = 0,
 }
 
 impl State {
-    /// The codes of the languages that a paper is complete in. `None` if it was sealed before level 10.
+    /// Returns the codes of the languages in which a paper is complete, or `None` if it was sealed before level 10.
     pub(crate) fn paper_languages(&self, paper: PaperRef) -> Option<&Vec<String>> {
         self.subjects.languages.by_blob.get(&self.paper(paper)?.blob)
     }

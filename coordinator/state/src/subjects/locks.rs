@@ -1,4 +1,5 @@
-//! Which exams need locked computers. The nodes enforce it; [`protocol::lock`] says what a lock is.
+//! Records which exams require locked computers. The nodes enforce the requirement, and [`protocol::lock`] explains
+//! what a lock is.
 
 use numbered::numbered;
 use protocol::{exam::ExamId, feed::DocumentKey, ids::Revision, lock::ExamLock, site::Site, time::Instant};
@@ -17,17 +18,18 @@ use crate::{
 
 tables! {
     pub(crate) struct Locks {
-        /// Only exams that have needed a lock at some time.
+        /// Whether each exam requires a lock, with the setting's feed revision. An exam that never required one has no
+        /// row.
         required: Table<ExamId, (Revision, bool)> = Table::new(140_u8),
     }
 }
 
-/// What changes an exam's lock.
+/// The command that changes whether an exam requires locked computers.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LockCommand {
-    /// Says whether an exam needs a lock. Whoever sits already goes on in either case. Taking it off is
-    /// [countersigned](crate::subjects::countersigned).
+    /// Sets whether an exam requires a lock. Attempts that have begun continue either way. Removing the requirement
+    /// must be [countersigned](crate::subjects::countersigned).
     Require(ExamId, bool) = 0,
 }
 
@@ -38,7 +40,8 @@ impl State {
         row.is_some_and(|(_, is_required)| *is_required)
     }
 
-    /// An exam's lock as a site gets it; `None` if it has never needed one. The secret stays when the lock is taken off and put on again.
+    /// Returns an exam's lock as it appears in a site's feed, or `None` if the exam has never required one. Its secret
+    /// stays the same when the lock is switched off and on again.
     pub fn exam_lock(&self, site: Site, exam: ExamId) -> Option<ExamLock> {
         let (_, is_required) = self.subjects.locks.required.get(&exam)?;
         Some(ExamLock::new(
@@ -48,7 +51,8 @@ impl State {
         ))
     }
 
-    /// They go to every site, like the exams' titles, so that they are there before the first candidate is.
+    /// Lists the lock documents for a feed index. Like the exams' titles they go to every site, so that they arrive
+    /// before the site's first candidate does.
     pub(crate) fn lock_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
         let all = self.subjects.locks.required.iter();
         all.map(|(exam, (revision, _))| (*revision, DocumentKey::Lock(*exam)))

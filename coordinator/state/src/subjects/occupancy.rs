@@ -1,4 +1,5 @@
-//! Who had a seat where while a sitting ran. An annulment asks this once and stores the numbers, so a later move saves nobody.
+//! Reconstructs who had a seat where while a sitting ran. An annulment queries this once and stores the candidate
+//! numbers, so a later move exempts nobody from it.
 
 use std::collections::BTreeMap;
 
@@ -14,12 +15,13 @@ use protocol::{
 
 use crate::{state::State, subjects::places::Placement, tables::cohorts::Group};
 
-/// The history of one sitting that is not stored by candidate. It is read once, and then candidates are looked up in pieces.
+/// The parts of one sitting's history that are not stored by candidate. Build it once, and then look up candidates in
+/// batches.
 #[derive(Debug)]
 pub struct Occupancy {
     exam: ExamId,
     original: Sitting,
-    /// The sittings that registrations named earlier, each with the time until which it held, the oldest first.
+    /// The sittings that each registration named earlier, oldest first, each with the time until which it applied.
     former_sittings: BTreeMap<CandidateId, Vec<(Instant, Option<SittingId>)>>,
     door_entries: BTreeMap<CandidateId, Vec<(EntryId, FullEntry)>>,
 }
@@ -56,7 +58,8 @@ impl Occupancy {
         found
     }
 
-    /// Every place at which a candidate began the sitting, or had a seat in it between its opening and its end. A place may be repeated.
+    /// Returns every place at which a candidate began the sitting, or had a seat in it between its opening and its end.
+    /// The list may contain duplicates.
     pub fn places(&self, state: &State, id: CandidateId) -> Vec<Placement> {
         let (original, row) = (&self.original, state.registered(self.exam, id));
         let mut places = row.map_or_else(Vec::new, |row| {
@@ -80,7 +83,8 @@ impl Occupancy {
         places
     }
 
-    /// Splits a registration's past at each change of its seat or sitting, and keeps the periods that overlap this sitting.
+    /// Returns a candidate's registered places during this sitting. It splits the registration's history at each change
+    /// of seat or sitting, and keeps the periods that overlap the sitting.
     fn registered_places(&self, state: &State, id: CandidateId, now: &Registration) -> Vec<Placement> {
         let seats = state.former_places(self.exam, id);
         let sittings = self.former_sittings.get(&id).map_or(&[][..], Vec::as_slice);
@@ -101,7 +105,7 @@ impl Occupancy {
     }
 }
 
-/// The former value that held just before a time, or `None` if the present value did.
+/// Returns the former value that applied just before `at`, or `None` if the current value already applied.
 fn held_until<T>(former: &[(Instant, T)], at: Instant) -> Option<&T> {
     former
         .iter()

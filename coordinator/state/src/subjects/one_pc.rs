@@ -1,6 +1,6 @@
-//! An installation that was founded on one PC, where one officer may approve alone (`docs/decisions/0056`).
+//! The mode of an installation founded on one PC, in which one officer may approve alone (`docs/decisions/0056`).
 //!
-//! Only the founding enters that mode. It ends for good as soon as two officers can approve.
+//! The mode can be entered only at the founding. It ends permanently as soon as two officers are able to approve.
 
 use numbered::numbered;
 use protocol::{
@@ -31,9 +31,10 @@ use crate::{
 
 tables! {
     pub(crate) struct OnePc {
-        /// Empty in a cluster that was not founded on one PC.
+        /// The approval mode. It has no row in a cluster that was not founded on one PC.
         mode: Table<(), Mode> = Table::new(235_u8),
-        /// Has a row once the cluster key was downloaded. It is true once somebody has said that the copy is safe.
+        /// Has a row once the cluster key was downloaded. The value is `true` once somebody has confirmed that the copy
+        /// is stored safely.
         key: Table<(), bool> = Table::new(236_u8),
         /// When a backup was last downloaded.
         backup: Table<(), Instant> = Table::new(237_u8),
@@ -44,17 +45,18 @@ tables! {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum Mode {
     OneOfficer = 0,
-    /// Holds the number of exams that existed when the rule of two began.
+    /// The rule of two applies. The value is the number of exams that existed when it began.
     TwoOfficers(u32) = 1,
 }
 
-/// What only an installation on one PC does.
+/// The commands that only an installation on one PC uses.
 #[numbered]
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OnePcCommand {
-    /// Enters the mode. The founder proposes it before it registers itself, and it is refused from then on.
+    /// Enters the one-officer mode. The founding coordinator proposes it before it registers itself, and it is rejected
+    /// from then on.
     Found = 0,
-    /// Makes the only officer's account, already activated. The proposer has checked the link.
+    /// Creates the only officer's account, already activated. The proposer has verified the set-up link.
     MakeFirstAccount(Profile, Credentials) = 1,
     /// Records that the cluster key is being downloaded.
     FetchKey = 2,
@@ -62,9 +64,10 @@ pub enum OnePcCommand {
     ConfirmKeySaved = 3,
     /// Records that a backup is being downloaded.
     FetchBackup = 4,
-    /// Records that a person has said what time it is.
+    /// Records in the audit log that a person has confirmed the current time.
     ConfirmTime(Instant) = 5,
-    /// Records the drive that the officer has chosen for the continuous backup, or that they have stopped it.
+    /// Records in the audit log the drive that the officer chose for the continuous backup. `None` means that they
+    /// stopped the backup.
     ChooseBackupDrive(Option<String>) = 6,
 }
 
@@ -74,13 +77,13 @@ impl State {
         self.subjects.one_pc.mode.contains(&())
     }
 
-    /// Whether the cluster was founded on one PC, and no other node has joined it.
+    /// Whether the cluster was founded on one PC and has at most one joined node.
     pub fn has_one_disk(&self) -> bool {
         let mut joined = self.nodes().filter(|(_, row)| row.contact.is_some());
         self.is_one_pc() && joined.nth(1).is_none()
     }
 
-    /// Whether one officer, or the operators' token, does what takes two officers elsewhere.
+    /// Whether one officer, or the operators' token, may alone do what otherwise needs two officers.
     pub fn approves_alone(&self) -> bool {
         self.subjects.one_pc.mode.get(&()) == Some(&Mode::OneOfficer)
     }
@@ -94,17 +97,17 @@ impl State {
         }
     }
 
-    /// Whether the link that makes the first account works. It works again after the only officer was removed.
+    /// Whether the link that creates the first account is valid. It becomes valid again if the only officer is removed.
     pub fn awaits_first_account(&self) -> bool {
         self.approves_alone() && self.registry.consent.active().next().is_none()
     }
 
-    /// Whether the account needs an authenticator app. The only officer does not, but the one who would be the second does.
+    /// Whether the account needs an authenticator app. Officers do, except a sole officer who approves alone.
     pub fn needs_authenticator(&self, profile: &Profile) -> bool {
         profile.is_officer() && (!self.approves_alone() || self.registry.other_officers(&profile.name) > 0)
     }
 
-    /// Whether somebody has said that a copy of the cluster key is kept away from the PC.
+    /// Whether somebody has confirmed that a copy of the cluster key is stored away from the PC.
     pub fn is_key_saved(&self) -> bool {
         self.subjects.one_pc.key.get(&()) == Some(&true)
     }
@@ -114,13 +117,14 @@ impl State {
         self.subjects.one_pc.backup.get(&()).copied()
     }
 
-    /// Whether `by` needs the officers' approval for what an exam has countersigned. A marker does, even under one officer.
+    /// Whether `by` needs officers' approval for the commands that an exam requires to be countersigned. A marker or
+    /// other non-officer does, even while one officer approves alone.
     pub fn needs_countersignature(&self, by: &str) -> bool {
         self.has_officers()
             || (self.approves_alone() && matches!(Actor::parse(by), Some(Actor::User(_) | Actor::Token(_))))
     }
 
-    /// Whether an act waits for a second officer.
+    /// Whether an act needs a second officer's approval.
     pub(crate) fn takes_two(&self, act: &Act) -> bool {
         !self.approves_alone()
             && !self.removes_lone_officer(act)
@@ -138,7 +142,8 @@ impl State {
             && (self.approves_alone() || consent.active().count() == 1)
     }
 
-    /// The approvers as an exam's signed files name them. Outsiders must see that one person could have decided everything.
+    /// Returns the approvers `by` as an exam's signed files name them. It adds a note if one person could have decided
+    /// everything, because outsiders must be able to see that.
     pub(crate) fn signed_by(&self, exam: ExamId, by: &str) -> String {
         if self.approves_alone() {
             format!("{by} (one officer, approving alone)")
@@ -173,7 +178,8 @@ impl State {
                 .is_some_and(|row| Some(row.at) < second_since)
     }
 
-    /// Whether one person's mark decides an essay. It is fixed when the exam is created, so a second officer changes no result.
+    /// Whether a single marker's mark decides an essay in this sitting. That is fixed when the exam is created, so
+    /// adding a second officer changes no result.
     pub fn has_one_marker(&self, sitting: SittingId) -> bool {
         let exam = self.sitting(sitting).and_then(Sitting::exam);
         exam.is_some_and(|exam| self.was_begun_alone(exam))
@@ -187,8 +193,9 @@ impl State {
         }
     }
 
-    /// Runs after every command, so that no way of gaining an officer can miss it. An invitation alone does not count: if nobody
-    /// took it up, nothing could ever be approved again.
+    /// Ends the one-officer mode once two officers can approve. It runs after every accepted command, so it catches
+    /// every way of gaining an officer. A pending invitation does not count: if nobody accepted it, nothing could ever
+    /// be approved again.
     pub(crate) fn begin_rule_of_two_if_due(&mut self, changes: &mut Changes) {
         if self.approves_alone() && self.registry.other_officers("") >= 2 {
             let mode = Mode::TwoOfficers(self.exams().len() as u32);

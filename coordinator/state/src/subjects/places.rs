@@ -1,7 +1,9 @@
-//! Where somebody sat a sitting. A registration has one seat, which may change on the morning or for a resit. The place of an attempt
-//! never does: it is the site whose log has the start, and the seat that was registered there at that time.
+//! Tracks where each candidate took a sitting. A registration has one seat, which may change on the exam morning or for
+//! a resit. An attempt's **place** never changes: it is the site whose log has the start, and the seat that was
+//! registered there at that time.
 //!
-//! Only a place that differs from the registration is stored. It is fixed by the start or by the move, whichever arrives second.
+//! A place is stored only if it differs from the registration. It is fixed by the start record or by the move,
+//! whichever arrives second.
 
 use exams::{Registration, Venue};
 use protocol::{
@@ -21,17 +23,19 @@ use crate::{
     tables::cohorts::Group,
 };
 
-/// The former places that are kept of one registration. The oldest makes room.
+/// The maximum number of former places kept for one registration. Beyond it, the oldest is dropped.
 const FORMER_MAX: usize = 32;
 
-/// A site may hold the answers of somebody who was moved away this long before the opening, because it may not have heard of the move.
+/// If a candidate is moved less than this long before a sitting opens, their old site may not learn of the move, and
+/// may still receive their answers.
 const UNHEARD_MOVE_MS: i64 = 24 * 3_600_000;
 
 tables! {
     pub(crate) struct Places {
-        /// The places that a registration had, each with the time until which it held, the oldest first.
+        /// Each registration's former places, oldest first, each with the time until which it applied.
         former: PagedTable<(ExamId, CandidateId), Vec<(Instant, Placement)>> = PagedTable::new(141_u8),
-        /// By original sitting. Somebody who had not begun when it closed has the place at which they were expected.
+        /// The places that differ from the registration, by original sitting. A candidate who had not begun when the
+        /// sitting closed keeps the place at which they were expected.
         fixed: PagedTable<(SittingId, CandidateId), Placement> = PagedTable::new(142_u8),
     }
 }
@@ -39,9 +43,8 @@ tables! {
 /// A seat in a district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Placement {
-    /// The district of the seat.
     pub district: DistrictId,
-    /// Empty as far as it is not known.
+    /// The venue, hall and seat. Unknown parts are empty.
     pub seat: Seat,
 }
 
@@ -53,20 +56,22 @@ impl Placement {
         })
     }
 
-    /// The venue that the seat names, whether or not that has its own nodes. Without one, the district's own site.
+    /// Returns the venue that the seat names, whether or not it has its own nodes, or the district's own site if the
+    /// seat names none.
     pub fn venue(&self) -> Site {
         Venue::site_named(self.district, &self.seat.hall.centre)
     }
 }
 
 impl State {
-    /// Where somebody sat a sitting of an exam, or is or was expected to. It lacks what the hall corrected at the door.
+    /// Returns where a candidate took an exam's sitting, or is or was expected to. It ignores corrections that the hall
+    /// made at the door.
     pub fn place_in(&self, original: &Sitting, id: CandidateId) -> Option<Placement> {
         let fixed = self.subjects.places.fixed.get(&(original.id, id)).cloned();
         fixed.or_else(|| Placement::of(&self.registered(original.exam()?, id)?.registration))
     }
 
-    /// The places that a registration had before, each with the time until which it held, the oldest first.
+    /// Returns a registration's former places, oldest first, each with the time until which it applied.
     pub fn former_places(&self, exam: ExamId, id: CandidateId) -> &[(Instant, Placement)] {
         self.subjects
             .places
@@ -75,7 +80,7 @@ impl State {
             .map_or(&[], Vec::as_slice)
     }
 
-    /// The places in a sitting that no longer follow the registrations.
+    /// Returns the places in a sitting that are stored separately, because they no longer follow the registrations.
     pub(crate) fn fixed_places(
         &self,
         original: SittingId,
@@ -85,7 +90,8 @@ impl State {
         fixed.map(|((_, id), place)| (*id, place))
     }
 
-    /// Remembers what a registration's new place must not rewrite. Call it before the registration is written.
+    /// Preserves a candidate's old place for the sittings that a move must not change, and records departures from
+    /// sites. Call it before the new registration is written.
     pub(crate) fn note_move(
         &mut self,
         key @ (exam, id): (ExamId, CandidateId),
@@ -114,7 +120,7 @@ impl State {
                 near.push(sitting.id);
             }
         }
-        // A draw gives everybody their first seat, long before anybody can begin.
+        // Store no history for a first seat: a draw gives one to everybody, long before anybody can begin.
         if old.seat == Seat::default() && past.is_empty() && near.is_empty() {
             return;
         }
@@ -134,7 +140,8 @@ impl State {
         places.former.put(changes, key, former);
     }
 
-    /// Fixes the place of an attempt whose first start has arrived. If they were registered at another site then, it returns that one.
+    /// Fixes the place of an attempt whose first start record has arrived. If the candidate was registered at another
+    /// site at that time, returns that site.
     pub(crate) fn fix_place(
         &mut self,
         attempt @ (original, id): (SittingId, CandidateId),
@@ -143,7 +150,8 @@ impl State {
     ) -> Option<Site> {
         let (exam, site) = (self.sitting(original)?.exam()?, self.site_of_node(node)?);
         let former = self.former_places(exam, id);
-        // Nearly everybody begins at the only venue that they ever had. The index knows that without loading their registration.
+        // Fast path: nearly everybody begins at the only venue that they ever had. The index shows that without loading
+        // their registration.
         let seated = self.registry.cohorts.at_venue(site, exam);
         if former.is_empty() && seated.is_some_and(|ids| ids.contains(id.0)) {
             self.subjects.places.fixed.remove(changes, &attempt);
@@ -154,7 +162,7 @@ impl State {
         let mut since = later.iter().map(|(_, place)| place).chain([&current]);
         let registered = since.next()?;
         let is_served = |place: &&Placement| self.served_at(place.venue(), site, started);
-        // A node that had no line knew only an earlier seat.
+        // An offline node may have known only an earlier seat.
         let known = earlier.iter().rev().map(|(_, place)| place);
         let found = [registered].into_iter().chain(known).chain(since).find(is_served);
         let place = found.cloned().unwrap_or_else(|| self.place_without_seat(site));
@@ -168,7 +176,7 @@ impl State {
         elsewhere
     }
 
-    /// Whether a site's nodes were those for the seats at a venue.
+    /// Whether the nodes of `site` served the seats of `venue` at time `at`.
     fn served_at(&self, venue: Site, site: Site, at: Instant) -> bool {
         let was_there = |node| {
             let has_joined = self.joined_at(node).is_some_and(|joined| joined <= at);

@@ -1,5 +1,6 @@
-//! Mends a slip in a sitting's plan. The sitting keeps its number, so its candidates, seats and reserves stay with it, and nodes replace
-//! their copy. That is safe only while nobody can have begun it, and no two officers have decided anything by its times.
+//! Corrects a mistake in a sitting's plan. The sitting keeps its number, so its candidates, seats and reserves stay
+//! attached, and nodes replace their copy. That is safe only while nobody can have begun it, and while officers have
+//! approved nothing that depends on its times.
 
 use numbered::numbered;
 use protocol::{amendment::Amendment, ids::SittingId, sitting::Sitting, time::Instant};
@@ -18,7 +19,7 @@ use crate::{
     tables::registry::Clashes,
 };
 
-/// What one officer does to a plan.
+/// The command that replaces a sitting's plan. One officer can issue it alone.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PlanCommand {
@@ -26,18 +27,17 @@ pub enum PlanCommand {
     Replan(Replan) = 0,
 }
 
-/// The part of a [`Sitting`] that can be planned anew.
+/// The fields of a [`Sitting`] that can be replaced.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replan {
-    /// Never a reserve or a resit.
+    /// The sitting to change, which must not be a reserve or a resit.
     pub sitting: SittingId,
-    /// What people call it.
     pub title: String,
-    /// From when an attempt may be started.
+    /// The earliest time at which an attempt may begin.
     pub opens: Instant,
     /// The end of the sitting's window.
     pub closes: Instant,
-    /// How long an attempt lasts, before extra time.
+    /// The duration of an attempt, without extra time.
     pub duration_ms: u32,
 }
 
@@ -54,7 +54,7 @@ impl Replan {
 }
 
 impl State {
-    /// The sitting as it is, or why no new plan is possible for it.
+    /// Checks that a sitting's plan may still be replaced, and returns the sitting as it is now.
     pub fn check_replannable(&self, id: SittingId) -> Result<&Sitting, Rejection> {
         let registry = &self.registry;
         let held = registry.known_sitting(id)?;
@@ -69,7 +69,7 @@ impl State {
             );
         }
         for paper in registry.reserves_of(id).chain([held]).map(|one| one.paper) {
-            // Shares and bundles bring a key to the nodes without a release.
+            // Check the authorisation too, because shares and bundles can bring a key to the nodes without a release.
             if self.is_released(paper) || self.authorised(paper).is_some() || self.withdrawal(paper).is_some()
             {
                 return refused(format!(
@@ -92,7 +92,7 @@ impl State {
         Ok(held)
     }
 
-    /// The sitting as it would be, or why it cannot be planned anew.
+    /// Validates a new plan, and returns the sitting as it would be afterwards.
     pub fn check_replan(&self, plan: &Replan) -> Result<Sitting, Rejection> {
         let (held, registry) = (self.check_replannable(plan.sitting)?, &self.registry);
         text("the sitting's title", &plan.title, TITLE_BYTES_MAX)?;
@@ -143,7 +143,7 @@ impl Rules for PlanCommand {
                 .unwrap_or_default();
             registry.place_planned(sitting, versions, changes);
         }
-        // Results of a sitting that was past by mistake must not keep the roster of that time.
+        // If a mistaken time made the sitting count as past, drop the roster snapshot that was taken for it.
         state.roster_history.snapshots.remove(changes, &plan.sitting);
         Ok(Outcome::Sitting(plan.sitting))
     }

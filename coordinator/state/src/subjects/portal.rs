@@ -1,7 +1,8 @@
-//! The portals, what they are to show, and the objections that were collected from them.
+//! The portals, what they should show, and the objections collected from them.
 //!
-//! Each file that a portal gets has a **revision**: the time at which its content last changed. A centre that was restored from a backup
-//! so has older revisions than its portals, and does not overwrite what they show. Evidence is never stored here.
+//! Each file that a portal receives has a **revision**: the time at which its content last changed. A centre that was
+//! restored from a backup therefore has older revisions than its portals, and does not overwrite what they show.
+//! Evidence files are never stored here.
 
 mod command;
 #[cfg(test)]
@@ -38,13 +39,13 @@ use crate::{
     },
 };
 
-/// An exam and one of its publications.
+/// A round of objections: an exam and the number of one of its publications.
 type Round = (ExamId, Offset);
 
 /// A round, a candidate, and the item that they object to.
 type ObjectionKey = (Round, (CandidateId, ItemNo));
 
-/// A real test had 27,000, which is about 100 pages.
+/// The paging of the objection tables. A real test had 27,000 objections, which is about 100 pages.
 const OBJECTIONS: Paging = Paging {
     rows: 256,
     loaded_max: 400,
@@ -55,64 +56,67 @@ tables! {
         board: Table<(), Board> = Table::new(105_u8),
         board_details: Table<(), BoardDetails> = Table::new(175_u8),
         timings: Table<Round, Timing> = Table::new(106_u8),
-        /// Of each exam's timings and answers.
+        /// The revision of each exam's timings and answers to objections.
         schedule_revisions: Table<ExamId, Instant> = Table::new(107_u8),
-        /// When somebody in a published exam last got another access code.
+        /// For each published exam, the revision of the latest change to a candidate's access code.
         code_revisions: Table<ExamId, Instant> = Table::new(108_u8),
-        /// An objection to a result has item 0.
+        /// The latest version of each objection. An objection to a result has item number 0.
         objections: PagedTable<(Round, (CandidateId, ItemNo)), Objection> = PagedTable::with_paging(109_u8, OBJECTIONS),
-        /// The `at` of the objection's last version that lacked a promised file.
+        /// For each objection, the `at` of its last version whose promised evidence file had not arrived.
         awaited_evidence: PagedTable<(Round, (CandidateId, ItemNo)), Instant> = PagedTable::with_paging(171_u8, OBJECTIONS),
         question_answers: Table<(Round, (PaperRef, ItemNo)), Answered<QuestionAnswer>> = Table::new(110_u8),
         result_answers: PagedTable<(Round, CandidateId), Answered<ResultAnswer>> = PagedTable::with_paging(111_u8, OBJECTIONS),
-        /// How far each portal's objections are collected, by BLAKE3 of its address.
+        /// How far each portal's objections in an exam have been collected, keyed by the BLAKE3 hash of the portal's
+        /// URL.
         cursors: Table<(Hash, ExamId), String> = Table::new(112_u8),
-        /// Numbered in the order in which they happened.
+        /// The irregular changes to the portals, numbered in the order in which they happened.
         irregularities: Table<Number, PortalIrregularity> = Table::new(225_u8),
-        /// Numbered from 0 for each registration.
+        /// The replacements of access codes after a closing, numbered from 0 for each registration.
         new_codes: PagedTable<((ExamId, CandidateId), Number), NewCode> = PagedTable::new(226_u8),
         earlier_versions: PagedTable<(ObjectionKey, Offset), Objection> = PagedTable::with_paging(227_u8, OBJECTIONS),
     }
 }
 
-/// What belongs to no exam.
+/// The portal settings that belong to no exam.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Board {
-    /// The board's name, as the exam that was last scheduled has it. Portals get it only while [`State::board_details`] has none.
+    /// The board's name, taken from the most recently scheduled exam. Portals get it only while
+    /// [`State::board_details`] has no name.
     pub name: String,
-    /// In the order in which they were added.
+    /// The portals, in the order in which they were added.
     pub portals: Vec<Portal>,
-    /// The newest first.
+    /// The public notices, newest first.
     pub notices: Vec<Notice>,
-    /// When any of these last changed.
+    /// The time at which any of these fields last changed.
     pub revision: Instant,
 }
 
 /// A server that shows publications to candidates.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Portal {
-    /// Such as `https://results.example.org`. It identifies the portal.
+    /// The portal's URL, such as `https://results.example.org`, which also identifies it.
     pub url: String,
-    /// The only CA that may vouch for it, as PEM. Empty for those that the coordinator's system trusts.
+    /// The only CA trusted for this portal, in PEM. If it is empty, the coordinator's system CAs are trusted.
     pub ca_certificate: String,
-    /// Whether it gets its files on a stick, so that the centre does not call it.
+    /// Whether the portal gets its files on a USB drive, in which case the centre never connects to it.
     pub is_offline: bool,
-    /// At most one does.
+    /// Whether the portal accepts objections. At most one portal does.
     pub takes_objections: bool,
 }
 
 /// An answer to objections, with its author.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answered<T> {
-    /// What candidates get.
+    /// The answer that candidates see.
     pub answer: T,
-    /// Who gave it. Candidates do not see that.
+    /// The answer's author, which candidates do not see.
     pub by: String,
-    /// When it was last changed.
+    /// When the answer was last changed.
     pub at: Instant,
 }
 
-/// The revision that follows one, also if the clock stands still or was put back.
+/// Returns the revision that follows `held`. It is `at`, unless the clock has stalled or gone back: revisions always
+/// increase.
 fn after(held: Option<Instant>, at: Instant) -> Instant {
     held.map_or(at, |held| at.max(Instant(held.0.saturating_add(1))))
 }
@@ -130,24 +134,26 @@ impl Board {
 }
 
 impl State {
-    /// The portals and the notices.
+    /// Returns the list of portals and the public notices.
     pub fn portal_board(&self) -> Board {
         self.subjects.portal.board.get(&()).cloned().unwrap_or_default()
     }
 
-    /// Whether all coordinators know personal objections in a provisional key's round, and record which evidence is awaited.
+    /// Whether the cluster's level supports personal objections in the round of a provisional key, and records which
+    /// evidence is awaited.
     pub fn takes_sheet_objections(&self) -> bool {
         self.level() >= 10
     }
 
-    /// The revision of the portals' board file. That file also tells [`Self::takes_sheet_objections`], so the upgrade raises it.
+    /// Returns the revision of the portals' board file. That file also reports [`Self::takes_sheet_objections`], so the
+    /// upgrade to level 10 raises the revision by one.
     pub fn board_revision(&self) -> Instant {
         self.portal_board()
             .revision
             .plus_ms(i64::from(self.takes_sheet_objections()))
     }
 
-    /// What the board has entered about itself. All of it is empty at first.
+    /// Returns the details that the board has entered about itself. They are all empty at first.
     pub fn board_details(&self) -> BoardDetails {
         self.subjects
             .portal
@@ -167,7 +173,7 @@ impl State {
             .unwrap_or_default()
     }
 
-    /// The publications of an exam that have a time to go live, by ascending number.
+    /// Returns the timings of an exam's scheduled publications, in ascending order of publication number.
     pub fn timings(&self, exam: ExamId) -> impl Iterator<Item = (u32, Timing)> {
         let all = self
             .subjects
@@ -177,7 +183,8 @@ impl State {
         all.map(|((_, number), timing)| (number.0, *timing))
     }
 
-    /// The same with the closing times that hold in fact at this time: a later publication that is live has ended a round.
+    /// Like [`Self::timings`], but with the effective closing times at `now`: a round ends early once a later
+    /// publication is live.
     pub fn timings_at(&self, exam: ExamId, now: Instant) -> impl Iterator<Item = (u32, Timing)> {
         self.timings(exam).map(move |(number, timing)| {
             let later = self.timings(exam).filter(|(other, _)| *other > number);
@@ -186,17 +193,19 @@ impl State {
         })
     }
 
-    /// Of an exam's timings and answers. `None` until one of its publications is scheduled.
+    /// Returns the revision of an exam's timings and answers to objections, or `None` until one of its publications is
+    /// scheduled.
     pub fn schedule_revision(&self, exam: ExamId) -> Option<Instant> {
         self.subjects.portal.schedule_revisions.get(&exam).copied()
     }
 
-    /// Of the access codes of all who have a sheet in a published exam.
+    /// Returns the revision of the access codes of everybody who has an answer sheet in a published exam.
     pub fn codes_revision(&self, exam: ExamId) -> Instant {
         let signed = || self.editions(exam).filter(|row| row.signature().is_some());
         let new_code = self.subjects.portal.code_revisions.get(&exam).copied();
         let newest = signed().map(|row| row.edition.at).chain(new_code).max();
-        // An edition may add people, and has the time at which it began. It must count even if a new code came before its signature.
+        // An edition may add people, but carries the time at which it began. Adding the count of signed editions raises
+        // the revision even if a new code came between that time and the signature.
         Instant(
             newest
                 .unwrap_or_default()
@@ -205,7 +214,8 @@ impl State {
         )
     }
 
-    /// The objections to a publication from a place on, by candidate and item. Withdrawn ones are among them.
+    /// Returns the objections to a publication, ordered by candidate and item and starting at `from`. Withdrawn
+    /// objections are included.
     pub fn objections(
         &self,
         (exam, number): (ExamId, u32),
@@ -224,7 +234,7 @@ impl State {
             .map(|((_, (id, _)), one)| (*id, one))
     }
 
-    /// Whether collecting this objection would change anything.
+    /// Whether the centre lacks this objection, or has only an older version of it.
     pub fn lacks_objection(&self, exam: ExamId, candidate: CandidateId, objection: &Objection) -> bool {
         let (number, item) = objection.place();
         let held = self
@@ -235,7 +245,7 @@ impl State {
         held.is_none_or(|held| held.at < objection.at)
     }
 
-    /// Whether this version of an objection has promised a file that the portal had not received.
+    /// Whether this version of an objection promised an evidence file that the portal had not received.
     pub fn awaits_evidence(&self, exam: ExamId, candidate: CandidateId, objection: &Objection) -> bool {
         let (number, item) = objection.place();
         let key = ((exam, Offset(number)), (candidate, item));
@@ -268,7 +278,7 @@ impl State {
         all.map(|((_, id), one)| (*id, one))
     }
 
-    /// The portal's cursor at which all its objections in an exam were here.
+    /// Returns the portal's cursor up to which all its objections in an exam have been collected.
     pub fn objections_cursor(&self, url: &str, exam: ExamId) -> Option<&str> {
         self.subjects
             .portal
@@ -277,7 +287,7 @@ impl State {
             .map(String::as_str)
     }
 
-    /// Somebody in this exam has got another access code.
+    /// Raises a published exam's code revision, after one of its candidates got a new access code.
     pub(crate) fn note_new_code(&mut self, exam: ExamId, at: Instant, changes: &mut Changes) {
         if self.publications(exam).next().is_some() {
             let revision = after(Some(self.codes_revision(exam)), at);

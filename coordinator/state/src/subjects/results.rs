@@ -1,7 +1,8 @@
-//! What officers decide about an exam's result: its rules, orders about candidates, and its numbered publications.
+//! Officers' decisions about an exam's result: its rules, orders about candidates, and its numbered publications.
 //!
-//! The state keeps no result, and does not read rules or publications: to it they are text and bytes. A publication's files are too long
-//! for one command, so they are written as the exam's **draft** first. Two officers then approve that draft by its hash.
+//! The state stores no computed result, and treats rules and publications as opaque text and bytes. A publication's
+//! files are too large for one command, so they are first written in parts as the exam's **draft**. Two officers then
+//! approve that draft by its hash.
 
 mod adjustment;
 mod command;
@@ -32,16 +33,16 @@ use crate::{
     subjects::case_id::CaseId,
 };
 
-/// The bytes in one [`ResultCommand::Draft`].
+/// The maximum size in bytes of the part in one [`ResultCommand::Draft`].
 pub const PART_BYTES_MAX: usize = 256 * 1024;
 
-/// Of one publication: 256 MiB.
+/// The maximum number of parts of one publication, which allows 256 MiB.
 pub const PARTS_MAX: u32 = 1024;
 
-/// The most cases that one order decides. The less grave ones beyond that stay open.
+/// The maximum number of cases that one order decides. If there are more, the least grave ones stay open.
 pub const ORDER_CASES_MAX: usize = 10_000;
 
-/// An exam, and a number from 1 within it.
+/// An exam, and a sequence number within it that starts at 1.
 type Numbered = (ExamId, Offset);
 
 tables! {
@@ -49,7 +50,7 @@ tables! {
         rules: Table<Numbered, Approved<String>> = Table::new(100_u8),
         orders: Table<Numbered, Approved<Order>> = Table::new(101_u8),
         published: Table<Numbered, Approved<Publication>> = Table::new(102_u8),
-        /// The draft lies under the number that is next.
+        /// The parts of each publication's files. The draft is stored under the next publication's number.
         parts: PagedTable<(Numbered, Offset), Bytes> = PagedTable::with_paging(103_u8, Paging::BLOB_CHUNKS),
         drafts: Table<ExamId, Draft> = Table::new(104_u8),
         /// The cases that each order names. An order from before level 10 has no row.
@@ -58,62 +59,59 @@ tables! {
     }
 }
 
-/// Something with the officers who approved it.
+/// A value together with who approved it, and when.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approved<T> {
-    /// What they approved.
     pub value: T,
-    /// The officers, or `ops`.
+    /// The names of the approving officers, or `ops` for the operators' token.
     pub by: String,
-    /// When the second of them did.
+    /// The time of the final approval.
     pub at: Instant,
 }
 
-/// Withholds, disqualifies or reinstates some candidates.
+/// An order that withholds the results of some candidates, disqualifies them or reinstates them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Order {
-    /// Which of the three.
     pub kind: Hold,
-    /// The proposer has checked that each has a sheet, or will get one at the closing.
+    /// The affected candidates. The proposer has checked that each has an answer sheet, or will get one at the closing.
     pub candidates: BTreeSet<CandidateId>,
-    /// In the first officer's words.
+    /// The reason that the first officer gave.
     pub reason: String,
 }
 
 /// An order with the cases that its officers were shown.
 #[derive(Debug, Clone, Copy)]
 pub struct GivenOrder<'a> {
-    /// What was ordered, by whom and when.
     pub order: &'a Approved<Order>,
-    /// `None` for a [`ResultCommand::Order`], which cannot name cases.
+    /// The cases that the order names, or `None` for a [`ResultCommand::Order`], which cannot name cases.
     pub cases: Option<&'a BTreeSet<CaseId>>,
 }
 
-/// What two officers approve of a publication.
+/// The summary of a publication that two officers approve.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Publication {
-    /// From 1 within its exam.
+    /// The publication's number within its exam, starting at 1.
     pub number: u32,
-    /// What it declares.
+    /// The kind of publication, such as a provisional key or the final result.
     pub stage: Stage,
-    /// Of its tree. The board's key signs it only once it is published.
+    /// The root of the publication's hash tree. The board's key signs it only once it is published.
     pub root: Hash,
-    /// Identifies the stored files that the root was computed from.
+    /// Identifies the stored files from which the root was computed.
     pub draft: Draft,
-    /// What a list shows of it, as the proposer's JSON.
+    /// The summary shown in lists of publications, as JSON that the proposer produced.
     pub summary: String,
 }
 
-/// Identifies bytes that were written in parts.
+/// Identifies bytes that were written in parts, by the number of parts and their hash.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draft {
     parts: u32,
-    /// A chain over the parts.
+    /// A hash chain over the parts.
     hash: Hash,
 }
 
 impl Draft {
-    /// The draft with one more part.
+    /// Returns the draft that results from appending `part`.
     #[must_use]
     pub fn with(self, part: &[u8]) -> Self {
         Self {
@@ -124,7 +122,7 @@ impl Draft {
 }
 
 impl State {
-    /// An exam's rules as JSON, the oldest first.
+    /// Returns all versions of an exam's rules as JSON, oldest first.
     pub fn rules_of(&self, exam: ExamId) -> impl DoubleEndedIterator<Item = &Approved<String>> {
         of_exam(&self.subjects.publications.rules, exam)
     }
@@ -134,12 +132,13 @@ impl State {
         of_exam(&self.subjects.publications.orders, exam)
     }
 
-    /// An exam's annulments, awards and revocations, the oldest first. A restored centre's publications may have more.
+    /// Returns an exam's annulments, awards and revocations, oldest first. After a restore, the exam's publications may
+    /// contain more.
     pub fn adjustments_of(&self, exam: ExamId) -> impl Iterator<Item = &Approved<Adjustment>> {
         of_exam(&self.subjects.publications.adjustments, exam)
     }
 
-    /// The order that stands for each candidate of an exam.
+    /// Returns the order that is in force for each candidate of an exam.
     pub(crate) fn standing_orders(&self, exam: ExamId) -> StandingOrders<GivenOrder<'_>> {
         let mut standing = StandingOrders::default();
         for (number, order) in (1..).zip(self.orders_of(exam)) {
@@ -167,7 +166,8 @@ impl State {
         self.publications(exam).count() as u32 + 1
     }
 
-    /// The files of a publication, or of the draft that it was made from. `None` if another draft has replaced that.
+    /// Returns the stored files of a publication, which may still be a draft. Returns `None` if another draft has
+    /// replaced them.
     pub fn publication_bytes(&self, exam: ExamId, publication: &Publication) -> Option<Vec<u8>> {
         let (key, mut read) = ((exam, Offset(publication.number)), Draft::default());
         let mut bytes = Vec::new();

@@ -1,7 +1,8 @@
-//! Takes past sittings out of the feed, with their papers and candidates, and brings back what is needed again. The centre itself keeps
-//! everything, and so do nodes that are too old to read [`Retired`].
+//! Retires past sittings: removes them from the feed with their papers and candidates, and brings back whatever is
+//! needed again. The centre itself keeps everything, and so do nodes that are too old to read [`Retired`].
 //!
-//! Whatever leaves or comes back gets a new revision, so a node that follows the feed needs no comparison to learn of it.
+//! Every document that leaves or returns gets a new revision, so a node that follows the feed learns of it without
+//! comparing contents.
 
 #[cfg(test)]
 mod tests;
@@ -31,7 +32,8 @@ use crate::{
     tables::registry::Terms,
 };
 
-/// So long after its end, a sitting is retired. Nodes keep their logs for 30 days by default, and take late answers for 7.
+/// The time after its end at which a sitting is retired. By default nodes keep their logs for 30 days, and accept late
+/// answers for 7.
 pub const RETIRED_AFTER_MS: i64 = 90 * 86_400_000;
 
 tables! {
@@ -40,38 +42,40 @@ tables! {
     }
 }
 
-/// What the leader does about past sittings.
+/// The command by which the leader retires past sittings.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RetirementCommand {
-    /// Retires what is long over in a district, and brings back what a sitting needs.
+    /// Retires a district's sittings that are long over, and brings back whatever a current sitting needs.
     Review(DistrictId) = 0,
 }
 
-/// Who reads a feed. A site or a district alone stands for nodes of this version.
+/// The reader of a feed. Converting from a `Site` or `DistrictId` assumes nodes of the current version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Audience {
-    /// Whose documents they get.
+    /// The site whose documents the nodes receive.
     pub site: Site,
-    /// Older nodes would take a retirement for a restored centre, so they get everything.
+    /// Whether the nodes understand retirement. Older nodes would mistake it for a restored centre, so they receive
+    /// everything.
     pub knows_retirement: bool,
 }
 
-/// What a district's nodes do without.
+/// Everything that is retired from a district's feed.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Past {
     listed: Retired,
-    /// Their pages of entrants are empty.
+    /// The retired exams. Their pages of registrations are sent empty.
     exams: BTreeSet<ExamId>,
-    /// Those of the roster. One page can have people of two years.
+    /// The retired candidates of the roster. They are tracked individually, because one page can have people from
+    /// different years.
     people: RoaringBitmap,
 }
 
-/// The revisions say when each thing last left or came back.
+/// A district's retired documents, and the revision at which each last left the feed or returned to it.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 struct RetirementRow {
     past: Past,
-    /// That of [`Past::listed`].
+    /// The revision of [`Past::listed`].
     revision: Revision,
     sittings: BTreeMap<SittingId, Revision>,
     papers: BTreeMap<PaperRef, Revision>,
@@ -80,7 +84,7 @@ struct RetirementRow {
 }
 
 impl Audience {
-    /// A node whose link has this version.
+    /// Returns the audience for a node that speaks this version of the link protocol.
     pub fn on_link(site: Site, version: u16) -> Self {
         Self {
             site,
@@ -118,7 +122,7 @@ impl RetirementRow {
 }
 
 impl State {
-    /// [`Self::feed_index`] without what is retired for this audience.
+    /// Like [`Self::feed_index`], but without the documents that are retired for this audience.
     pub fn feed_index_for(&self, audience: Audience) -> Vec<(Revision, DocumentKey)> {
         let Some(row) = self.retirement(audience) else {
             return self.feed_index(audience.site);
@@ -138,7 +142,7 @@ impl State {
         let Some(RetirementRow { past, .. }) = self.retirement(audience) else {
             return self.document(audience.site, key);
         };
-        // Such a page is not read: a node that links asks for those of all years.
+        // Avoid loading a page whose people are all retired, because a connecting node requests the pages of all years.
         let is_empty = |page| {
             let people = self
                 .registry
@@ -174,7 +178,7 @@ impl State {
         before != now
     }
 
-    /// Whether something is retired in the district that a sitting needs again.
+    /// Whether a sitting needs something that is currently retired in the district.
     pub fn lacks_retired(&self, district: DistrictId, at: Instant) -> bool {
         self.retirement(district.into()).is_some() && {
             let (before, now) = self.review(district, at);
@@ -190,7 +194,8 @@ impl State {
         row.filter(|_| audience.knows_retirement)
     }
 
-    /// What is retired, and what should be. A sitting goes together with its reserves.
+    /// Returns what is retired in a district now, and what should be retired at time `at`. A sitting is retired only
+    /// together with its reserves.
     fn review(&self, district: DistrictId, at: Instant) -> (Past, Past) {
         let before = self
             .retirement(district.into())
@@ -217,7 +222,8 @@ impl State {
             }
         }
         let rostered = |terms: &Terms<'_>| terms.exam.is_none().then(|| self.registry.admitted(terms));
-        // Who joins a batch after its sitting was retired waits for another, and stays.
+        // Retire only the people of newly retired sittings. Somebody who joins a batch after its sitting was retired is
+        // waiting for another sitting.
         let newly = over
             .into_iter()
             .filter(|terms| !before.listed.sittings.contains(&terms.planned.id));
@@ -261,7 +267,7 @@ impl State {
     }
 }
 
-/// Gives the revision to all that is in only one of the sets.
+/// Records `revision` for every key that is in only one of `before` and `now`.
 fn mark<K: Ord + Copy>(
     marks: &mut BTreeMap<K, Revision>,
     before: &BTreeSet<K>,

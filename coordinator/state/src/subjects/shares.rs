@@ -1,7 +1,8 @@
-//! Who holds the shares of a paper's key. Two officers name an account for each share, and only that account can fetch it.
+//! Records who holds the shares of a paper's key. Two officers name an account for each share, and only that account
+//! can fetch it. Such an assignment is a **dealing**.
 //!
-//! No share is stored: the service derives them from the cluster key and the [`Dealing`]. The older way, [`Act::DealShares`], gives all
-//! shares to the second officer, so the state remembers it and refuses it for the papers of an exam.
+//! No share is stored: the service derives them from the cluster key and the [`Dealing`]. The older [`Act::DealShares`]
+//! gives all shares to the second officer, so the state records its use and refuses it for an exam's papers.
 
 use std::collections::BTreeSet;
 
@@ -32,15 +33,14 @@ use crate::{
     storage::{any_table::tables, table::Table},
 };
 
-/// What people do with shares.
+/// The commands that assign and fetch the shares of a paper's key.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ShareCommand {
-    /// Replaces the paper's dealing. Shares that were fetched before still fit each other.
+    /// Replaces the paper's dealing. Shares that were fetched from an earlier dealing still work with each other.
     Deal(NewDealing) = 0,
-    /// Records that an account gets its share. The service shows the share only after this.
+    /// Records that an account fetches its share. The service reveals the share only after this is applied.
     Fetch {
-        /// The paper whose key was dealt.
         paper: PaperRef,
         /// The [`Dealing::number`] that the service will derive the share from.
         dealing: u32,
@@ -49,40 +49,40 @@ pub enum ShareCommand {
     } = 1,
 }
 
-/// What two officers agree to.
+/// A dealing as two officers approve it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewDealing {
-    /// The paper whose key is split.
     pub paper: PaperRef,
-    /// Names of activated accounts, each once. The first gets share 1.
+    /// The names of distinct, activated accounts. The first gets share 1.
     pub holders: Vec<String>,
-    /// How many of the shares open the paper.
+    /// The number of shares needed to recover the key.
     pub need: u8,
 }
 
 /// The latest dealing of a paper's key to accounts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Dealing {
-    /// Counts the paper's dealings from 1.
+    /// The dealing's number among the paper's dealings, starting at 1.
     pub number: u32,
     /// When the second officer approved it.
     pub at: Instant,
-    /// The officers, or `ops`.
+    /// The names of the approving officers, or `ops` for the operators' token.
     pub by: String,
-    /// How many of the shares open the paper.
+    /// The number of shares needed to recover the key.
     pub need: u8,
-    /// In the order of their shares' numbers.
+    /// The holders, in the order of their shares' numbers.
     pub holders: Vec<Holder>,
 }
 
 /// The account that one share belongs to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Holder {
-    /// As the account spells it. A name is never given to another person.
+    /// The account's name, in its own spelling. A name is never reused for another person.
     pub name: String,
-    /// When they first fetched it.
+    /// When the holder first fetched the share.
     pub fetched: Option<Instant>,
-    /// The account was reset or removed since. An officer may have seen its new invitation, so nobody gets this share any more.
+    /// Whether the account was reset or removed since the dealing. An officer may have seen its new invitation, so the
+    /// share is no longer given out.
     pub is_forfeited: bool,
 }
 
@@ -90,7 +90,7 @@ pub struct Holder {
 struct PaperShares {
     was_dealt_openly: bool,
     dealing: Option<Dealing>,
-    /// Of earlier dealings too.
+    /// The accounts that have fetched a share of this or any earlier dealing.
     fetchers: BTreeSet<String>,
 }
 
@@ -116,20 +116,20 @@ impl Dealing {
 }
 
 impl State {
-    /// Whether one person was given all shares of this paper's key. Dealings from before level 9 are known from the audit log, which
-    /// kept only its latest lines below level 7.
+    /// Whether one person was given all shares of this paper's key. Dealings from before level 9 are recovered from the
+    /// audit log. Below level 7 that kept only its latest lines, so very old dealings may be missed.
     pub fn was_dealt_openly(&self, paper: PaperRef) -> bool {
         let row = self.subjects.shares.papers.get(&paper);
         row.is_some_and(|row| row.was_dealt_openly)
     }
 
-    /// The names of the accounts that have fetched a share, of any dealing, with its paper.
+    /// Returns each account that has fetched a share, in any dealing, together with the paper.
     pub fn share_fetchers(&self) -> impl Iterator<Item = (PaperRef, &str)> {
         let rows = self.subjects.shares.papers.iter();
         rows.flat_map(|(paper, row)| row.fetchers.iter().map(move |name| (*paper, name.as_str())))
     }
 
-    /// The dealing whose shares can be fetched now.
+    /// Returns a paper's latest dealing, whose shares can be fetched now.
     pub fn dealing(&self, paper: PaperRef) -> Option<&Dealing> {
         self.subjects.shares.papers.get(&paper)?.dealing.as_ref()
     }
@@ -154,7 +154,8 @@ impl State {
         }
     }
 
-    /// What an act that was just carried out means for shares.
+    /// Updates the share records after an act was carried out: notes a dealing that gave one person all shares, and
+    /// forfeits the shares of reset or removed accounts.
     pub(crate) fn update_shares_after(&mut self, act: &Act, changes: &mut Changes) {
         if !self.has_exams() {
             return;
@@ -167,7 +168,8 @@ impl State {
         }
     }
 
-    /// Finds the dealings of earlier versions in the audit log. Does so once, when an upgrade reaches level 9.
+    /// Searches the audit log for dealings by earlier versions that gave one person all shares. It runs once, when an
+    /// upgrade reaches level 9.
     pub(crate) fn recall_open_dealings(&mut self, level_before: u16, changes: &mut Changes) {
         if level_before >= 9 || !self.has_exams() {
             return;
@@ -188,7 +190,8 @@ impl State {
         shares.update(paper, changes, |row| row.was_dealt_openly = true);
     }
 
-    /// Whoever has no password now loses their shares, and the requests that would deal them one are dropped.
+    /// Forfeits the shares of every account that has no password now, and drops the pending requests that would deal
+    /// such an account a share.
     fn forfeit_shares(&mut self, changes: &mut Changes) {
         let is_lost = |name: &str| !self.account(name).is_ok_and(|one| one.credentials.is_some());
         let mut lost = Vec::new();
@@ -229,7 +232,7 @@ impl State {
                     account.profile.name
                 )));
             }
-            // An officer knows its invitation.
+            // Until the account is activated, an officer knows its invitation and could take it over.
             if account.credentials.is_none() {
                 return Err(Rejection::NotPossible(format!(
                     "{} must activate their account before they can hold a share",
@@ -240,7 +243,8 @@ impl State {
         Ok(())
     }
 
-    /// The paper's dealing, and the index of this account's share in it; or why the account gets none.
+    /// Returns the paper's dealing and the index of this account's share in it. Fails if the account has no share, or
+    /// has forfeited it.
     pub fn share_of(&self, paper: PaperRef, account: &str) -> Result<(&Dealing, usize), Rejection> {
         let held = self.dealing(paper);
         let found = held.and_then(|dealing| Some((dealing, dealing.place_of(account)?)));
@@ -256,7 +260,7 @@ impl State {
 }
 
 impl Act {
-    /// The dealing to accounts that it asks for.
+    /// Returns the dealing that this act requests, if it is a dealing to accounts.
     pub fn dealing(&self) -> Option<&NewDealing> {
         match self {
             Self::Subject(SubjectCommand::Shares(ShareCommand::Deal(dealing))) => Some(dealing),
@@ -272,7 +276,8 @@ fn dealt_openly_by(act: &Act) -> Option<PaperRef> {
     }
 }
 
-/// Reads the released wordings of [`Act::Deal`] and [`Act::DealShares`]. Below level 7 they stand inside the command's outcome.
+/// Extracts the paper from the released audit wording of [`Act::Deal`] or [`Act::DealShares`]. Below level 7, that
+/// wording is embedded in the command's outcome.
 fn paper_dealt_in(text: &str) -> Option<PaperRef> {
     let act = text.strip_prefix("Decided(Done { what: \"").unwrap_or(text);
     let words = act

@@ -1,4 +1,5 @@
-//! What an exam in many shifts needs: its own venues, one approval for all releases, and a record of who got their shift by lot.
+//! Support for an exam in many shifts: its own choice of venues, one approval for all releases, and a record of who got
+//! their shift by lot.
 
 #[cfg(test)]
 mod golden;
@@ -31,33 +32,35 @@ use crate::{
     storage::{any_table::tables, row::Offset, table::Table},
 };
 
-/// The most releases in one request.
+/// The maximum number of releases in one request.
 const RELEASES_MAX: usize = 200;
-/// A row of `drawn` covers so many consecutive numbers, so that one command of a draw rewrites little.
+/// The number of consecutive candidate numbers that one row of `drawn` covers. It keeps the rows small that one command
+/// of a draw rewrites.
 const NUMBERS_PER_ROW: u32 = 8192;
 
 tables! {
     pub(crate) struct Shifts {
-        /// When each exam was created, from level 11 on. Earlier exams have no record of their lots, and keep their method.
+        /// When each exam was created, recorded from level 11 on. An earlier exam has no row, has no record of who was
+        /// assigned by lot, and keeps its older method.
         created: Table<ExamId, Instant> = Table::new(181_u8),
-        /// Those for whom a draw chose the sitting.
+        /// For each sitting, the candidates whom a draw assigned to it.
         drawn: Table<(SittingId, Offset), RoaringBitmap> = Table::new(182_u8),
         venues: Table<ExamId, BTreeSet<Site>> = Table::new(183_u8),
     }
 }
 
-/// What concerns all shifts of an exam at once.
+/// The commands that apply to all shifts of an exam at once.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ShiftCommand {
-    /// Keeps the exam's draws to these venues. An empty set stands for all.
+    /// Restricts the exam's seat draws to these venues. An empty set means all venues.
     SetVenues(ExamId, BTreeSet<Site>) = 0,
-    /// Two officers set the time of release for each of these papers of the exam.
+    /// Schedules the release of each of these papers of the exam, with two officers' approval.
     ScheduleReleases(ExamId, BTreeMap<PaperRef, Instant>) = 1,
 }
 
 impl State {
-    /// Whether all coordinators know [`ShiftCommand`], and publications in format 3.
+    /// Whether the cluster's level supports [`ShiftCommand`] and publications in format 3.
     pub fn has_shifts(&self) -> bool {
         self.level() >= 11
     }
@@ -67,7 +70,7 @@ impl State {
         self.subjects.shifts.created.contains(&exam)
     }
 
-    /// Those for whom a draw chose this sitting. They may have been moved since.
+    /// Returns the candidates whom a draw assigned to this sitting. They may have been moved since.
     pub fn drawn_into(&self, sitting: SittingId) -> RoaringBitmap {
         let rows = self
             .subjects
@@ -77,7 +80,7 @@ impl State {
         rows.fold(RoaringBitmap::new(), |all, (_, some)| all | some)
     }
 
-    /// The venues that an exam's draws use. It is empty if they use all.
+    /// Returns the venues to which an exam's draws are restricted. An empty set means all venues.
     pub fn venues_of(&self, exam: ExamId) -> BTreeSet<Site> {
         self.subjects
             .shifts
@@ -93,7 +96,8 @@ impl State {
         }
     }
 
-    /// Runs before a draw's seats are stored. Whoever had their sitting already has got only a seat by lot.
+    /// Records the candidates whose sitting a draw has chosen. Call it before the draw's seats are stored. A candidate
+    /// who already had that sitting got only a seat by lot, and is not recorded.
     pub(crate) fn record_lots(
         &mut self,
         exam: ExamId,

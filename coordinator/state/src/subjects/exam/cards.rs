@@ -1,5 +1,5 @@
-//! Which admit cards are still right. The centre keeps a fingerprint of what each card said, so any later change shows, whichever
-//! command made it.
+//! Tracks which admit cards are still correct. The centre stores a fingerprint of each card's contents, so it detects
+//! any later change, whichever command made it.
 
 use exams::Registration;
 use protocol::{codec, exam::ExamId, hash::Hash, ids::CandidateId, site::Site};
@@ -8,7 +8,8 @@ use super::{Timetable, seated_at};
 use crate::{model::effects::Changes, state::State};
 
 impl State {
-    /// Stands for all that a card says of one registration, but for titles. It is stored: never change what goes into it.
+    /// Hashes everything that an admit card shows about one registration, except titles. The result is stored, so never
+    /// change its inputs.
     pub fn card_fingerprint(
         &self,
         timetable: &Timetable,
@@ -46,8 +47,8 @@ impl State {
         u64::from_be_bytes(first)
     }
 
-    /// Where somebody signs in at a site, whose candidates are spread over the nodes that have joined. A replacement under the old
-    /// address changes nobody's.
+    /// Returns the URL at which a candidate signs in at a site. Candidates are spread over the site's joined nodes by
+    /// their number and the sorted URLs, so replacing a node under the same URL changes nobody's address.
     pub fn address_at(&self, site: Site, id: CandidateId) -> Option<&str> {
         let joined = self.nodes_at(site).filter_map(|(_, row)| row.contact.as_ref());
         let mut all: Vec<_> = joined.map(|contact| contact.candidate_url.as_str()).collect();
@@ -55,12 +56,12 @@ impl State {
         all.get(id.0 as usize % all.len().max(1)).copied()
     }
 
-    /// The fingerprint of the newest card that was made of a registration.
+    /// Returns the fingerprint of the newest admit card that was made for a registration.
     pub fn card(&self, exam: ExamId, id: CandidateId) -> Option<u64> {
         self.subjects.exams.cards.get(&(exam, id)).copied()
     }
 
-    /// Whether the newest card says what holds now; `None` if none was made.
+    /// Whether a candidate's newest admit card is still correct. Returns `None` if no card was made.
     pub fn is_card_right(&self, timetable: &Timetable, exam: ExamId, id: CandidateId) -> Option<bool> {
         let (made, row) = (self.card(exam, id)?, self.registered(exam, id)?);
         Some(
@@ -70,7 +71,7 @@ impl State {
         )
     }
 
-    /// Skips those who are not in the exam.
+    /// Stores the fingerprints of new admit cards, skipping candidates who are not registered in the exam.
     pub(super) fn note_cards(&mut self, exam: ExamId, cards: &[(CandidateId, u64)], changes: &mut Changes) {
         let mut new = 0;
         for (id, fingerprint) in cards {

@@ -1,5 +1,6 @@
-//! Nobody sits two exams at once, and no seat has two people at once. Extra time counts. The seat of somebody whom a resit names is for that
-//! resit, so it may be one that somebody else had in the first sitting.
+//! Enforces that nobody sits two exams at once and that no seat has two people at once, with extra time included. The
+//! seat of a candidate who is named in a resit is their seat for that resit, so somebody else may have had it in the
+//! original sitting.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,23 +22,25 @@ use crate::{
     },
 };
 
-/// A registration with its exam and number.
+/// A registration with its exam and candidate number.
 type Keyed<'a> = ((ExamId, CandidateId), &'a Registration);
 
-/// Those who must stay in the only sitting that their exam had so far.
+/// The candidates who had their exam's only sitting by default, and must be assigned to it explicitly when a second
+/// sitting is planned.
 pub(crate) struct Staying {
     exam: ExamId,
     sittings: Vec<(CandidateId, SittingId)>,
 }
 
-/// Such as `Modern College, Hall 3, seat 7`.
+/// Formats a seat, such as `Modern College, Hall 3, seat 7`.
 pub fn seat_in_words(seat: &Seat) -> String {
     let comma = if seat.hall == Hall::default() { "" } else { ", " };
     format!("{}{comma}seat {}", seat.hall, seat.label)
 }
 
 impl Timetable {
-    /// Before an exam has a sitting, its candidates are taken to sit together.
+    /// Whether two registrations sit at overlapping times. Candidates of an exam that has no sitting yet are assumed to
+    /// sit together.
     fn at_once(
         &self,
         (exam, one): (ExamId, &Registration),
@@ -54,8 +57,9 @@ impl Timetable {
 }
 
 impl State {
-    /// Whether the first registration cannot have the seat of the second. A resit's time counts only if the first is in a resit:
-    /// planning a resit checks no seats, and must not block a later change to an ordinary sitting.
+    /// Whether two registrations would need a seat at the same time, so that the first cannot have the second's. Resit
+    /// times count only if the first is in a resit: planning a resit checks no seats, so it must not block a later
+    /// change to an ordinary sitting.
     fn need_seat_at_once(
         &self,
         timetable: &Timetable,
@@ -74,7 +78,7 @@ impl State {
         }
     }
 
-    /// Whether somebody had another seat in their own sitting than they have now.
+    /// Whether a candidate's current seat differs from the seat that they had in their own sitting.
     fn has_left_seat(&self, timetable: &Timetable, ((exam, id), one): Keyed<'_>) -> bool {
         let own = timetable
             .slot(exam, one)
@@ -84,7 +88,7 @@ impl State {
             .is_some_and(|place| place.seat != one.seat)
     }
 
-    /// Who else has the seat of this registration while it sits.
+    /// Returns the other candidates, each with their exam, who have this registration's seat at an overlapping time.
     pub fn seat_holders(
         &self,
         timetable: &Timetable,
@@ -122,7 +126,7 @@ impl State {
         on_seat.filter(|holder| holder.1 != key.1).filter(holds).collect()
     }
 
-    /// Whether somebody else would need a candidate's present seat during a resit that is not planned yet.
+    /// Whether somebody else would need a candidate's current seat during a resit that is not planned yet.
     pub fn is_seat_needed_during(
         &self,
         timetable: &Timetable,
@@ -164,7 +168,8 @@ impl State {
             })
     }
 
-    /// The times of somebody's sittings outside this exam that overlap `within`, each with its registration if it is of an exam.
+    /// Returns a candidate's sittings outside this exam that overlap `within`. Each comes with its time, and with the
+    /// registration unless it is a sitting by batch.
     pub fn other_stays(
         &self,
         timetable: &Timetable,
@@ -234,7 +239,8 @@ impl State {
         )))
     }
 
-    /// Checks registrations of one exam that replace the stored ones together, so that two may swap their seats.
+    /// Checks registrations of one exam for clashes of time and seat. They are treated as replacing the stored ones all
+    /// at once, so that two candidates may swap seats.
     pub(super) fn check_clashes(
         &self,
         timetable: &Timetable,
@@ -273,7 +279,8 @@ impl State {
         Ok(())
     }
 
-    /// Checks the times that a sitting would have at some sites. Does nothing for a sitting by batch.
+    /// Checks for clashes of time and seat if a sitting had these `terms` at their sites. Does nothing for a sitting by
+    /// batch or a resit.
     pub(crate) fn check_exam_times(&self, terms: &[Terms<'_>]) -> Result<(), Rejection> {
         let Some(exam) = terms
             .first()
@@ -295,12 +302,14 @@ impl State {
         })
     }
 
-    /// Refuses a new sitting of an exam for its times or seats, as planning it would. Does nothing for a sitting by batch.
+    /// Checks a new sitting of an exam for clashes of time and seat, without planning it. Does nothing for a sitting by
+    /// batch.
     pub fn preview_exam_plan(&self, new: &NewSitting, now: Instant) -> Result<(), Rejection> {
         self.check_exam_plan(new, now).map(drop)
     }
 
-    /// Checks a new sitting of an exam. Where it is the second, those who have a seat in the first, or may have sat it, stay there.
+    /// Checks a new sitting of an exam. If it is the second sitting, returns the candidates who must stay in the first
+    /// because they have a seat there or may have sat it. Returns `None` for a sitting by batch.
     pub(crate) fn check_exam_plan(
         &self,
         new: &NewSitting,
@@ -347,7 +356,8 @@ impl State {
         self.send_entrants(touched, changes);
     }
 
-    /// Who has a seat in this hall for a sitting that has not ended, or is not planned yet: the exam's name, the number and the seat.
+    /// Returns the exam name, candidate number and seat of everybody who has a seat in this hall for a sitting that has
+    /// not ended or is not planned yet.
     pub(crate) fn seated_in(
         &self,
         district: DistrictId,

@@ -37,67 +37,65 @@ use crate::{
     storage::row::Number,
 };
 
-/// Nobody is asked to come more than half a day early.
+/// The maximum time by which candidates can be asked to arrive early: half a day.
 const REPORT_BEFORE_MINUTES_MAX: usize = 720;
 
-/// What one officer does to an exam.
+/// The commands that change exams and their registrations. One officer can issue them alone.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ExamCommand {
-    /// Creates the exam of this name.
+    /// Creates an exam with this name.
     Create(String, ExamSettings) = 0,
     /// Replaces an exam's settings.
     Update(ExamId, ExamSettings) = 1,
-    /// Reserves so many candidate numbers. Answered by [`Outcome::Numbers`].
+    /// Reserves this many consecutive candidate numbers. Returns [`Outcome::Numbers`].
     ReserveNumbers(u32) = 2,
-    /// Adds or changes registrations, all or none. Answered by [`Outcome::Candidates`].
+    /// Adds or changes registrations, either all of them or none. Returns [`Outcome::Candidates`].
     Register(ExamId, Vec<Entry>) = 3,
     /// Takes a candidate out of an exam, for this reason. Their seat becomes free.
     Remove(ExamId, CandidateId, String) = 4,
-    /// Undoes that, but for the seat.
+    /// Undoes a removal, but does not restore the seat.
     Restore(ExamId, CandidateId) = 5,
-    /// Remembers what words mean.
+    /// Stores the meanings of words in imported lists.
     SetMeanings(Vec<Meaning>) = 6,
-    /// Records a draw, whose seats follow.
+    /// Records a seat draw. Its seats follow in [`Self::Seat`] commands.
     Draw {
-        /// The exam whose seats are drawn.
         exam: ExamId,
-        /// What the draw is made with.
+        /// The seed of the draw's random numbers.
         seed: u64,
-        /// The share of computers that it keeps spare.
+        /// The percentage of computers that the draw keeps spare.
         spare_percent: u8,
     } = 7,
-    /// Gives some of a draw's seats.
+    /// Assigns one batch of a draw's seats.
     Seat(ExamId, Vec<DrawnSeat>) = 8,
-    /// Admit cards were made, each with its [`State::card_fingerprint`].
+    /// Records that admit cards were made, each with its [`State::card_fingerprint`].
     NoteCards(ExamId, Vec<(CandidateId, u64)>) = 9,
-    /// As [`Self::Register`] for somebody who is in the exam, and remembers what it replaces.
+    /// Like [`Self::Register`] for one candidate who is already in the exam, but also records the values that it
+    /// replaces.
     Correct(ExamId, Box<Entry>) = 10,
 }
 
-/// One row of a list.
+/// One row of an imported list of registrations.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// The number on the admit card.
     pub id: CandidateId,
-    /// `None` keeps the access code that the number has.
+    /// The hash of the candidate's new access code, or `None` to keep the current code.
     pub code_hash: Option<Hash>,
-    /// What the row says.
+    /// The fields that the row sets.
     pub patch: Patch,
 }
 
-/// A seat that the lot gave.
+/// A seat that a draw assigned to a candidate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrawnSeat {
-    /// The candidate who gets the seat.
     pub id: CandidateId,
-    /// The sitting in which the seat is theirs.
     pub sitting: SittingId,
     /// The venue's district.
     pub district: DistrictId,
     /// The venue's [`exams::Venue::key`].
     pub venue: u64,
-    /// The place of the hall in the venue, from 0.
+    /// The zero-based index of the hall in its venue.
     pub hall: u16,
     /// The computer's number in the hall, from 1.
     pub seat: u16,
@@ -139,7 +137,8 @@ impl Rules for ExamCommand {
             Self::ReserveNumbers(count) => {
                 count_within("numbers at once", *count as usize, REGISTRATIONS_MAX)
             }
-            // Checking these works out their result, so `apply` does both, and writes nothing before it has.
+            // Checking these commands already computes their result, so `apply` does both. It writes nothing until the
+            // checks have passed.
             Self::Register(..) | Self::Correct(..) | Self::Seat(..) => Ok(()),
             Self::Remove(exam, id, reason) => {
                 row(state, *exam, *id).and_then(|_| text("the reason", reason, REASON_BYTES_MAX))
@@ -327,7 +326,7 @@ impl Rules for ExamCommand {
 }
 
 impl State {
-    /// One entry of [`Values`].
+    /// Returns a registration's fields as one entry of [`Values`], for the audit log.
     pub(crate) fn registration_values(
         &self,
         exam: ExamId,
@@ -335,7 +334,7 @@ impl State {
     ) -> Option<(Owner, BTreeMap<&'static str, String>)> {
         let one = &self.registered(exam, id)?.registration;
         let fields = one.fields(|district| self.registry.district_names([&district]));
-        // Enough to see that it was replaced.
+        // A prefix of the hash is enough to show that the code was replaced.
         let code = self.code_hash(id)?.to_string().chars().take(8).collect();
         let fields = fields.into_iter().chain([("hash of the access code", code)]);
         Some((id.into(), fields.collect()))
@@ -391,7 +390,7 @@ fn create(state: &mut State, name: &str, settings: &ExamSettings, changes: &mut 
     all.put(changes, exam.id(), exam);
 }
 
-/// Such as `candidate 7`, or `500 candidates from 100001 to 100500`.
+/// Describes candidates for the audit log, such as `candidate 7` or `500 candidates from 100001 to 100500`.
 fn candidates(ids: impl ExactSizeIterator<Item = CandidateId> + Clone) -> String {
     let (count, [first, last]) = (
         ids.len(),

@@ -1,5 +1,6 @@
-//! Registrations once an exam has begun or is closed. A closing freezes them: only an exception changes who somebody is, and only the
-//! candidates of a resit get another seat. Access codes are no part of a registration, and can always be replaced.
+//! The rules for changing registrations once an exam has begun or is closed. A closing freezes them: only an exception
+//! can change personal details, and only the candidates of a resit can get another seat. Access codes are not part of a
+//! registration, and can always be replaced.
 
 use exams::{Patch, Registration, sheet::is_same_person};
 use protocol::{
@@ -18,14 +19,14 @@ use crate::{
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Altered {
-    /// Where, when or how they sit.
+    /// The change affects only where, when or how the candidate sits.
     Place,
-    /// Who they are, or whether they are in the exam.
+    /// The change affects who the candidate is, or whether they are in the exam.
     Person,
 }
 
 impl ExamCommand {
-    /// The exam whose registrations it may change.
+    /// Returns the exam whose registrations this command may change, if any.
     fn registrations_of(&self) -> Option<ExamId> {
         match self {
             Self::Register(exam, _)
@@ -66,8 +67,9 @@ impl State {
         }
     }
 
-    /// The name that a number has in a closed exam, unless this name and date of birth are plainly the same person's. Somebody else
-    /// must not get the number: its access code opens that exam's records.
+    /// Returns the name under which a number is registered in a closed exam, unless `name` and `date_of_birth` clearly
+    /// identify the same person. The number must not go to somebody else, because its access code opens that exam's
+    /// records.
     pub fn other_holder(&self, id: CandidateId, name: &str, date_of_birth: &str) -> Option<&str> {
         let closed = self
             .exams_of(id)
@@ -107,7 +109,8 @@ impl State {
         }
     }
 
-    /// If the exam has begun: its first sitting that has opened, and those whom the command makes somebody else. This is level 9's rule.
+    /// If the exam has begun, returns its first opened sitting and the candidates whose identity `command` changes.
+    /// Returns `None` if there are no such candidates. This is the rule of level 9.
     pub(crate) fn changed_after_opening(
         &self,
         command: &ExamCommand,
@@ -125,7 +128,7 @@ impl State {
         (!changed.is_empty()).then_some((opened.id, changed))
     }
 
-    /// Checks what [`Self::patch_persons`] takes.
+    /// Validates patches for [`Self::patch_persons`].
     pub(crate) fn check_personal_patches(
         &self,
         exam: ExamId,
@@ -141,7 +144,7 @@ impl State {
         })
     }
 
-    /// Changes who people are, and nothing of their seats.
+    /// Applies only the personal details and the medium from `patches`. Seats and sittings stay unchanged.
     pub(crate) fn patch_persons(
         &mut self,
         exam: ExamId,
@@ -164,7 +167,8 @@ impl State {
         self.send_entrants(touched, changes);
     }
 
-    /// Registers people of the roster, with the codes that they have. Whoever is in the exam keeps their registration.
+    /// Registers people from the roster in an exam, with their existing access codes. Anybody who is already in the
+    /// exam keeps their registration.
     pub(crate) fn add_registrations(
         &mut self,
         exam: ExamId,

@@ -1,5 +1,6 @@
-//! What is derived from the registrations and never stored: who travels in which document, who sits in which hall, and who has extra time.
-//! It takes about 30 bytes a registration, so a seat can be checked without loading anybody else's row.
+//! In-memory indexes that are derived from the registrations and never stored: which feed page contains whom, who sits
+//! in which hall, and who has extra time. They take about 30 bytes per registration, and let a seat be checked without
+//! loading other candidates' rows.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -29,19 +30,19 @@ use crate::{
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Index {
-    /// No entry is empty.
+    /// The candidates on each feed page. No set is empty.
     pages: BTreeMap<(Site, ExamId, u32), RoaringBitmap>,
-    /// Those who have a seat, each after the hash of its label. No entry is empty.
+    /// The seated candidates of each hall, keyed by the hash of their seat's label. No set is empty.
     halls: BTreeMap<(ExamId, DistrictId, HallId), BTreeSet<(u32, CandidateId)>>,
-    /// Everybody who has a district, by the hall that their registration names. No entry is empty.
+    /// Every candidate who has a district, by the hall that their registration names. No entry is empty.
     rolls: BTreeMap<(ExamId, DistrictId), BTreeMap<Hall, RoaringBitmap>>,
     removed: BTreeSet<(CandidateId, ExamId)>,
-    /// In thousandths of the duration, of those who have any and are not removed.
+    /// The extra time, in thousandths of the duration, of each candidate who has any and is not removed.
     extra_times: BTreeMap<(ExamId, CandidateId), u16>,
     namesakes: Namesakes,
 }
 
-/// It has no rows.
+/// The index has no stored rows, so it lists no tables.
 impl Tables for Index {
     fn tables(&self) -> impl Iterator<Item = &dyn AnyTable> {
         iter::empty()
@@ -52,7 +53,7 @@ impl Tables for Index {
     }
 }
 
-/// Never stored, so the algorithm may change.
+/// Hashes a seat's label for the index. The hash is never stored, so the algorithm may change.
 fn label_hash(label: &str) -> u32 {
     BuildHasherDefault::<DefaultHasher>::new().hash_one(fold(label)) as u32
 }
@@ -151,7 +152,7 @@ impl Index {
         }
     }
 
-    /// The last page, or the next when that is full.
+    /// Returns the number of the site's last page for an exam, or the next number if that page is full.
     pub(super) fn page_with_room(&self, site: Site, exam: ExamId) -> u32 {
         let last = self
             .pages
@@ -162,7 +163,7 @@ impl Index {
         })
     }
 
-    /// Everybody of an exam whom a site serves.
+    /// Returns the candidates of an exam whom a site serves.
     pub(super) fn served_by(&self, site: Site, exam: ExamId) -> RoaringBitmap {
         let pages = self.pages.range((site, exam, 0)..=(site, exam, u32::MAX));
         pages.map(|(_, ids)| ids).union()
@@ -176,7 +177,8 @@ impl Index {
             .map(CandidateId)
     }
 
-    /// Those who may have this seat: another label can have the same hash.
+    /// Returns the candidates who may have this seat. The caller must compare labels, because different labels can have
+    /// the same hash.
     pub(super) fn on_seat(
         &self,
         hall: (ExamId, DistrictId, HallId),
@@ -196,7 +198,7 @@ impl State {
         &self.subjects.exams.index.namesakes
     }
 
-    /// Takes a stored registration (without its tag) in, and indexes it.
+    /// Inserts and indexes a stored registration while restoring. `key` excludes the tag.
     pub(crate) fn load_registration(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
         let exams = &mut self.subjects.exams;
         exams.registrations.load(key, value)?;
@@ -208,14 +210,15 @@ impl State {
         Ok(())
     }
 
-    /// The extra time of somebody who is in this exam, without loading their row. The leader asks for everybody's after each change,
-    /// which took a fifth of a draw's processor time when it read the rows.
+    /// Returns a registered candidate's extra time without loading their row. The leader needs everybody's after each
+    /// change, and reading the rows for that took a fifth of a draw's CPU time.
     pub(crate) fn extra_permille_in(&self, exam: ExamId, id: CandidateId) -> u16 {
         let extra_times = &self.subjects.exams.index.extra_times;
         extra_times.get(&(exam, id)).copied().unwrap_or_default()
     }
 
-    /// The extra time of an [entrant](Self::entrant), or 0 for a stranger. It loads a registration only if that was removed.
+    /// Returns the extra time of an [entrant](Self::entrant), or 0 for an unknown candidate. It loads a registration
+    /// only if the candidate was removed.
     pub fn extra_permille_of(&self, exam: Option<ExamId>, id: CandidateId) -> u16 {
         match exam.filter(|exam| !self.subjects.exams.index.removed.contains(&(id, *exam))) {
             Some(exam) => self.extra_permille_in(exam, id),
@@ -223,7 +226,7 @@ impl State {
         }
     }
 
-    /// Those of an exam who have a seat in this hall, in any sitting, by number.
+    /// Returns an exam's candidates who have a seat in this hall in any sitting, in ascending order.
     pub fn in_hall(&self, exam: ExamId, district: DistrictId, hall: &Hall) -> Vec<CandidateId> {
         let seats = self.subjects.exams.index.halls.get(&(exam, district, hall.id()));
         let mut ids: Vec<_> = seats.into_iter().flatten().map(|(_, id)| *id).collect();
@@ -231,16 +234,16 @@ impl State {
         ids
     }
 
-    /// Each hall that an exam's registrations name, with those who are registered there in any sitting.
+    /// Returns each hall that an exam's registrations name, with the candidates registered there in any sitting.
     pub(crate) fn halls_of(&self, exam: ExamId) -> impl Iterator<Item = (DistrictId, &Hall, &RoaringBitmap)> {
         let rolls = &self.subjects.exams.index.rolls;
         let districts = rolls.range((exam, DistrictId(0))..=(exam, DistrictId(u16::MAX)));
         districts.flat_map(|((_, district), halls)| halls.iter().map(|(hall, ids)| (*district, hall, ids)))
     }
 
-    /// How many of an exam have a seat.
+    /// Returns how many of an exam's candidates have a seat.
     pub fn seated_count(&self, exam: ExamId) -> u64 {
-        // Districts count from 1, so any hall of district 0 comes before all of the exam's.
+        // District ids start at 1, so any key with district 0 sorts before all of the exam's halls.
         let halls = self
             .subjects
             .exams
@@ -261,7 +264,8 @@ impl State {
             .collect()
     }
 
-    /// Adds the registrations to `cohorts`, and what is wrong with the exams' tables to `broken`.
+    /// Checks the invariants of the exams' tables, appending violations to `broken`. It also adds all registrations to
+    /// `cohorts`, which the caller compares.
     pub(crate) fn check_exams(&self, cohorts: &mut Cohorts, broken: &mut Vec<String>) {
         let (exams, mut index) = (&self.subjects.exams, Index::default());
         for (&(exam, id), row) in exams.registrations.range(..) {

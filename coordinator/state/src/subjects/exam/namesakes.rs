@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use exams::{PersonKey, Registration};
 use protocol::{exam::ExamId, ids::CandidateId};
 
-/// The most registrations that one lookup gives. It keeps an import linear even if every row has the same name and date.
+/// The maximum number of registrations that one lookup returns. It keeps an import linear even if every row has the
+/// same name and date.
 const NAMESAKES_MAX: usize = 20;
 
-/// Holds the short key of each registration that has a date of birth, also after a removal. No set is empty.
+/// An index of the shortened `PersonKey` of each registration that has a date of birth, including removed ones. No set
+/// is empty.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Namesakes(BTreeMap<ExamId, BTreeSet<(u32, CandidateId)>>);
 
@@ -28,7 +30,8 @@ impl Namesakes {
         }
     }
 
-    /// Returns the candidates who may have this key. The index has half of each key, so compare their registrations.
+    /// Returns the candidates who may have this key. The index stores only half of each key, so the caller must compare
+    /// their registrations.
     pub fn probable(&self, exam: ExamId, key: PersonKey) -> impl Iterator<Item = CandidateId> {
         let range = (key.short(), CandidateId(0))..=(key.short(), CandidateId(u32::MAX));
         let found = self.0.get(&exam).map(|all| all.range(range));

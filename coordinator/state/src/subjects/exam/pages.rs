@@ -1,5 +1,5 @@
-//! Writes registrations, and sends them to their sites. A registration keeps its page while it stays at the site, so a change of
-//! one sends one page again.
+//! Writes registrations, and updates the feed pages that send them to their sites. A registration stays on its page
+//! while it stays at its site, so changing it resends only one page.
 
 use std::collections::BTreeSet;
 
@@ -19,11 +19,11 @@ use serde::{Deserialize, Serialize};
 use super::{RegistrationRow, Removed, seated_at};
 use crate::{model::effects::Changes, state::State, storage::row::Offset};
 
-/// The places of one page in the feed.
+/// The feed revisions of one page of registrations.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct EntrantsRow {
     revision: Revision,
-    /// The first that it had.
+    /// The revision at which the page was created.
     since: Revision,
 }
 
@@ -39,7 +39,8 @@ impl Touched {
 }
 
 impl State {
-    /// The one place where a registration is written. Call [`Self::send_entrants`] afterwards.
+    /// Writes a registration and updates the indexes. No other code writes registrations. Call [`Self::send_entrants`]
+    /// afterwards.
     pub(super) fn put_registration(
         &mut self,
         key @ (exam, _): (ExamId, CandidateId),
@@ -72,7 +73,8 @@ impl State {
     }
 
     pub(super) fn send_entrants(&mut self, touched: Touched, changes: &mut Changes) {
-        // Cached views go by the revision, also of people who have no district.
+        // Always advance the revision, because it invalidates cached views. Those also show people without a district,
+        // who are on no page.
         self.registry.bump(changes);
         for page in touched.0 {
             let revision = self.registry.bump(changes);
@@ -82,7 +84,8 @@ impl State {
         }
     }
 
-    /// Sends those who are seated at a venue to the site that serves it now. Call it when the venue may have got or lost its nodes.
+    /// Moves the registrations seated at a venue to the feed of the site that now serves it. Call it whenever the venue
+    /// may have gained or lost its own nodes.
     pub(crate) fn reroute(&mut self, venue: Site, changes: &mut Changes) {
         let (serving, mut touched) = (self.registry.serving(venue), Touched::default());
         let seated = self.registry.cohorts.exams_at(venue);
@@ -101,13 +104,13 @@ impl State {
         }
     }
 
-    /// Sends every page again, because the hashes in it have changed.
+    /// Gives every page a new revision so that it is resent, because the access code hashes in the pages have changed.
     pub(crate) fn resend_entrants(&mut self, changes: &mut Changes) {
         let all = self.subjects.exams.pages.iter().map(|(page, _)| *page);
         self.send_entrants(Touched(all.collect()), changes);
     }
 
-    /// Everybody of an exam whom a site serves.
+    /// Returns the candidates of an exam whom a site serves.
     pub(crate) fn served_by(&self, site: Site, exam: ExamId) -> RoaringBitmap {
         self.subjects.exams.index.served_by(site, exam)
     }
@@ -117,7 +120,7 @@ impl State {
         Some(self.subjects.exams.pages.get(&((site, exam), Offset(0)))?.since)
     }
 
-    /// Gives somebody another access code in all their exams. Does nothing for those who are in none.
+    /// Replaces a candidate's access code in all their exams. Does nothing for a candidate who is in no exam.
     pub(super) fn set_code(
         &mut self,
         (id, code_hash): (CandidateId, Hash),
@@ -148,7 +151,7 @@ impl State {
         }
     }
 
-    /// The roster has given a candidate this code, which is then also that of their exams.
+    /// Copies an access code that was set in the roster to the candidate's exams.
     pub(crate) fn share_code(
         &mut self,
         id: CandidateId,
@@ -163,7 +166,7 @@ impl State {
         }
     }
 
-    /// A site's part of the feed's index.
+    /// Lists the exams' entries in a site's feed index: all exam titles, and the site's pages of registrations.
     pub(crate) fn exam_documents(&self, site: Site) -> impl Iterator<Item = (Revision, DocumentKey)> {
         let all = ((site, ExamId(0)), Offset(0))..=((site, ExamId(u64::MAX)), Offset(u32::MAX));
         let pages = self.subjects.exams.pages.range(all);
@@ -177,7 +180,7 @@ impl State {
             .chain(pages.map(|(((_, exam), page), row)| (row.revision, DocumentKey::Entrants(*exam, page.0))))
     }
 
-    /// Nothing of [`Registration::details`] may stand here.
+    /// Builds one feed page of registrations. It must contain nothing from [`Registration::details`].
     pub(crate) fn entrants_page(&self, site: Site, exam: ExamId, page: u32) -> EntrantsPage {
         let code_key = self.registry.code_key(site);
         let entrant = |id| {

@@ -1,4 +1,4 @@
-//! The rules for one registration, and how imports and draws write many.
+//! Validates single registrations, and writes the batches that imports and draws produce.
 
 use std::collections::BTreeSet;
 
@@ -20,14 +20,15 @@ use crate::{
     state::State,
 };
 
-/// Numbers of six digits are read out and typed with few mistakes.
+/// The first candidate number to be assigned. Six-digit numbers are read out and typed with few mistakes.
 const FIRST_NUMBER: u32 = 100_001;
 
-/// Registrations as a command would leave them.
+/// Registrations as they would be after a command.
 type Patched = Vec<(CandidateId, Registration)>;
 
 impl State {
-    /// What a patch makes of somebody's registration, or why that is none. It does not look for clashes.
+    /// Returns the registration that results from applying `patch`, or an error if it would be invalid. It does not
+    /// check for clashes of time or seat.
     pub fn patched(
         &self,
         timetable: &Timetable,
@@ -59,7 +60,7 @@ impl State {
                 new.application
             )));
         }
-        // A list often names the only sitting, which is theirs anyway.
+        // Lists often name the only sitting, which the candidate has by default. Do not count that as a change.
         if let Some(held) = held.map(|row| &row.registration)
             && held.sitting.is_none()
             && held.district == new.district
@@ -73,7 +74,8 @@ impl State {
         Ok(new)
     }
 
-    /// Gives a known venue and hall their own spelling, because nodes tell halls apart by it.
+    /// Validates a registration's district, sitting and seat. It also normalises the names of a known venue and hall,
+    /// because nodes distinguish halls by exact spelling.
     fn check_place(
         &self,
         timetable: &Timetable,
@@ -131,7 +133,7 @@ impl State {
         Ok(())
     }
 
-    /// The registrations that these entries would leave.
+    /// Validates `entries`, and returns the registrations that they would produce.
     pub(super) fn check_entries(&self, exam: ExamId, entries: &[Entry]) -> Result<Patched, Rejection> {
         self.known_exam(exam)?;
         count_within("registrations in one import", entries.len(), ROSTER_PAGE_MAX)?;
@@ -215,7 +217,8 @@ impl State {
         })
     }
 
-    /// The registrations that a draw's seats would leave. Whoever got a seat or was removed since the draw began is left out.
+    /// Validates a draw's seats, and returns the registrations that they would produce. Candidates who got a seat or
+    /// were removed since the draw began are skipped.
     pub(super) fn check_drawn(&self, exam: ExamId, seats: &[DrawnSeat]) -> Result<Patched, Rejection> {
         self.known_exam(exam)?;
         count_within("seats in one command", seats.len(), SEATS_PER_COMMAND_MAX)?;
@@ -265,7 +268,7 @@ impl State {
         Ok(all)
     }
 
-    /// The first of so many consecutive numbers that nobody has or had, and that were never reserved.
+    /// Returns the first of `count` consecutive candidate numbers that were never used or reserved.
     pub(super) fn free_numbers(&self, count: u32) -> Result<CandidateId, Rejection> {
         let mut first = self
             .subjects

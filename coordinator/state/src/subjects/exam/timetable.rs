@@ -1,5 +1,5 @@
-//! When the exams' sittings take place in each district. It is made once for many registrations, and can be given a plan that is not in
-//! the state yet.
+//! The timetable: when each exam's sittings take place in each district. Build it once to check many registrations. A
+//! plan that is not yet in the state can be added to it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,35 +14,37 @@ use protocol::{
 use super::seated_at;
 use crate::{state::State, tables::registry::Terms};
 
-/// Extra time is at most the duration again.
+/// The maximum extra time, which doubles the duration.
 const EXTRA_PERMILLE_MAX: u16 = 1000;
 
-/// The sittings of all exams, without reserves and resits.
+/// The times of all exams' sittings. Reserves and resits are not listed as sittings of their own.
 #[derive(Debug, Clone, Default)]
 pub struct Timetable {
-    /// Each with whether it is stopped. A venue stands here only if it may differ from its district.
+    /// The shifts of each exam at each site, each with whether it is stopped (cancelled or withdrawn). A venue has an
+    /// entry only if it may differ from its district.
     shifts: BTreeMap<(ExamId, Site), Vec<(Shift, bool)>>,
-    /// From the first opening of each exam to the latest that anybody can write.
+    /// For each exam, the time from its first opening until the last candidate with maximum extra time could finish.
     spans: BTreeMap<ExamId, Stay>,
-    /// The numbers of each exam's resits, the oldest first. Below level 10, resits do not count for seats, and this is empty.
+    /// The sitting numbers of each exam's resits, oldest first. It is empty below level 10, where seat checks ignore
+    /// resits.
     resits: BTreeMap<ExamId, Vec<SittingId>>,
 }
 
-/// When a registration sits.
+/// When a registered candidate sits their exam, or why they have no time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Slot {
-    /// The exam has no sitting in their district yet, or they have no district.
+    /// The exam has no sitting in the candidate's district yet, or the candidate has no district.
     Unplanned,
-    /// It has several there, and they were given none.
+    /// The exam has sittings in the candidate's district, but the candidate is assigned to none of them.
     Unassigned,
-    /// Their sitting is cancelled there, or its paper withdrawn.
+    /// The candidate's sitting is cancelled at their site, or its paper is withdrawn.
     Stopped(SittingId),
-    /// They sit in this shift, which takes place.
+    /// The candidate sits in this shift, which takes place.
     In(Shift),
 }
 
 impl Slot {
-    /// `None` unless they sit.
+    /// Returns the shift, or `None` unless the slot is `In`.
     pub fn shift(self) -> Option<Shift> {
         match self {
             Self::In(shift) => Some(shift),
@@ -52,7 +54,7 @@ impl Slot {
 }
 
 impl State {
-    /// The exams' sittings as they stand.
+    /// Builds the timetable of all exams, including the board's changes.
     pub fn timetable(&self) -> Timetable {
         let mut timetable = Timetable::default();
         let ids = self.registry.shifts.values().flatten();
@@ -73,7 +75,8 @@ impl State {
         timetable
     }
 
-    /// The newest resit that names somebody. A registration has one seat, which is then for that resit.
+    /// Returns the newest resit that names a candidate. A registration has only one seat, which is then the seat for
+    /// that resit.
     fn resit_naming(&self, timetable: &Timetable, (exam, id): (ExamId, CandidateId)) -> Option<SittingId> {
         let names = |resit: &SittingId| {
             self.replacement(*resit)
@@ -83,7 +86,7 @@ impl State {
         timetable.resits.get(&exam)?.iter().copied().rfind(names)
     }
 
-    /// The sitting that somebody's seat is for: their newest resit, or else their own.
+    /// Returns the sitting that a candidate's seat is for: their newest resit, or else their own sitting.
     pub fn seated_for(
         &self,
         timetable: &Timetable,
@@ -94,7 +97,7 @@ impl State {
             .or_else(|| self.sitting_of(key.0, one))
     }
 
-    /// The time in which somebody needs their seat for a resit, if one names them.
+    /// Returns the time during which a candidate needs their seat for a resit, if a resit names them.
     pub fn resit_stay(
         &self,
         timetable: &Timetable,
@@ -150,7 +153,8 @@ impl Timetable {
         own.or_else(|| self.shifts.get(&(exam, site.of_district())))
     }
 
-    /// A draw asks millions of times, so the venue's name is hashed only in a district where that can matter.
+    /// Returns the site under which a registration's shifts are listed. A draw calls this millions of times, so the
+    /// venue's name is hashed only if some venue of the district has its own shifts.
     fn site_of(&self, exam: ExamId, registration: &Registration) -> Option<Site> {
         let district = Site::from(registration.district?);
         match self.shifts.range((exam, district)..).nth(1) {
@@ -167,7 +171,7 @@ impl Timetable {
         all.any(|(shift, is_stopped)| *is_stopped && shift.sitting == sitting)
     }
 
-    /// When a registration sits. A sitting that is not held in its district counts as none.
+    /// Returns a registration's slot. An assigned sitting that does not exist in its district counts as no sitting.
     pub fn slot(&self, exam: ExamId, registration: &Registration) -> Slot {
         let Some(shifts) = self
             .site_of(exam, registration)
@@ -189,7 +193,7 @@ impl Timetable {
         }
     }
 
-    /// The time in which a registration needs its seat.
+    /// Returns the time during which a registration needs its seat, including extra time.
     pub fn stay(&self, exam: ExamId, registration: &Registration) -> Option<Stay> {
         Some(
             self.slot(exam, registration)
@@ -198,7 +202,7 @@ impl Timetable {
         )
     }
 
-    /// An exam's sittings that take place, by district.
+    /// Returns an exam's shifts that take place, once for each district and sitting.
     pub fn shifts(&self, exam: ExamId) -> impl Iterator<Item = Shift> {
         let own = self
             .shifts
@@ -209,12 +213,13 @@ impl Timetable {
             .map(|(shift, _)| *shift)
     }
 
-    /// From an exam's first opening to the latest that anybody can write.
+    /// Returns the time from an exam's first opening until the last candidate with maximum extra time could finish.
     pub fn span(&self, exam: ExamId) -> Option<Stay> {
         self.spans.get(&exam).copied()
     }
 
-    /// The exams of which somebody may be sitting at that time. No other exam's registrations need to be loaded.
+    /// Returns the exams in which somebody may be sitting during `stay`. Other exams' registrations need not be loaded
+    /// to check for clashes.
     pub fn exams_during(&self, stay: Stay) -> impl Iterator<Item = ExamId> {
         self.spans
             .iter()

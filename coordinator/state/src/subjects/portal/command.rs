@@ -1,4 +1,5 @@
-//! The commands about portals, notices and objections, and their entries in the audit log. None changes a result, so each takes one person.
+//! The commands about portals, notices and objections, and their entries in the audit log. None of them changes a
+//! result, so one person can issue each alone.
 
 use std::{collections::BTreeMap, ops::Bound};
 
@@ -33,45 +34,47 @@ use crate::{
     storage::row::Offset,
 };
 
-/// In one [`PortalCommand::Collect`].
+/// The maximum number of objections in one [`PortalCommand::Collect`].
 pub const OBJECTIONS_PER_COMMAND_MAX: usize = 50;
 
 const PORTALS_MAX: usize = 16;
-/// Every visitor loads all of them.
+/// The maximum number of notices, because every visitor of a portal loads all of them.
 const NOTICES_MAX: usize = 20;
 const LANGUAGES_MAX: usize = 16;
 const URL_BYTES_MAX: usize = 200;
 const CA_BYTES_MAX: usize = 16 * 1024;
 const CURSOR_BYTES_MAX: usize = 100;
-/// Over all years.
+/// The maximum number of objections over the cluster's lifetime.
 const OBJECTIONS_MAX: usize = 10_000_000;
 const QUESTION_ANSWERS_MAX: usize = 100_000;
 
-/// What the board does with its portals.
+/// The commands that manage the portals, their notices and the objections.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PortalCommand {
-    /// Adds a portal, or changes the one with this address. If it takes objections, no other does any more.
+    /// Adds a portal, or updates the one with the same URL. If it accepts objections, all other portals stop accepting
+    /// them.
     SetPortal(Portal) = 0,
-    /// The centre stops calling the portal with this address.
+    /// Removes the portal with this URL, so that the centre no longer connects to it.
     RemovePortal(String) = 1,
-    /// Posts a text, by language.
+    /// Posts a notice, given as its text in each language.
     PostNotice(BTreeMap<String, String>) = 2,
     /// Removes the notice that was posted at this time.
     RemoveNotice(Instant) = 3,
-    /// Says when the publication with this number goes live. Once it is live, only its closing time can move, and only to a later one.
+    /// Sets when the publication with this number goes live, and when its objections close. Once it is live, only the
+    /// closing time can change, and only to a later time.
     Schedule(ExamId, u32, Timing) = 4,
-    /// Stores those of these objections that are newer than what is held.
+    /// Stores the given objections that are newer than the stored versions.
     Collect(ExamId, Vec<(CandidateId, Objection)>) = 5,
-    /// All objections that the portal with this address had at this cursor are here.
+    /// Records that all objections which the portal with this URL had up to this cursor have been collected.
     NoteCursor(String, ExamId, String) = 6,
     /// Answers all objections to a question of the publication with this number. The proposer has checked the remedy against the key.
     AnswerQuestion(ExamId, u32, (PaperRef, ItemNo), QuestionAnswer) = 7,
     /// Answers all personal objections of a candidate to the publication with this number.
     AnswerResult(ExamId, u32, CandidateId, ResultAnswer) = 8,
-    /// Replaces the board's name and contact.
+    /// Replaces the board's name and contact details.
     SetBoard(BoardDetails) = 9,
-    /// Does what [`Self::Collect`] does, for objections whose promised file has not reached the portal.
+    /// Like [`Self::Collect`], for objections whose promised evidence file has not reached the portal.
     CollectAwaitingEvidence(ExamId, Vec<(CandidateId, Objection)>) = 10,
 }
 
@@ -286,7 +289,7 @@ impl Rules for PortalCommand {
     }
 }
 
-/// In UTC, because every coordinator must word it alike whatever its time zone data.
+/// Formats a time in UTC, because every coordinator must produce the same text whatever its time zone data.
 fn utc(time: Instant) -> String {
     jiff::Timestamp::from_millisecond(time.0).map_or_else(|_| time.0.to_string(), |time| format!("{time:.0}"))
 }
@@ -307,7 +310,8 @@ fn check_details(details: &BoardDetails) -> Result<(), Rejection> {
     invalid(details.contact.refusal())
 }
 
-/// Candidates trust the telephone and the e-mail, so the audit log has both in full.
+/// Describes the board's details for the audit log. Candidates trust the telephone number and e-mail address, so both
+/// appear in full.
 fn describe_details(BoardDetails { name, contact }: &BoardDetails) -> String {
     let privacy = contact
         .privacy
@@ -407,7 +411,7 @@ fn check_timing(
     let live = state
         .timings(exam)
         .find(|(of, held)| *of == number && held.live_at <= at);
-    // Older versions took any number as a closing time, also one in nanoseconds.
+    // Older versions accepted any number as a closing time, even one in nanoseconds. Such a time may be moved back.
     let is_repair = state.watches_portals()
         && held_until >= Some(Instant::PLAUSIBLE.end)
         && new.objections_until > Some(at);

@@ -1,7 +1,8 @@
-//! What one person did that can keep a result from candidates, or objections from the board. It is allowed, and becomes an incident that
-//! somebody else must mark as seen. The portals are compared before and after each command.
+//! Records changes by one person that could keep a result from candidates, or objections from the board. Such a change
+//! is allowed, but becomes an incident that somebody else must mark as seen. The portals are compared before and after
+//! each portal command.
 //!
-//! A centre without officers records nothing, because nobody else could look.
+//! A centre without officers records nothing, because there is nobody else to review it.
 
 use exams::{Stage, portal::Timing};
 use numbered::numbered;
@@ -15,37 +16,40 @@ use crate::{
     storage::row::Number,
 };
 
-/// A correction should be live within this time. Until it is, the portals vouch for certificates that it cancels.
+/// The time within which a correction should go live. Until it does, the portals still confirm certificates that it
+/// cancels.
 const CORRECTION_WITHIN_MS: i64 = 24 * 3_600_000;
 
-/// The oldest makes room. The audit log still has its command.
+/// The maximum number of these irregularities that are kept. Beyond it the oldest is dropped, but its command remains
+/// in the audit log.
 const KEPT_MAX: u64 = 10_000;
 
-/// One change to the portals that a second person should know of.
+/// A change to the portals that a second person should know about.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PortalIrregularity {
     change: PortalChange,
-    /// Who made the change, as the audit log names callers.
+    /// Who made the change, in the form that the audit log uses.
     pub by: String,
-    /// When the centre applied it.
+    /// When the centre applied the change.
     pub at: Instant,
 }
 
-/// Portals are named by their address.
+/// The kind of an irregular change. A portal is identified by its URL.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum PortalChange {
     Offline(String) = 0,
     Removed(String) = 1,
     OtherCa(String) = 2,
-    /// The portal that takes the objections from now on, if any does.
+    /// The portal that accepts objections from now on, or `None` if none does.
     Objections(Option<String>) = 3,
-    /// The exam's name, the publication's number, and when it goes live.
+    /// A correction was scheduled late. The fields are the exam's name, the publication's number and the time at which
+    /// it goes live.
     LateCorrection(String, u32, Instant) = 4,
 }
 
 impl PortalIrregularity {
-    /// Says who did what, and what follows from it.
+    /// Describes who did what, and its consequence.
     pub fn text(&self) -> String {
         let what = match &self.change {
             PortalChange::Offline(url) => {
@@ -67,7 +71,7 @@ impl PortalIrregularity {
 }
 
 impl State {
-    /// Each comes with its id as an incident, the newest first.
+    /// Returns the portal irregularities, newest first, each with its id as an incident.
     pub(crate) fn portal_irregularities(&self) -> impl Iterator<Item = (u64, &PortalIrregularity)> {
         self.subjects
             .portal
@@ -83,12 +87,14 @@ impl State {
             })
     }
 
-    /// Whether all coordinators record these irregularities, and let an implausible closing time for objections be moved back.
+    /// Whether the cluster's level records portal irregularities, and lets an implausible closing time for objections
+    /// be moved back.
     pub(super) fn watches_portals(&self) -> bool {
         self.level() >= 10
     }
 
-    /// How the portals differ from `before`. Inviting the board's very first portal is routine, and so is a further one without objections.
+    /// Returns the irregular changes to the portals since `before`. Adding the board's very first portal is routine,
+    /// and so is adding a further portal that accepts no objections.
     pub(super) fn portal_changes(&self, before: &[Portal]) -> Vec<PortalChange> {
         let (after, mut found) = (self.portal_board().portals, Vec::new());
         for old in before {
@@ -108,7 +114,8 @@ impl State {
         found
     }
 
-    /// Judges a timing before it is stored. The delay counts from the officers' approval, so that putting it off day by day shows too.
+    /// Returns an irregularity if `new` makes a correction go live too late. Call it before the timing is stored. The
+    /// delay counts from the officers' approval, so that postponing it day by day is detected too.
     pub(super) fn late_correction(
         &self,
         (exam, number): (ExamId, u32),

@@ -1,5 +1,6 @@
-//! The access codes that staff replace after a closing. Whoever made such a code can act as its candidate on the portal, where
-//! candidates complain about staff. So the centre keeps who made it, and what that candidate's objections said before each change.
+//! Records the access codes that staff replace after a closing. Whoever creates such a code can act as its candidate on
+//! the portal, where candidates complain about staff. The centre therefore keeps who created the code, and the earlier
+//! versions of that candidate's objections.
 
 use std::ops::RangeInclusive;
 
@@ -13,20 +14,21 @@ use crate::{
     storage::row::{Number, Offset},
 };
 
-/// The most earlier versions of one objection. The first ones stay, because they are the likeliest to be the candidate's own.
+/// The maximum number of earlier versions kept for one objection. The first ones are kept, because they are the
+/// likeliest to be the candidate's own.
 const VERSIONS_MAX: u32 = 20;
 
 /// One replacement of a candidate's access code.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewCode {
-    /// Who made the code, as the audit log names callers.
+    /// Who created the code, in the form that the audit log uses.
     pub by: String,
-    /// When the centre stored it.
+    /// When the centre stored the code.
     pub at: Instant,
 }
 
 impl State {
-    /// The codes that these candidates have got since the exam's closing, by candidate and time.
+    /// Returns the code replacements of these candidates since the exam's closing, ordered by candidate and time.
     pub fn new_codes(
         &self,
         exam: ExamId,
@@ -40,7 +42,7 @@ impl State {
             .map(|(((_, id), _), one)| (*id, one))
     }
 
-    /// The versions of an objection that were replaced after its candidate had got a new code, the oldest first.
+    /// Returns the versions of an objection that were replaced after its candidate had got a new code, oldest first.
     pub fn earlier_versions<'a>(
         &'a self,
         exam: ExamId,
@@ -54,7 +56,7 @@ impl State {
             .map(|(_, one)| one)
     }
 
-    /// Records the codes that the current command has replaced.
+    /// Records the access codes that the current command has replaced, for each closed exam of their candidates.
     pub(crate) fn record_new_codes(&mut self, by: &str, at: Instant, changes: &mut Changes) {
         let registrations = self
             .replaced_codes(changes)
@@ -115,7 +117,7 @@ impl State {
     }
 }
 
-/// A promised file's arrival makes a new version, and takes nothing away.
+/// Whether `new` differs from `held` only by the arrival of its evidence file, so that replacing `held` loses nothing.
 fn only_adds_evidence(held: &Objection, new: &Objection) -> bool {
     *held
         == Objection {

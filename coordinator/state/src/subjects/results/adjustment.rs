@@ -1,4 +1,5 @@
-//! The orders that annul attempts, award marks or revoke one such order, as they are stored. The crate `results` says what they do.
+//! The stored form of adjustments: orders that annul attempts, award marks or revoke another adjustment. The crate
+//! `results` implements their effects.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +20,7 @@ use crate::{
     state::State,
 };
 
-/// The candidates that a request or an audit entry names. The order itself has all of them.
+/// The maximum number of candidates that a request or an audit entry lists. The order itself has all of them.
 pub(super) const NAMED_MAX: usize = 20;
 
 /// An award is stored in ten-thousandths of a mark.
@@ -28,7 +29,7 @@ const STEPS_PER_MARK: i64 = 10_000;
 /// The most marks that one order gives one candidate.
 const AWARD_MARKS_MAX: i64 = 10_000;
 
-/// Room for the names of a venue, a hall and a district.
+/// The maximum length in bytes of an annulment's place. It allows for the names of a venue, a hall and a district.
 const PLACE_BYTES_MAX: usize = 2 * CENTRE_BYTES_MAX;
 
 /// An annulment, an award or a revocation.
@@ -40,24 +41,25 @@ pub struct Adjustment {
     pub reason: String,
 }
 
-/// What an [`Adjustment`] does. The proposer has checked the sitting, the candidates and the order that it names.
+/// The effect of an [`Adjustment`]. The proposer has checked the sitting, the candidates and the order that it names.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AdjustmentEffect {
-    /// These candidates' attempts in a sitting and in its reserves count for nobody.
+    /// Annuls these candidates' attempts in a sitting and its reserves, so that they do not count.
     Annul {
         /// An original sitting of the exam.
         sitting: SittingId,
-        /// The venue or hall in words, or empty if the officers gave numbers.
+        /// A description of the venue or hall, or empty if the officers listed candidate numbers instead.
         place: String,
-        /// The numbers are stored, so that a later change of seat changes nothing.
+        /// The affected candidates. Their numbers are stored, so that a later change of seat has no effect on the
+        /// annulment.
         candidates: BTreeSet<CandidateId>,
     } = 0,
-    /// Each candidate gets so many ten-thousandths of a mark.
+    /// Awards each candidate the given amount, in ten-thousandths of a mark.
     Award(BTreeMap<CandidateId, i64>) = 1,
-    /// Ends an annulment or an award. After a restore, only a publication may have that order.
+    /// Revokes an annulment or an award. After a restore, that order may exist only in a publication.
     Revoke {
-        /// The number that the officers saw.
+        /// The order's number as it was shown to the officers.
         number: u32,
         /// The digest of the order's signed form, which identifies it even if its number changes.
         digest: Hash,
@@ -65,7 +67,8 @@ pub enum AdjustmentEffect {
 }
 
 impl Adjustment {
-    /// Checks the bounds. A preview calls this too, so that it refuses what the approval would.
+    /// Checks the adjustment against its limits. A preview calls this too, so that it refuses whatever the approval
+    /// would refuse.
     pub fn check(&self) -> Result<(), Rejection> {
         text("the reason", &self.reason, REASON_BYTES_MAX)?;
         let count = match &self.effect {
@@ -122,7 +125,7 @@ impl Adjustment {
     }
 }
 
-/// Names the candidates of any order in the audit chain, or counts them if they are many.
+/// Lists an order's candidates for the audit log, or only counts them if there are more than [`NAMED_MAX`].
 pub(super) fn candidates_in_words(candidates: &BTreeSet<CandidateId>) -> String {
     match candidates.len() {
         1 => format!("candidate {}", list(candidates)),

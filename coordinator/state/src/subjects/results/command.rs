@@ -1,4 +1,4 @@
-//! The commands that decide about an exam's result, and their entries in the audit log.
+//! The commands that decide an exam's result, and their entries in the audit log.
 
 use std::collections::BTreeSet;
 
@@ -30,37 +30,40 @@ use crate::{
     subjects::case_id::CaseId,
 };
 
-/// Of one exam's rules and publications, each.
+/// The maximum number of versions of one exam's rules, and also of its publications.
 const VERSIONS_MAX: usize = 100;
 const ORDERS_MAX: usize = 2000;
 const JSON_BYTES_MAX: usize = 16 * 1024;
 
-/// What decides about an exam's result.
+/// The commands that set an exam's rules, give orders and publish results.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ResultCommand {
-    /// Two officers replace the rules. The proposer has checked the JSON.
+    /// Replaces the rules, with two officers' approval. The proposer has validated the JSON.
     SetRules(ExamId, String) = 0,
-    /// Two officers give an order about candidates. From level 10 on, [`Self::OrderWithCases`] is proposed instead.
+    /// Gives an order about candidates, with two officers' approval. From level 10 on, [`Self::OrderWithCases`] is
+    /// proposed instead.
     Order(ExamId, Order) = 1,
     /// Adds a part to the draft of a publication.
     Draft {
-        /// Whose draft it is.
         exam: ExamId,
-        /// The draft so far. The default begins a new one, and so ends a request for the old one.
+        /// The draft to which the part is appended. `Draft::default()` begins a new draft, which invalidates any
+        /// request to publish the old one.
         after: Draft,
-        /// At most [`PART_BYTES_MAX`].
+        /// The bytes to append, at most [`PART_BYTES_MAX`].
         part: Bytes,
     } = 2,
-    /// Two officers publish the draft. The proposer has checked that it is still what the exam's inputs give.
+    /// Publishes the draft, with two officers' approval. The proposer has checked that the exam's current inputs still
+    /// produce it.
     Publish(ExamId, Publication) = 3,
-    /// The draft was published before this centre was restored. The proposer has checked the board's signature.
+    /// Restores from the draft a publication that was made before this centre was restored. The proposer has verified
+    /// the board's signature.
     TakeBack(ExamId, Publication) = 4,
-    /// Such a publication has this wrapped answer key, and the centre lacks it.
+    /// Restores a wrapped answer key that such a restored publication uses and the centre lacks.
     TakeBackKey(PaperRef, Vec<u8>) = 5,
-    /// Two officers give an order, which decides these cases and no other.
+    /// Gives an order that decides exactly these cases, with two officers' approval.
     OrderWithCases(ExamId, Order, BTreeSet<CaseId>) = 6,
-    /// Two officers annul attempts, award marks, or revoke one such order.
+    /// Annuls attempts, awards marks or revokes such an order, with two officers' approval.
     Adjust(ExamId, Adjustment) = 7,
 }
 
@@ -198,7 +201,7 @@ impl Rules for ResultCommand {
                 for index in after.parts..tables.drafts.get(exam).map_or(0, |old| old.parts) {
                     tables.parts.remove(changes, &(key, Offset(index)));
                 }
-                // A copy, so that a loaded page does not keep the whole command in memory.
+                // Copy the bytes, so that a loaded page does not keep the whole command's buffer in memory.
                 tables
                     .parts
                     .put(changes, (key, Offset(after.parts)), Bytes::copy_from_slice(part));
@@ -298,7 +301,8 @@ fn check_publication(state: &State, exam: ExamId, new: &Publication) -> Result<(
     }
 }
 
-/// Returns a stage's name in the audit chain. Every coordinator must write the same words, so they do not follow the screens.
+/// Returns a stage's name for the audit log. Every coordinator must write the same words, so they must not change when
+/// the screens' wording does.
 fn audit_name(stage: Stage) -> &'static str {
     match stage {
         Stage::Provisional => "provisional key",

@@ -1,6 +1,8 @@
-//! The orders that annul attempts, award marks, or revoke one such order. They are numbered from 1 by their place in the list.
+//! The orders that annul attempts, award marks, or revoke one such order. They are numbered from 1 by their position in
+//! the list.
 //!
-//! Unlike the orders that withhold or disqualify, they add up: a later one never replaces an earlier one, and only a revocation ends one.
+//! Unlike the orders that withhold or disqualify, adjustments accumulate: a later adjustment never replaces an earlier
+//! one, and only a revocation ends one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,11 +19,10 @@ use crate::{Error, Points, json::json};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Adjustment {
-    /// What the order does, and to whom.
     pub effect: Effect,
-    /// Each candidate whom the order concerns may read this.
+    /// The reason for the order. Each candidate whom the order concerns may read it.
     pub reason: String,
-    /// The officers, or `ops`.
+    /// The officers who approved the order, or `ops` for the operators' token.
     pub by: String,
     /// When the second officer approved.
     pub at: Instant,
@@ -31,16 +32,18 @@ pub struct Adjustment {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub enum Effect {
-    /// These candidates' attempts in a sitting and in its reserves count for nobody.
+    /// Annuls the attempts of `candidates` in a sitting and in its reserves, so that they no longer count for anybody's
+    /// result.
     Annul {
-        /// The planned sitting or a resit, and never a reserve.
+        /// An original sitting or a resit, and never a reserve.
         sitting: SittingId,
-        /// The venue or hall in words, or empty if the officers gave numbers. No result depends on it.
+        /// A description of the venue or hall, or empty if the officers listed candidate numbers instead. No result
+        /// depends on it.
         place: String,
         /// Everybody whom the order covers, absentees included.
         candidates: BTreeSet<CandidateId>,
     },
-    /// Each candidate gets these marks, which are more than 0, after equating.
+    /// Adds marks to each listed candidate's total, after equating. Every amount is greater than 0.
     Award(BTreeMap<CandidateId, Points>),
     /// Ends the earlier annulment or award with this number.
     Revoke(u32),
@@ -51,32 +54,33 @@ pub enum Effect {
 #[serde(try_from = "Vec<Adjustment>")]
 pub struct Adjustments {
     list: Vec<Adjustment>,
-    /// Each candidate with the number of each annulment and award that names them.
+    /// A pair of candidate and order number for each annulment or award that names the candidate.
     named: BTreeSet<(CandidateId, u32)>,
-    /// The number of each revoked order, and that of its first revocation.
+    /// Maps the number of each revoked order to the number of its first revocation.
     revoked: BTreeMap<u32, u32>,
 }
 
-/// An adjustment with what the rest of the list says about it.
+/// An adjustment with its number and, if it was revoked, its revocation.
 #[derive(Debug, Clone, Copy)]
 pub struct ListedAdjustment<'a> {
-    /// The order's place in the list, from 1.
+    /// The order's position in the list, from 1.
     pub number: u32,
-    /// The order as it was approved.
     pub order: &'a Adjustment,
-    /// The revocation that ended the order, or `None` while it stands.
+    /// The revocation that ended the order, or `None` while the order is in force.
     pub revocation: Option<&'a Adjustment>,
 }
 
 impl Adjustment {
-    /// Identifies an annulment or an award whatever its number, which can change when a restored centre takes a publication back.
+    /// Returns a hash that identifies an annulment or an award regardless of its number. The number can change when a
+    /// restored centre recovers a publication.
     pub fn digest(&self) -> Hash {
         Hash::sha256(json(self).as_bytes())
     }
 }
 
 impl Effect {
-    /// The candidates whom an annulment or an award names. A revocation names an order instead.
+    /// Returns the candidates whom an annulment or an award names. The set is empty for a revocation, which names an
+    /// order instead.
     pub fn candidates(&self) -> BTreeSet<CandidateId> {
         match self {
             Self::Annul { candidates, .. } => candidates.clone(),
@@ -85,7 +89,7 @@ impl Effect {
         }
     }
 
-    /// The marks that an award orders for a candidate.
+    /// Returns the marks that this effect awards to `candidate`, or `None` if it awards them nothing.
     pub fn marks_for(&self, candidate: CandidateId) -> Option<Points> {
         match self {
             Self::Award(marks) => marks.get(&candidate).copied(),
@@ -125,17 +129,16 @@ impl Adjustments {
         Ok(())
     }
 
-    /// Whether the exam has no such order.
     pub fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
 
-    /// The orders as they are signed.
+    /// Returns the orders in the form in which a publication signs them.
     pub fn as_slice(&self) -> &[Adjustment] {
         &self.list
     }
 
-    /// The order with this number.
+    /// Returns the order with this number, counted from 1.
     pub fn get(&self, number: u32) -> Option<ListedAdjustment<'_>> {
         let at = |number: u32| self.list.get(number.checked_sub(1)? as usize);
         Some(ListedAdjustment {
@@ -145,18 +148,18 @@ impl Adjustments {
         })
     }
 
-    /// Every order, the oldest first.
+    /// Returns every order, the oldest first.
     pub fn all(&self) -> impl Iterator<Item = ListedAdjustment<'_>> {
         (1..=u32::MAX).map_while(|number| self.get(number))
     }
 
-    /// The annulments and awards that name a candidate, the oldest first. Revoked ones are among them.
+    /// Returns the annulments and awards that name `candidate`, the oldest first, including revoked orders.
     pub fn naming(&self, candidate: CandidateId) -> impl Iterator<Item = ListedAdjustment<'_>> {
         let own = self.named.range((candidate, 0)..=(candidate, u32::MAX));
         own.filter_map(|(_, number)| self.get(*number))
     }
 
-    /// The effect that a revocation ends. For an annulment or an award it is the same effect.
+    /// For a revocation, returns the effect of the order that it revokes. Otherwise returns `effect` itself.
     pub fn target_of<'a>(&'a self, effect: &'a Effect) -> &'a Effect {
         match effect {
             Effect::Revoke(number) => self.get(*number).map_or(effect, |one| &one.order.effect),
@@ -164,13 +167,15 @@ impl Adjustments {
         }
     }
 
-    /// The oldest standing order that annuls a sitting for a candidate. [`crate::Decisions::annulment`] also takes a reserve's number.
+    /// Returns the oldest order in force that annuls the sitting `original` for `candidate`. Use
+    /// [`crate::Decisions::annulment`] if the sitting may be a reserve.
     pub fn annulment(&self, original: SittingId, candidate: CandidateId) -> Option<&Adjustment> {
         self.standing(candidate)
             .find(|one| matches!(one.effect, Effect::Annul { sitting, .. } if sitting == original))
     }
 
-    /// The sum of a candidate's standing awards, before the maximum limits it.
+    /// Returns the sum of the awards in force for `candidate`, not yet capped at the maximum score. Returns `None` if
+    /// there are none.
     pub fn marks_for(&self, candidate: CandidateId) -> Option<Points> {
         self.standing(candidate)
             .filter_map(|one| one.effect.marks_for(candidate))

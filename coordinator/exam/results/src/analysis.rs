@@ -1,5 +1,5 @@
-//! The item analysis of a closed sitting, from the table. Candidates who chose alike are summed first, in whole numbers, and
-//! `papers::analysis` gets one tally for each option, district and key.
+//! Computes the item analysis of a closed sitting from the table of answer sheets. Candidates who chose the same option
+//! are first summed in integers, so `papers::analysis` gets one tally for each option, district and key.
 
 use std::collections::BTreeMap;
 
@@ -16,11 +16,11 @@ use crate::{
 
 type Cells = [Tally; NO_CHOICE as usize + 1];
 
-/// Those of one district whom one key scores, with their totals.
+/// The candidates of one district who are scored by the same key, with their attempts and totals.
 type Group<'a> = Vec<(&'a Entry, &'a Attempt, Points)>;
 
-/// The sums of everybody who sat, each by their medium's key, and how many have each whole number of marks. Annulled attempts
-/// are left out.
+/// Analyses the attempts in `sitting`, each scored by its medium's key, and leaves out annulled attempts. Also returns
+/// how many candidates have each total, rounded down to whole marks.
 pub fn analyse(
     table: &Table,
     inputs: &Inputs,
@@ -44,7 +44,7 @@ pub fn analyse(
         totals.push((total, entry.candidate));
         *distribution.entry(total.0.div_euclid(Points::ONE.0)).or_default() += 1;
     }
-    // Sorting whole numbers first leaves little to do for the decimals.
+    // Sorting the integer totals here is cheap, and leaves little work for the later sort of decimals.
     totals.sort_unstable();
     let count = totals.len() as u32;
     let totals = totals.into_iter().map(|(total, id)| (total.decimal(), id));

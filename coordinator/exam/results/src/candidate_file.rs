@@ -1,4 +1,5 @@
-//! One candidate's proof: a C2SP `tlog-proof` of their leaf, with their sheet, their name and the key. It shows nothing of anybody else.
+//! One candidate's proof: a C2SP `tlog-proof` of their leaf, with their sheet, their name and the answer key. It
+//! reveals nothing about other candidates.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ use crate::{
     rules::Treatment,
 };
 
-/// The file's `extra`. What is hashed stands as text.
+/// The content of the proof file's `extra` field. Hashed values are kept as their exact text.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Extra {
@@ -24,32 +25,31 @@ pub struct Extra {
     pub leaf: String,
     /// The manifest's line, which is leaf 0.
     pub manifest: String,
-    /// Its inclusion proof.
+    /// The inclusion proof of the manifest.
     pub manifest_path: Vec<Hash>,
-    /// Their sheet's line.
+    /// The candidate's answer sheet, as its stored line.
     pub sheet: String,
-    /// The line of their name.
+    /// The candidate's identity, as its stored line.
     pub name: String,
-    /// The newest key of each paper that they sat.
+    /// The line of the newest key of each paper that the candidate sat.
     pub keys: Vec<String>,
-    /// People's marks for the declared attempt. Without a declared result it is empty.
+    /// The marks and decisions that people gave in the declared attempt. Empty if no result is declared.
     pub marks: Vec<Mark>,
 }
 
-/// A candidate's file in which everything fits the signed root.
+/// A candidate's file that has been verified against the signed root.
 #[derive(Debug, Clone)]
 pub struct CandidateFile {
-    /// Of the publication.
+    /// The publication's manifest.
     pub manifest: Manifest,
-    /// What the board signed.
+    /// The Merkle root that the board signed.
     pub root: Hash,
-    /// What it declares about them.
+    /// What the publication declares about the candidate.
     pub leaf: Leaf,
-    /// Who they are.
     pub identity: Identity,
 }
 
-/// The file of the candidate at this place of the table. `sheet` and `name` are their stored lines.
+/// Builds the proof file of the candidate at index `place` of `table`. `sheet` and `name` are their stored lines.
 pub fn make(
     (publication, tree, note): (&Publication, &Tree, &str),
     (table, place): (&Table, usize),
@@ -83,8 +83,9 @@ pub fn make(
 }
 
 impl CandidateFile {
-    /// Checks the signature by the key that the manifest names, the sheet and the name, and computes the marks and the status again.
-    /// The rank, equated marks and an award need the auditor's set, and are taken as they are.
+    /// Verifies the signature with the key that the manifest names, checks the sheet and the name, and recomputes the
+    /// marks and the status. The rank, equated marks and any award are taken on trust, because checking them needs the
+    /// auditor's set.
     pub fn verify(file: &ProofFile) -> Result<Self, Error> {
         let extra: Extra = parse("a candidate's file", &file.extra)?;
         let (manifest, signed) = Manifest::proved(file, extra.manifest.as_bytes(), &extra.manifest_path)?;
@@ -150,7 +151,8 @@ impl CandidateFile {
     }
 }
 
-/// As an exam of one candidate, in which only the declared attempt counts.
+/// Recomputes the result as an exam of one candidate in which only the declared attempt counts, and compares it with
+/// `declared`.
 fn compute_again(
     extra: &Extra,
     (manifest, keys): (&Manifest, Vec<KeyVersion>),
@@ -190,7 +192,8 @@ fn compute_again(
     row.needed = row
         .marks()
         .and_then(|marks| rules.needed(row.relaxation, marks.max));
-    // Somebody who was taken out of the exam has a result only if they were reinstated, which this file cannot show.
+    // A removed candidate has a result only if they were reinstated. This file cannot show that, so the status is
+    // derived from the marks alone.
     row.status = match row.passes() {
         Some(true) => Status::Qualified,
         Some(false) => Status::NotQualified,

@@ -1,8 +1,9 @@
-//! Equipercentile equating, unsmoothed, as in Kolen and Brennan, *Test Equating, Scaling, and Linking*, chapter 2. A total on one paper is
-//! worth the mean, over the papers of the scale, of the totals that have the same percentile rank.
+//! Equipercentile equating, unsmoothed, as in Kolen and Brennan, *Test Equating, Scaling, and Linking*, chapter 2. A
+//! total on one paper is worth the mean, over the papers of the scale, of the totals that have the same percentile
+//! rank.
 //!
-//! Totals are counted at the nearest whole mark, and each such count is spread evenly from half a mark below to half a mark above. All
-//! arithmetic is on whole numbers, and only the equivalent is rounded.
+//! Totals are counted at the nearest whole mark, and each such count is spread evenly from half a mark below to half a
+//! mark above. All arithmetic uses integers, and only the equated total is rounded.
 
 use std::collections::BTreeMap;
 
@@ -10,22 +11,23 @@ use serde::{Deserialize, Serialize};
 
 use crate::{OutOf, Points};
 
-/// With fewer candidates on either paper, chance moves an equivalent by whole marks. The board must then decide.
+/// The minimum number of candidates on each paper for equating. With fewer, chance moves an equated total by whole
+/// marks, so the board must decide.
 pub const CANDIDATES_MIN: u32 = 1_500;
 
 const ONE: i128 = Points::ONE.0 as i128;
 
-/// The totals of those who are ranked on one paper, as a publication signs them.
+/// The distribution of the ranked candidates' totals on one paper, as a publication signs it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Totals {
-    /// The greatest of their maxima.
+    /// The greatest maximum score that any of these candidates had.
     pub max: Points,
-    /// How many have each whole mark.
+    /// The number of candidates for each total, rounded to whole marks.
     pub counts: BTreeMap<i32, u32>,
 }
 
-/// The papers whose totals say what a percentile is worth, by name: the regular ones, or the base alone.
+/// The score distributions onto which marks are equated, by paper: either all regular papers, or the base paper alone.
 pub type Scale = BTreeMap<String, Totals>;
 
 /// Turns marks on one paper into marks on a [`Scale`].
@@ -38,17 +40,17 @@ pub struct Conversion {
 /// How many candidates have each whole mark on one paper.
 #[derive(Debug, Clone)]
 pub struct Distribution {
-    /// In ascending order, and none is empty.
+    /// The non-empty bins, in ascending order.
     bins: Vec<Bin>,
     candidates: i128,
 }
 
 #[derive(Debug, Clone, Copy)]
 struct Bin {
-    /// Half a mark below the whole one, in points.
+    /// The bin's lower edge in [`Points`], which is half a mark below its whole mark.
     from: i128,
     count: i128,
-    /// Candidates in lower bins.
+    /// The number of candidates in all lower bins.
     below: i128,
 }
 
@@ -62,7 +64,7 @@ impl Totals {
         }
     }
 
-    /// How many attempts were counted.
+    /// Returns the number of attempts that were counted.
     pub fn candidates(&self) -> u64 {
         self.counts.values().copied().map(u64::from).sum()
     }
@@ -79,7 +81,8 @@ fn count(totals: impl IntoIterator<Item = Points>) -> BTreeMap<i32, u32> {
 }
 
 impl Conversion {
-    /// Converts from a paper with these totals to the mean of the papers in `scale`. With one paper there, that is the base.
+    /// Creates the conversion from a paper with the totals `own` to the mean of the papers in `scale`. If `scale` has
+    /// only one paper, that is the base paper.
     pub fn new(own: &Totals, scale: &Scale) -> Self {
         let prepared = |one: &Totals| (Distribution::from(&one.counts), one.max);
         Self {
@@ -88,7 +91,7 @@ impl Conversion {
         }
     }
 
-    /// What these marks are worth, out of the greatest maximum in the scale.
+    /// Returns the equated value of `marks`, out of the greatest maximum in the scale.
     pub fn apply(&self, marks: OutOf) -> OutOf {
         let max = self.scale.iter().map(|(_, max)| *max).max().unwrap_or_default();
         let each = self.scale.iter().map(|(other, its_max)| {
@@ -100,7 +103,7 @@ impl Conversion {
             i128::from(OutOf { total, max: *its_max }.scaled_to(max).0)
         });
         let mean = Points::quotient(each.sum(), self.scale.len().max(1) as i128);
-        // The half marks at both ends of the scale are an artefact of the method.
+        // Clamp the result: the extra half mark at each end of the scale is an artefact of the method.
         let least = marks.scaled_to(max).min(Points(0));
         OutOf {
             total: mean.max(least).min(max),
@@ -136,7 +139,8 @@ impl From<&BTreeMap<i32, u32>> for Distribution {
 }
 
 impl Distribution {
-    /// What a total on this paper is worth on the base paper. `None` if nobody sat either.
+    /// Returns the total on `base` that has the same percentile rank as `total` has on this paper. Returns `None` if
+    /// either distribution is empty.
     pub fn equivalent(&self, total: Points, base: &Self) -> Option<Points> {
         let total = i128::from(total.0);
         let own = self.bins.get(

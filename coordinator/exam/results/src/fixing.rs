@@ -1,6 +1,6 @@
-//! A final result fixes the scale, and the attempts that give each paper's percentiles. So nobody's marks move when others are
-//! disqualified, admitted or examined again. Later publications carry that result's inputs, and the centre and the verifier both
-//! [`derive`] the fixed numbers from them.
+//! A final result fixes (freezes) the scale, and the attempts that determine each paper's percentiles. So nobody's
+//! marks move when others are later disqualified, admitted or examined again. Later publications carry that result's
+//! inputs, and the centre and the verifier both [`derive`] the fixed numbers from them.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +13,12 @@ use crate::{
     publication::{Files, Manifest, Publication, json},
 };
 
-/// The places of a marker's marks.
+/// The number of decimal places to which a marker's rescaled marks are truncated.
 const RULING_PLACES: u32 = 14;
 
-/// What the publication after this final or revised result carries. `table` and `tree` are this result's.
+/// Returns the earlier results that the publication after `last` must carry. `last` is a final or revised result, and
+/// `table` and `tree` belong to it. It is added to the list if it is the first such result, or the first to rank some
+/// paper.
 pub fn carried_after(last: &Publication, table: &Table, tree: &Tree) -> Result<Vec<FixingResult>, Error> {
     let mut carried = last.inputs.decisions.fixed_by.clone();
     let is_fixed = |paper: &String| {
@@ -64,7 +66,8 @@ pub fn open(carried: &[FixingResult], keys: &[KeyVersion]) -> Result<Vec<Publica
     each.collect()
 }
 
-/// Adds what one result fixes to what the results before it have fixed. `table` has its sheets, and `keys` are the newest.
+/// Extends the scale `before` with the papers that `result` is the first to fix. `table` has the sheets of `result`,
+/// and `keys` are the newest answer keys.
 pub fn derive(
     before: Option<FixedScale>,
     result: &Publication,
@@ -93,7 +96,8 @@ pub fn derive(
     Ok(fixed)
 }
 
-/// Whether a carried result is a final or revised one that the chain of `later` names.
+/// Returns whether `carried`, whose manifest is `own`, is a final or revised result among the earlier publications that
+/// `later` names.
 pub(crate) fn is_in_chain(carried: &FixingResult, own: &Manifest, later: &Manifest) -> bool {
     let root = later
         .heading
@@ -109,7 +113,7 @@ pub(crate) fn is_in_chain(carried: &FixingResult, own: &Manifest, later: &Manife
         && signed.is_some_and(|signed| signed.includes(carried.manifest.as_bytes(), 0, &carried.path))
 }
 
-/// How `decisions.json` ends if it carries these results.
+/// Returns the last bytes of a `decisions.json` that carries the results `carried`.
 fn ending(carried: &[FixingResult]) -> String {
     if carried.is_empty() {
         "}\n".into()
@@ -118,7 +122,8 @@ fn ending(carried: &[FixingResult]) -> String {
     }
 }
 
-/// Earlier inputs under newer keys. Where a question's worth has changed, people's marks keep their share of it.
+/// Returns a copy of `earlier` with the newer `keys`. Where a question's worth has changed, manually given marks are
+/// rescaled in proportion.
 fn with_keys(earlier: &Inputs, keys: &[KeyVersion]) -> Inputs {
     let mut inputs = Inputs {
         keys: keys.to_vec(),

@@ -19,16 +19,17 @@ use crate::{
     normalisation::{FixedScale, Normalisation},
 };
 
-/// What people decided in one exam.
+/// Everything that officers and markers decided in one exam.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Inputs {
-    /// The oldest first. The last counts.
+    /// The versions of the rules, the oldest first. The last is in force.
     pub rules: Vec<RulesVersion>,
-    /// Each paper's versions from its closing on, the oldest first. A paper's last counts.
+    /// The versions of each paper's answer key since its closing, the oldest first. Each paper's last version is in
+    /// force.
     pub keys: Vec<KeyVersion>,
-    /// About sittings and candidates.
+    /// The decisions about sittings and candidates.
     pub decisions: Decisions,
-    /// In the order of [`Mark::place`], each place once.
+    /// The manual marks and decisions, sorted by [`Mark::place`], without duplicates.
     pub marks: Vec<Mark>,
 }
 
@@ -36,11 +37,11 @@ pub struct Inputs {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RulesVersion {
-    /// All of them, and not only what changed.
+    /// The complete rules, not only what changed.
     pub rules: Rules,
-    /// The officers, or `ops`.
+    /// The officers who approved the rules, or `ops` for the operators' token.
     pub by: String,
-    /// When the second approved.
+    /// When the second officer approved.
     pub at: Instant,
 }
 
@@ -48,11 +49,11 @@ pub struct RulesVersion {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Decisions {
-    /// Keeps a reader of that hash from trying numbers.
+    /// A salt that keeps a reader of the manifest from finding candidate numbers by brute force against the hash.
     pub salt: Hash,
-    /// All that are closed.
+    /// All closed sittings.
     pub sittings: BTreeMap<SittingId, SittingFacts>,
-    /// The oldest first.
+    /// The orders that withhold, disqualify or reinstate, the oldest first.
     pub orders: Vec<Order>,
     /// When the exam was first closed, if any of `orders` is older than that. Format 1 has no such orders.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -60,19 +61,21 @@ pub struct Decisions {
     /// The annulments, awards and revocations. Format 1 has none.
     #[serde(default, skip_serializing_if = "Adjustments::is_empty")]
     pub adjustments: Adjustments,
-    /// The sites whose answers may be missing from the sheets now. Unlike the other lists it may shrink. Format 1 does not say.
+    /// The sites whose answers may currently be missing from the sheets. Unlike the other lists it may shrink. Format 1
+    /// lacks this field.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub undelivered: Vec<UndeliveredSite>,
-    /// Those who may have sat at one of these sites, and have no attempt in that sitting.
+    /// The candidates who may have sat at a site in `undelivered`, and have no attempt in that sitting.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub not_received: BTreeSet<CandidateId>,
     /// The candidates who have a counting attempt, but whose last answers or resit may still be at a site in `undelivered`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub incomplete: BTreeSet<CandidateId>,
-    /// The method of an exam with several papers. This and the next two are only in format 3.
+    /// The normalisation method of an exam with several papers. This field, `fixed` and `fixed_by` exist only in
+    /// format 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub normalisation: Option<Normalisation>,
-    /// What the results in `fixed_by` have fixed. Read it through [`Inputs::fixed_scale`].
+    /// The scale that the results in `fixed_by` have fixed. Read it through [`Inputs::fixed_scale`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fixed: Option<FixedScale>,
     /// The result that fixed the scale, and each later one that first ranked a paper. It must stay the last field: see [`FixingResult`].
@@ -80,51 +83,55 @@ pub struct Decisions {
     pub fixed_by: Vec<FixingResult>,
 }
 
-/// The files of an earlier final or revised result, as a later publication carries them. Its keys and sheets begin the later one's.
+/// The files of an earlier final or revised result, as a later publication carries them. Its keys and sheets are
+/// omitted, because they are a prefix of the later publication's.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FixingResult {
-    /// Its leaf 0.
+    /// The earlier result's manifest, which is its leaf 0.
     pub manifest: String,
-    /// The inclusion proof of that leaf, under the root that the later publication names.
+    /// The inclusion proof of `manifest`, under the root that the later publication names for the earlier result.
     pub path: Vec<Hash>,
-    /// Its `decisions.json` without the field `fixed_by`, which is the list before this entry. Otherwise each entry would double the file.
+    /// The earlier result's `decisions.json` without the field `fixed_by`, which equals the entries before this one.
+    /// Including it would double the file with each entry.
     pub decisions: String,
-    /// Its `marks.jsonl`.
+    /// The earlier result's `marks.jsonl`.
     pub marks: String,
 }
 
-/// What decides whether an attempt in a sitting counts.
+/// The facts about a sitting that decide whether an attempt in it counts.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SittingFacts {
-    /// Such as `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// The sitting that this is a reserve of.
+    /// The original sitting, if this sitting is its reserve.
     pub reserve_of: Option<SittingId>,
-    /// The candidates of a resit; empty for another sitting.
+    /// The candidates of a resit. Empty if the sitting is not a resit.
     pub resit: BTreeSet<CandidateId>,
     /// The districts in which it was cancelled, each with the reason.
     pub cancelled: BTreeMap<DistrictId, String>,
-    /// The venues at which it was cancelled by name, each with the reason.
+    /// The individual venues at which the sitting was cancelled, each with the reason.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cancelled_at: Vec<(VenueKey, String)>,
-    /// Those who began it at another place than their sheet names, where only one of the two is cancelled. A sheet in format 1 has one
-    /// seat, and that may be a resit's.
+    /// The venue at which a candidate began the sitting, if their sheet names another venue and only one of the two is
+    /// cancelled. A sheet in format 1 has only one seat, which may be that of a resit.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub began_at: BTreeMap<CandidateId, VenueKey>,
 }
 
-/// A district's number, and a venue's name after [`exams::fold`]. The name is empty for the district's own nodes.
+/// A district's number, and a venue's name as normalised by [`exams::fold`]. The name is empty for the district's own
+/// nodes.
 pub type VenueKey = (DistrictId, String);
 
 impl SittingFacts {
-    /// Whether it is neither a reserve nor a resit.
+    /// Returns whether this is a regular sitting: neither a reserve nor a resit.
     pub fn is_shift(&self) -> bool {
         self.reserve_of.is_none() && self.resit.is_empty()
     }
 
-    /// Why it was cancelled at a venue, or else in that venue's district.
+    /// Returns the reason why the sitting was cancelled at `venue`, or else in its `district`. Returns `None` if it was
+    /// not cancelled there.
     pub fn cancellation(&self, district: DistrictId, venue: &str) -> Option<&str> {
         let own = self
             .cancelled_at
@@ -135,7 +142,7 @@ impl SittingFacts {
             .map(String::as_str)
     }
 
-    /// Whether it has all that an earlier publication had.
+    /// Returns whether these facts preserve everything that `earlier`, from a previous publication, recorded.
     pub(crate) fn continues(&self, earlier: &Self) -> bool {
         (self.reserve_of, &self.resit) == (earlier.reserve_of, &earlier.resit)
             && earlier
@@ -150,58 +157,58 @@ impl SittingFacts {
     }
 }
 
-/// Two officers withhold, disqualify or reinstate some candidates.
+/// An order by two officers to withhold, disqualify or reinstate some candidates.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Order {
-    /// Which of the three.
     pub kind: Hold,
-    /// Whom it names: at least one, each with a sheet.
+    /// The candidates whom the order names. There is at least one, and each has a sheet.
     pub candidates: BTreeSet<CandidateId>,
-    /// Each of the candidates may read it.
+    /// The reason for the order. Each of its candidates may read it.
     pub reason: String,
-    /// The officers, or `ops`.
+    /// The officers who approved the order, or `ops` for the operators' token.
     pub by: String,
-    /// When the second approved.
+    /// When the second officer approved.
     pub at: Instant,
 }
 
-/// What people made of one answer that the key cannot score.
+/// The manual ruling on one answer that the key cannot score.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Mark {
-    /// Whose answer it is.
     pub candidate: CandidateId,
-    /// Of the attempt.
+    /// The sitting of the attempt that contains the answer.
     pub sitting: SittingId,
     /// The question's number in the paper.
     pub item: ItemNo,
-    /// Empty if the previous publication had a ruling, and none stands now.
+    /// The current ruling. It is empty if the previous publication had a ruling, and none is in force now.
     pub ruling: Ruling,
-    /// What the previous publication had instead, if it had something else.
+    /// The ruling in the previous publication, if it had a different one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub was: Option<Ruling>,
 }
 
-/// Both may be given: first the answer is chosen, and then it is marked.
+/// A choice among conflicting answers, manually given marks, or both: first the answer is chosen, and then it is
+/// marked.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Ruling {
-    /// Where devices disagree, the place of the answer that counts, from 0.
+    /// Where devices disagree, the index of the answer that counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answer: Option<u8>,
-    /// Out of the item's worth under the newest key, with up to 14 places.
+    /// The given marks, out of the item's worth under the newest key, with up to 14 decimal places.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub marks: Option<Decimal>,
 }
 
 impl Inputs {
-    /// Those that count; the default until officers have set any.
+    /// Returns the rules in force, which are the default rules until officers have set any.
     pub fn current_rules(&self) -> Rules {
         self.rules.last().map(|one| one.rules.clone()).unwrap_or_default()
     }
 
-    /// The last publication whose scale officers have set aside, or 0. Later rules do not take that back.
+    /// Returns the number of the last publication whose scale officers have set aside, or 0 if they never did. Later
+    /// versions of the rules cannot undo that.
     pub fn normalised_anew_after(&self) -> u32 {
         self.rules
             .iter()
@@ -210,7 +217,7 @@ impl Inputs {
             .unwrap_or_default()
     }
 
-    /// The scale that an earlier result has fixed, unless officers have ordered a new normalisation since.
+    /// Returns the scale that an earlier result has fixed, unless officers have ordered a new normalisation since.
     pub fn fixed_scale(&self) -> Option<&FixedScale> {
         self.decisions
             .fixed
@@ -218,7 +225,8 @@ impl Inputs {
             .filter(|one| one.publication > self.normalised_anew_after())
     }
 
-    /// Whether they have anything that version 0.6 cannot read. Other publications stay in format 2, which older portals show.
+    /// Returns whether the inputs contain anything that version 0.6 cannot read. If not, the publication stays in
+    /// format 2, which older portals can show.
     pub fn needs_format_3(&self) -> bool {
         let Decisions {
             normalisation,
@@ -237,7 +245,7 @@ impl Inputs {
         self.keys.windows(2).any(|pair| pair[0].paper != pair[1].paper)
     }
 
-    /// The key that counts for a paper.
+    /// Returns the newest key of `paper`.
     pub fn key(&self, paper: &str) -> Option<&KeySet> {
         self.keys
             .iter()
@@ -245,7 +253,7 @@ impl Inputs {
             .map(|one| &one.set)
     }
 
-    /// People's marks in one attempt, by item.
+    /// Returns the manual rulings in one attempt, sorted by item.
     pub fn marks_of(&self, candidate: CandidateId, sitting: SittingId) -> &[Mark] {
         let from = self
             .marks
@@ -254,9 +262,10 @@ impl Inputs {
         &rest[..rest.partition_point(|one| (one.candidate, one.sitting) == (candidate, sitting))]
     }
 
-    /// Begins the histories with those that were published, and notes which marks have changed since. A centre that was restored from a
-    /// backup so keeps the rules, orders and cancellations that it has published. The adjustments must continue the published
-    /// ones already, because their numbers depend on that.
+    /// Puts the histories of `previous`, the last published inputs, in front of these, and records which marks have
+    /// changed since. A centre that was restored from a backup thus keeps the rules, orders and cancellations that it
+    /// has published. The adjustments must already extend the published adjustments, because their numbers depend on
+    /// that.
     pub fn continue_from(&mut self, previous: &Self) {
         fn prepend<T: Clone>(own: &mut Vec<T>, published: &[T], is_same: impl Fn(&T, &T) -> bool) {
             own.retain(|one| !published.iter().any(|other| is_same(one, other)));
@@ -295,7 +304,7 @@ impl Inputs {
 }
 
 impl Decisions {
-    /// For each candidate whom any order names, the one that stands.
+    /// Returns the order in force for each candidate whom any order names.
     pub fn standing_orders(&self) -> exams::StandingOrders<&Order> {
         let mut standing = exams::StandingOrders::default();
         for order in &self.orders {
@@ -304,7 +313,8 @@ impl Decisions {
         standing
     }
 
-    /// Those whose removal from the exam an order undoes. A reinstatement before the closing undoes none, because the removal may be later.
+    /// Returns the candidates whose removal from the exam is undone by a reinstatement. A reinstatement from before the
+    /// closing undoes no removal, because the removal may have come after it.
     pub(crate) fn readmitted(&self) -> BTreeSet<CandidateId> {
         let counts = |one: &&Order| {
             one.kind == Hold::Reinstate && self.closed_at.is_none_or(|closed| closed <= one.at)
@@ -317,12 +327,13 @@ impl Decisions {
             .collect()
     }
 
-    /// Whether the same site is undelivered in the same sitting, for whatever reason.
+    /// Returns whether `undelivered` lists the site and sitting of `other`, for whatever reason.
     pub(crate) fn lists_site_of(&self, other: &UndeliveredSite) -> bool {
         self.undelivered.iter().any(|one| one.is_same_site(other))
     }
 
-    /// Of the attempts that were neither cancelled nor annulled, the last: a resit comes after all papers of the sitting that it repeats.
+    /// Returns the attempt that counts for `entry`: the last that was neither cancelled nor annulled. A resit sorts
+    /// after the sitting that it repeats, and after that sitting's reserves.
     pub fn counting<'a>(&self, entry: &'a Entry) -> Option<&'a Attempt> {
         let order = |one: &&Attempt| (self.original_of(one.sitting), one.sitting);
         let standing = entry
@@ -332,7 +343,8 @@ impl Decisions {
         standing.max_by_key(order)
     }
 
-    /// For somebody without an attempt that counts: why their last chance was cancelled, unless they just did not come.
+    /// For a candidate without an attempt that counts, returns the reason why their last sitting or resit was cancelled
+    /// or annulled. Returns `None` if they were simply absent.
     pub fn why_cancelled(&self, entry: &Entry) -> Option<&str> {
         let resits = self
             .sittings
@@ -343,18 +355,21 @@ impl Decisions {
         self.cancellation(last, entry)
     }
 
-    /// Why a sitting does not count for this candidate: it was cancelled at their place, or an order annuls it for them.
+    /// Returns why `sitting` does not count for this candidate: it was cancelled at their venue, or an order annuls it
+    /// for them. Returns `None` if it counts.
     pub fn cancellation(&self, sitting: SittingId, entry: &Entry) -> Option<&str> {
         self.cancellation_at_place(sitting, entry)
             .or_else(|| Some(&self.annulment(sitting, entry.candidate)?.reason))
     }
 
-    /// The standing order that annuls this sitting for a candidate, or the sitting that it is a reserve of.
+    /// Returns the order in force that annuls `sitting` for `candidate`. For a reserve, it looks at the original
+    /// sitting.
     pub fn annulment(&self, sitting: SittingId, candidate: CandidateId) -> Option<&Adjustment> {
         self.adjustments.annulment(self.original_of(sitting), candidate)
     }
 
-    /// Whether the candidate has an attempt in a sitting that was not cancelled at their place. An annulled attempt is one too.
+    /// Returns whether the candidate has an attempt in a sitting that was not cancelled at their venue. An annulled
+    /// attempt counts here too.
     pub(crate) fn has_sat(&self, entry: &Entry) -> bool {
         entry
             .attempts
@@ -362,7 +377,7 @@ impl Decisions {
             .any(|one| self.cancellation_at_place(one.sitting, entry).is_none())
     }
 
-    /// Why a sitting was cancelled where this candidate began it, or was to sit it.
+    /// Returns the reason why `sitting` was cancelled at the venue where this candidate began it, or was to sit it.
     fn cancellation_at_place(&self, sitting: SittingId, entry: &Entry) -> Option<&str> {
         let facts = self.sittings.get(&sitting)?;
         if let Some((district, venue)) = facts.began_at.get(&entry.candidate) {
@@ -374,7 +389,7 @@ impl Decisions {
 }
 
 impl Mark {
-    /// What it is about.
+    /// Returns the key that identifies the answer, by which marks are sorted.
     pub fn place(&self) -> (CandidateId, SittingId, ItemNo) {
         (self.candidate, self.sitting, self.item)
     }

@@ -17,25 +17,24 @@ use crate::Error;
 /// One version of one paper's key.
 #[derive(Debug, Clone, PartialEq)]
 pub struct KeyVersion {
-    /// Such as `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// As the centre counts them, from 1.
+    /// The key's version number at the centre, from 1.
     pub version: u16,
-    /// When it was imported, or approved.
+    /// When the key was imported, or its correction was approved.
     pub at: Instant,
-    /// As it is hashed: `{"salt":…,"key":…}`.
+    /// The exact text that is hashed: `{"salt":…,"key":…}`.
     pub line: String,
-    /// What the line says.
+    /// The key as parsed from `line`.
     pub set: KeySet,
 }
 
-/// One place in which a version differs from the one before it.
+/// One part in which a version of a key differs from the previous version.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KeyChange {
-    /// What has changed.
     pub place: KeyPart,
-    /// Empty for the common key.
+    /// The mediums to which the change applies. Empty for a change to the common key.
     pub mediums: Vec<String>,
 }
 
@@ -54,7 +53,8 @@ struct Line {
     key: KeySet,
 }
 
-/// The line of a key in its stored form. The key's own JSON is never written again, so the line has the same hash in every later version.
+/// Builds the line to be hashed from `salt` and a key in its stored form. The stored JSON is never re-serialised, so
+/// the line has the same hash in every later version of the program.
 pub fn line(salt: Hash, stored: &[u8]) -> Result<String, Error> {
     let json = stored_json(stored).map_err(|error| Error(error.to_string()))?;
     Ok(format!(
@@ -64,7 +64,7 @@ pub fn line(salt: Hash, stored: &[u8]) -> Result<String, Error> {
 }
 
 impl KeyVersion {
-    /// Parses a line.
+    /// Parses `line` as a key with this version and time.
     pub fn new(version: u16, at: Instant, line: String) -> Result<Self, Error> {
         let Line { key: set } = serde_json::from_str(&line)
             .map_err(|error| Error(format!("an answer key cannot be read: {error}")))?;
@@ -77,26 +77,26 @@ impl KeyVersion {
         })
     }
 
-    /// What closings and manifests have of it.
+    /// Returns the hash by which closings and manifests identify this key.
     pub fn hash(&self) -> Hash {
         Hash::sha256(self.line.as_bytes())
     }
 
-    /// Whatever their times: a restored centre takes a published key back later.
+    /// Compares version and content but not `at`, which is later if a restored centre has recovered a published key.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         self.version == other.version && self.set == other.set
     }
 }
 
-/// Each version with the one that it replaces.
+/// Pairs each key in `all` with the previous key of the same paper, as `(previous, key)`.
 pub fn with_previous(all: &[KeyVersion]) -> impl Iterator<Item = (Option<&KeyVersion>, &KeyVersion)> {
     all.iter()
         .enumerate()
         .map(|(place, one)| (all[..place].iter().rfind(|other| other.paper == one.paper), one))
 }
 
-/// What differs: first in the common key, and then in the mediums that do not just follow it. A medium that is left out of a common
-/// change is among those.
+/// Lists the differences between two keys: first in the common key, and then in the mediums that do not just follow it.
+/// A medium that is excluded from a common change is listed too.
 pub fn changes(before: &KeySet, after: &KeySet) -> Vec<KeyChange> {
     let common = differing(before.common_rules(), after.common_rules());
     let mut by_medium = BTreeMap::<KeyPart, Vec<String>>::new();
@@ -123,7 +123,7 @@ pub fn changes(before: &KeySet, after: &KeySet) -> Vec<KeyChange> {
         .collect()
 }
 
-/// Whether two keys are for the same questions, sections and electives. No correction changes those.
+/// Returns whether two keys are for the same questions, sections and electives, which no correction may change.
 pub(crate) fn has_same_shape(one: &AnswerKey, other: &AnswerKey) -> bool {
     let sections = |key: &AnswerKey| -> Vec<_> {
         key.sections
@@ -150,7 +150,7 @@ fn differing(one: KeyRules<'_>, other: KeyRules<'_>) -> BTreeSet<KeyPart> {
 }
 
 impl KeyPart {
-    /// What a key says here, for a reader who lacks the paper.
+    /// Describes this part of the key `rules` in English, for a reader who lacks the paper.
     pub fn words(&self, rules: KeyRules<'_>) -> String {
         match self {
             Self::Item(no) => rules.item(*no).map(item_words).unwrap_or_default(),

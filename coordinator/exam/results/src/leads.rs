@@ -1,4 +1,5 @@
-//! Screens the attempts that count. The crate `screening` has the method; this gives it the sheets. No result depends on a lead.
+//! Screens the attempts that count for copying. The `screening` crate implements the method, and this module converts
+//! the sheets for it. No result depends on a lead.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -11,16 +12,15 @@ use screening::{Script, Sitting};
 
 use crate::{Error, Inputs, Scorer, Table, table::NO_CHOICE};
 
-/// A screening, and whom its indices stand for.
+/// A screening, with the sittings and candidates that its indices refer to.
 #[derive(Debug, Clone)]
 pub struct Screened {
-    /// What was found.
     pub screening: Screening,
-    /// For each of its sittings, the candidate of each script.
+    /// For each sitting index of the screening, the sitting's id and the candidate of each script.
     pub sittings: Vec<(SittingId, Vec<CandidateId>)>,
 }
 
-/// Gives equal values equal numbers.
+/// Interns values: equal values get the same small number.
 struct Labels<T>(HashMap<T, u32>);
 
 impl<T: Eq + Hash> Labels<T> {
@@ -30,7 +30,8 @@ impl<T: Eq + Hash> Labels<T> {
     }
 }
 
-/// `is_timed` says whose working time may be compared. Fails only if the inputs lack a sitting or a key that a sheet needs.
+/// Screens the attempts that count. `is_timed` selects the candidates whose working time may be compared. Fails only if
+/// `inputs` lack a sitting or a key that a sheet needs.
 pub fn screen(
     table: &Table,
     inputs: &Inputs,

@@ -1,9 +1,11 @@
-//! An exam's result, as a pure function: [`compute`] takes the [`Table`] of its answer sheets and the [`Inputs`] that people decided.
+//! An exam's result, as a pure function: [`compute`] takes the [`Table`] of its answer sheets and the [`Inputs`] that
+//! people decided.
 //!
-//! The centre calls it whenever somebody asks, and stores no result. A [`publication`] fixes the inputs and signs the outcome, and
-//! [`verify`] calls the same function without the centre. `docs/reference/publications.md` has the rules and the formats.
+//! The centre calls it for each request, and stores no result. A [`publication`] freezes the inputs and signs the
+//! outcome, and [`verify`] calls the same function without the centre. `docs/reference/publications.md` has the rules
+//! and the formats.
 //!
-//! No clock, no I/O and no randomness.
+//! This crate uses no clock, no I/O and no randomness.
 
 mod adjustments;
 pub mod analysis;
@@ -42,13 +44,14 @@ pub use table::{Attempt, Entry, Location, Table, TableBuilder};
 
 /// The version of the rules by which [`compute`] and `papers::scoring::score_answers` work. A publication names it.
 ///
-/// A change that gives anybody another result takes a new version, and the old one must stay for the publications that name it.
-/// Version 2 reads only what format 2 has added: each attempt's place, and who may have undelivered answers. So the same code is version 1
-/// for files in format 1, and a publication's version is that of its format.
-/// Version 3 likewise reads only what format 3 has added: the mean of the regular papers as the scale, and a scale that is fixed.
+/// A change that alters anybody's result needs a new version, and the old rules must stay for the publications that
+/// name them. Version 2 differs only in using the fields that format 2 added: each attempt's place, and who may have
+/// undelivered answers. So the same code acts as version 1 on files in format 1, and a publication's scoring version
+/// equals its format. Version 3 likewise differs only in using what format 3 added: the mean of the regular papers as
+/// the scale, and a fixed scale.
 pub const SCORING: u16 = 3;
 
-/// Why a result cannot be computed, or a file cannot be read. The text names the place.
+/// Why a result cannot be computed, or a file cannot be read. The message says where the problem is.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Error(pub String);

@@ -1,5 +1,5 @@
-//! What people changed after the closing, in words. Arithmetic cannot judge these, so the second officer and the auditor both read them.
-//! These lists group what is alike, and never leave a candidate out.
+//! English descriptions of what people changed after the closing. No computation can judge these changes, so the second
+//! officer and the auditor both read them. The lists group similar changes, and never leave a candidate out.
 
 pub mod adjustments;
 pub mod manifests;
@@ -22,13 +22,14 @@ use protocol::{
 
 use crate::{Decisions, Inputs, keys, publication::Publication};
 
-/// The most numbers that a refusal or a warning names.
+/// The maximum number of candidates that a refusal or a warning names.
 const NAMED_MAX: usize = 20;
 
-/// As the manifest of an edition has them.
+/// The districts' names, as the manifest of an edition records them.
 pub type DistrictNames = BTreeMap<DistrictId, String>;
 
-/// One line for each change that `previous` does not have. `editions` are all of the exam's, the oldest first.
+/// Returns one line for each change since the publication `previous`. `editions` are all of the exam's editions, the
+/// oldest first.
 pub fn changes(inputs: &Inputs, editions: &[&Manifest], previous: Option<&Publication>) -> Vec<String> {
     let none = Inputs::default();
     let (previous, published) = previous.map_or((&none, 0), |one| (&one.inputs, one.manifest.editions.len()));
@@ -72,7 +73,7 @@ pub fn changes(inputs: &Inputs, editions: &[&Manifest], previous: Option<&Public
                 "sitting {id} is cancelled in district {district}: {reason}"
             ));
         }
-        lines.extend(of_venues(*id, facts, before));
+        lines.extend(venue_changes(*id, facts, before));
     }
     lines.extend(orders(&inputs.decisions, previous.decisions.orders.len()));
     lines.extend(adjustments::since(&inputs.decisions, &previous.decisions));
@@ -81,7 +82,8 @@ pub fn changes(inputs: &Inputs, editions: &[&Manifest], previous: Option<&Public
     lines
 }
 
-/// The orders after the first `published`. A line before a reinstatement says whose disqualification it lifts.
+/// Describes the orders after the first `published`. A reinstatement that lifts disqualifications is preceded by a line
+/// that names those candidates.
 fn orders(decisions: &Decisions, published: usize) -> Vec<String> {
     let (mut lines, mut standing) = (Vec::new(), StandingOrders::default());
     for (place, one) in decisions.orders.iter().enumerate() {
@@ -109,7 +111,8 @@ fn orders(decisions: &Decisions, published: usize) -> Vec<String> {
     lines
 }
 
-/// One line for each site that is newly undelivered, is so for another reason, or has delivered since.
+/// Returns one line for each site that is newly undelivered, is undelivered for another reason, or has delivered since
+/// `before`.
 pub fn site_changes(
     now: &[UndeliveredSite],
     before: &[UndeliveredSite],
@@ -142,7 +145,8 @@ fn deliveries(now: &Decisions, before: &Decisions, districts: &DistrictNames) ->
     lines
 }
 
-/// Names those whose marks may be too low, because the last of their answers may not have arrived.
+/// Returns a line that names the candidates whose marks may be too low because their last answers may not have arrived,
+/// or `None` if there are none.
 pub fn incomplete(decisions: &Decisions) -> Option<String> {
     let whom = all_of(decisions.incomplete.iter());
     (!decisions.incomplete.is_empty()).then(|| {
@@ -150,7 +154,8 @@ pub fn incomplete(decisions: &Decisions) -> Option<String> {
     })
 }
 
-/// Such as `sitting 1: Modern College (Pune) has not confirmed that it has delivered all answers`.
+/// Describes an undelivered site, such as
+/// `sitting 1: Modern College (Pune) has not confirmed that it has delivered all answers`.
 pub fn undelivered(one: &UndeliveredSite, districts: &DistrictNames) -> String {
     let what = match &one.state {
         Undelivered::Waiting => "has not confirmed that it has delivered all answers".to_owned(),
@@ -251,7 +256,8 @@ fn marks(inputs: &Inputs, previous: &Inputs) -> Vec<String> {
     lines
 }
 
-/// Each distinct change after the candidates who have it. The smallest groups come first, because a single change is the unusual one.
+/// Groups the candidates by change, and returns pairs of the formatted candidates and the change. The smallest groups
+/// come first, because a rare change is the most likely to be unusual.
 pub fn grouped(
     changes: impl IntoIterator<Item = (CandidateId, String)>,
 ) -> impl Iterator<Item = (String, String)> {
@@ -264,12 +270,13 @@ pub fn grouped(
     groups.into_iter().map(|(what, whom)| (all_of(whom.iter()), what))
 }
 
-/// `candidate 7`, or `3 candidates (7, 8, 9)` with every number.
+/// Formats a complete list of candidates, such as `candidate 7` or `3 candidates (7, 8, 9)`.
 pub fn all_of(all: impl ExactSizeIterator<Item: Display>) -> String {
     candidates(all, usize::MAX)
 }
 
-/// `candidate 7`, or `300 candidates (7, 8, … and 280 more)`, for a refusal or a warning.
+/// Formats a shortened list of candidates for a refusal or a warning, such as `candidate 7` or
+/// `300 candidates (7, 8, … and 280 more)`.
 pub fn some_of(all: impl ExactSizeIterator<Item: Display>) -> String {
     candidates(all, NAMED_MAX)
 }
@@ -283,8 +290,8 @@ fn candidates(all: impl ExactSizeIterator<Item: Display>, named_max: usize) -> S
     }
 }
 
-/// What is new about single venues in a sitting.
-fn of_venues(
+/// Describes the cancellations at single venues, and the entries of `began_at`, that `facts` has and `before` lacks.
+fn venue_changes(
     id: protocol::ids::SittingId,
     facts: &crate::SittingFacts,
     before: Option<&crate::SittingFacts>,
@@ -313,7 +320,7 @@ fn of_venues(
     cancelled.chain(moved).collect()
 }
 
-/// The date in Indian time, such as `29 December 2026`.
+/// Formats the date of `at` in Indian time, such as `29 December 2026`.
 pub fn day(at: Instant) -> String {
     let offset = jiff::tz::Offset::from_seconds(india::OFFSET_SECONDS).unwrap_or(jiff::tz::Offset::UTC);
     let at = jiff::Timestamp::from_millisecond(at.0).unwrap_or_default();

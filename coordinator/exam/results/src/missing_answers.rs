@@ -1,10 +1,11 @@
-//! What the sheets alone tell about whose answers may be missing. The centre names at least these, and the verifier demands that.
+//! Finds from the sheets alone whose answers may be missing. A publication must name at least these candidates, and the
+//! verifier checks that it does.
 
 use protocol::ids::SittingId;
 
 use crate::{Decisions, Entry, Location};
 
-/// How a place on a sheet relates to the sites that have not delivered.
+/// How certain it is that a venue on a sheet belongs to a site that has not delivered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum AtSite {
     /// The district's own nodes have not delivered, and no signed file says whether they served this venue.
@@ -13,7 +14,7 @@ pub(crate) enum AtSite {
 }
 
 impl Decisions {
-    /// The sitting that this one is a reserve of, or else the sitting itself.
+    /// Returns the original sitting if `sitting` is a reserve, and otherwise `sitting` itself.
     pub fn original_of(&self, sitting: SittingId) -> SittingId {
         self.sittings
             .get(&sitting)
@@ -21,12 +22,13 @@ impl Decisions {
             .unwrap_or(sitting)
     }
 
-    /// Whether the sheet itself shows that `incomplete` must name its candidate.
+    /// Returns whether the sheet alone proves that `incomplete` must name its candidate.
     pub fn is_surely_incomplete(&self, entry: &Entry) -> bool {
         self.unfinished_at(entry) == Some(AtSite::Surely)
     }
 
-    /// Whether the attempt that counts lacks a person's hand-in, and was sat at a site that has not delivered.
+    /// Returns `Some` if the attempt that counts was not handed in by a person, and was or may have been sat at a site
+    /// that has not delivered.
     pub(crate) fn unfinished_at(&self, entry: &Entry) -> Option<AtSite> {
         let attempt = self
             .counting(entry)
@@ -34,7 +36,8 @@ impl Decisions {
         self.undelivered_at(self.original_of(attempt.sitting), attempt.place.as_ref()?)
     }
 
-    /// Whether the candidate was due at such a site in a sitting or resit that would count, and their sheet has no attempt in it.
+    /// Returns whether the candidate was due at an undelivered site for a sitting or resit that would count, and their
+    /// sheet has no attempt in it.
     pub(crate) fn may_lack_attempt(&self, entry: &Entry) -> bool {
         let counting = self.counting(entry).map(|one| self.original_of(one.sitting));
         let resits = self

@@ -1,4 +1,5 @@
-//! Chooses the scale, and how each paper counts. A paper is left undecided wherever only an accident could choose for the board.
+//! Chooses the scale, and each paper's treatment. Where an automatic choice would be arbitrary, the paper is left
+//! undecided for the board.
 
 use std::{
     cmp::Reverse,
@@ -17,24 +18,26 @@ use crate::{
 /// The size of the group that is ranked on one paper, and whether its marks are normalised.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PaperGroup {
-    /// Such as `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
     /// The titles of its sittings.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Without the disqualified.
+    /// The number of candidates on this paper, not counting the disqualified.
     pub candidates: u32,
-    /// The greatest of their maxima.
+    /// The greatest maximum score that any of these candidates had.
     pub max: Points,
-    /// Null while it cannot be equated, and the rules do not say what to do.
+    /// How the paper's marks are compared with other papers. Null if it cannot be equated automatically and the rules
+    /// do not say what to do.
     pub treatment: Option<Treatment>,
 }
 
-/// An exam's method, and what the centre's records say of its shifts. An exam from before scoring 3 has none, and takes its largest paper as the base.
+/// An exam's normalisation method, and what the centre recorded about how its shifts were allotted. An exam from before
+/// scoring version 3 has none, and uses its largest paper as the base.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Normalisation {
-    /// What applies unless the rules name a base.
+    /// The method that applies unless the rules name a base paper.
     pub method: Method,
     /// The papers whose candidates were drawn by lot from the whole exam.
     pub by_lot: BTreeSet<String>,
@@ -48,11 +51,12 @@ pub struct Normalisation {
 pub enum Method {
     /// A total is worth the mean, over the regular papers, of the totals at its percentile.
     Mean,
-    /// The same, but a paper that the rules do not name counts as scored. A class is too small for anything else.
+    /// Like `Mean`, but a paper that the rules do not name keeps its raw marks. A class is too small for anything else.
     AsScored,
 }
 
-/// What earlier final or revised results have fixed. [`crate::fixing::derive`] computes it from their inputs.
+/// The scale that earlier final or revised results have frozen. [`crate::fixing::derive`] computes it from their
+/// inputs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FixedScale {
@@ -60,7 +64,7 @@ pub struct FixedScale {
     pub publication: u32,
     /// The scale of that publication. No key correction changes it.
     pub scale: Scale,
-    /// Each paper as the first of those results with it had it.
+    /// Each paper as it was in the first final or revised result that ranked it.
     pub papers: BTreeMap<String, FixedPaper>,
 }
 
@@ -68,14 +72,14 @@ pub struct FixedScale {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FixedPaper {
-    /// How it counts unless the rules say otherwise.
+    /// The paper's treatment, unless the rules give another.
     pub treatment: Treatment,
-    /// The totals of the attempts that were ranked then, under the newest key.
+    /// The totals of the attempts that were ranked in that result, rescored under the newest key.
     pub totals: Totals,
 }
 
 impl PaperGroup {
-    /// Such as `Evening (paper 2v1)`.
+    /// Returns the paper's name for display, such as `Evening (paper 2v1)`.
     pub fn name(&self) -> String {
         match self.title.as_str() {
             "" => format!("paper {}", self.paper),
@@ -85,7 +89,8 @@ impl PaperGroup {
 }
 
 impl FixedScale {
-    /// Another base would be another scale, so it stays undecided until officers order a new normalisation.
+    /// Gives each paper its fixed treatment, unless the rules set one. A paper that the rules newly make the base would
+    /// change the scale, so it stays undecided until officers order a new normalisation.
     pub(crate) fn decide(&self, papers: &mut [PaperGroup]) {
         for one in papers {
             let fixed = self.papers.get(&one.paper).map(|fixed| fixed.treatment);
@@ -98,7 +103,8 @@ impl FixedScale {
 }
 
 impl Normalisation {
-    /// Fills in what the rules leave open, and returns the papers of the scale. `shifts` are the papers of sittings that are no reserve or resit.
+    /// Decides the treatments that the rules leave open, and returns the papers that form the scale. `shifts` are the
+    /// papers of the sittings that are neither reserves nor resits.
     pub(crate) fn decide(
         &self,
         papers: &mut [PaperGroup],
@@ -138,7 +144,8 @@ impl Normalisation {
     }
 }
 
-/// The rule of scoring 1 and 2: the largest paper is the base, and every large one is equated to it. Returns the base, if anybody is ranked on it.
+/// Decides the treatments as scoring versions 1 and 2 do: by default the largest paper is the base, and every large
+/// enough paper is equated to it. Returns the base, or nothing if nobody is ranked on it.
 pub(crate) fn decide_by_size(papers: &mut [PaperGroup], base: Option<&String>) -> Vec<String> {
     let open = papers
         .iter_mut()

@@ -21,18 +21,18 @@ use crate::{
     rules::{TieBreak, Treatment},
 };
 
-/// How many have each status. A status that nobody has is left out.
+/// The number of candidates with each status. A status that nobody has is left out.
 pub type Counts = BTreeMap<Status, u32>;
 
-/// What has become of one registration.
+/// A candidate's status in the result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Status {
-    /// They have the marks that they need, and every section's minimum.
+    /// The candidate reached the pass mark, and every section's minimum.
     Qualified,
-    /// They lack either.
+    /// The candidate missed the pass mark or a section's minimum.
     NotQualified,
-    /// The rules have no pass mark.
+    /// The candidate has marks, and the rules have no pass mark.
     Scored,
     /// They have no attempt that counts, and did not come to their last sitting.
     Absent,
@@ -40,7 +40,7 @@ pub enum Status {
     Cancelled,
     /// The board does not declare their result yet.
     Withheld,
-    /// By an order, or because they were taken out of the exam and have an attempt.
+    /// The candidate was disqualified by an order, or has an attempt although they were removed from the exam.
     Disqualified,
     /// An answer or their paper waits for a decision. No published result has this status.
     Pending,
@@ -51,47 +51,48 @@ pub enum Status {
 /// The result of one exam.
 #[derive(Debug, Clone)]
 pub struct Results {
-    /// One for each of the table's entries, in their order.
+    /// One row for each of the table's entries, in the same order.
     pub rows: Vec<Row>,
-    /// The names that [`crate::SectionScore::section`] counts in.
+    /// The section names that [`crate::SectionScore::section`] indexes.
     pub sections: Vec<String>,
-    /// The papers that somebody is ranked on, by name.
+    /// The papers that somebody is ranked on, sorted by name.
     pub papers: Vec<PaperGroup>,
-    /// How many have a rank. The withheld are among them.
+    /// The number of ranked candidates, including the withheld.
     pub ranked: u32,
-    /// What the equated papers are converted to.
+    /// The scale to which equated papers are converted.
     pub scale: Scale,
-    /// The number of the earlier publication that has fixed the scale.
+    /// The number of the earlier publication that has fixed the scale, if any has.
     pub fixed_by: Option<u32>,
-    /// The totals that give each paper's percentiles.
+    /// The distribution of totals on each paper, from which its percentile ranks for equating are computed.
     pub(crate) totals: BTreeMap<String, Totals>,
     paper_of: BTreeMap<SittingId, String>,
 }
 
-/// One candidate's result. For the withheld and the disqualified it has more than may be declared.
+/// One candidate's result. For a withheld or disqualified candidate it contains more than may be published.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Row {
-    /// What is declared of everybody.
+    /// The status, which is published for every candidate.
     pub status: Status,
-    /// Of the attempt that counts.
+    /// The score of the attempt that counts, or `None` if there is no such attempt.
     pub score: Option<Score>,
-    /// On the common scale, if theirs was equated.
+    /// The marks on the common scale, if the candidate's paper was equated.
     pub equated: Option<OutOf>,
-    /// What the standing awards add, after the maximum has limited them. `None` without an award, or without marks to add it to.
+    /// The marks that the awards in force add, capped at the maximum. `None` without an award, or without marks to add
+    /// it to.
     pub awarded: Option<Points>,
-    /// The place of the relaxed rule that applies.
+    /// The index of the relaxed rule that applies, or `None` for the general pass mark.
     pub relaxation: Option<usize>,
-    /// The least of [`Self::marks`] that passes.
+    /// The lowest total of [`Self::marks`] that passes.
     pub needed: Option<Points>,
-    /// From 1. Those who are equal share one, and the next ranks are left out.
+    /// The rank, from 1. Tied candidates share a rank, and the following ranks are skipped.
     pub rank: Option<u32>,
-    /// How many of their answers are wrong. They are counted only if a tie-break asks for that.
+    /// The number of wrong answers. They are counted only if a tie-break needs them.
     pub wrong_answers: Option<u32>,
-    /// How many of the ranked have at most their share.
+    /// The number of ranked candidates whose share of the maximum is at most this candidate's.
     at_most: u32,
 }
 
-/// Fails only if the inputs lack a sitting or a key that a sheet needs.
+/// Computes every candidate's result. Fails only if `inputs` lack a sitting or a key that a sheet needs.
 pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
     let (rules, entries) = (inputs.current_rules(), table.entries());
     let mut chunks = map_chunks(entries, |chunk| score(chunk, inputs, &rules))?.into_iter();
@@ -122,7 +123,8 @@ pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
     Ok(results)
 }
 
-/// The rows as far as they do not depend on each other. Those who will be ranked are pending.
+/// Computes the part of each row that does not depend on other candidates. Rows whose status depends on their marks are
+/// left as `Pending`.
 fn score(entries: &[Entry], inputs: &Inputs, rules: &Rules) -> Result<Vec<Row>, Error> {
     let mut scorer = Scorer::new(inputs);
     let orders = inputs.decisions.standing_orders();
@@ -166,23 +168,24 @@ fn score(entries: &[Entry], inputs: &Inputs, rules: &Rules) -> Result<Vec<Row>, 
 }
 
 impl Results {
-    /// The paper that a score is on.
+    /// Returns the version of the paper on which `score` was earned.
     pub fn paper(&self, score: &Score) -> &str {
         self.paper_of.get(&score.sitting).map_or("", String::as_str)
     }
 
-    /// How a paper's marks are converted, if it is equated.
+    /// Returns the conversion for the paper of `group`, or `None` if it is not equated.
     pub fn conversion(&self, group: &PaperGroup) -> Option<Conversion> {
         let own = self.totals.get(&group.paper)?;
         (group.treatment == Some(Treatment::Equate)).then(|| Conversion::new(own, &self.scale))
     }
 
-    /// 100 × those with at most this share ÷ all who are ranked.
+    /// Returns the percentage of ranked candidates whose share of the maximum is at most that of `row`, or `None` if
+    /// `row` has no rank.
     pub fn percentile(&self, row: &Row) -> Option<Percentile> {
         row.rank.map(|_| Percentile::of(row.at_most, self.ranked))
     }
 
-    /// How many have each status.
+    /// Counts the candidates with each status.
     pub fn counts(&self) -> BTreeMap<Status, u32> {
         let mut counts = BTreeMap::new();
         for row in &self.rows {
@@ -191,13 +194,13 @@ impl Results {
         counts
     }
 
-    /// The places of those whose result needs an answer that nobody has marked or decided.
+    /// Returns the indices of the rows that have an answer that nobody has marked or decided yet.
     pub fn undecided(&self) -> impl Iterator<Item = usize> {
         let waits = |row: &Row| row.counted().is_some_and(|score| score.undecided > 0);
         (0..self.rows.len()).filter(move |place| waits(&self.rows[*place]))
     }
 
-    /// Fills `papers` and each row's `equated`. Returns the places of those who can be ranked.
+    /// Fills `papers` and each row's `equated`. Returns the indices of the rows that can be ranked.
     fn equate(&mut self, table: &Table, inputs: &Inputs, rules: &Rules) -> Vec<usize> {
         let mut by_sitting = BTreeMap::<SittingId, Vec<_>>::new();
         for (place, row) in self.rows.iter().enumerate() {
@@ -329,7 +332,7 @@ impl Results {
     }
 }
 
-/// The greater comes first, and `None` last.
+/// Returns a candidate's sort key for one tie-break. A greater key ranks higher, and `None` ranks last.
 fn tie_key((step, section): (&TieBreak, Option<usize>), entry: &Entry, row: &Row) -> Option<i128> {
     let born = || {
         let digits = entry.date_of_birth.bytes().filter(u8::is_ascii_digit).take(8);
@@ -354,7 +357,7 @@ fn tie_key((step, section): (&TieBreak, Option<usize>), entry: &Entry, row: &Row
 }
 
 impl Row {
-    /// What the pass mark and the rank go by: the earned marks and the awarded ones together.
+    /// Returns the marks that decide passing and rank: the earned marks plus any award.
     pub fn marks(&self) -> Option<OutOf> {
         self.earned().map(|marks| marks.plus(self.awarded))
     }
@@ -365,7 +368,7 @@ impl Row {
         self.status == Status::Qualified && self.earned().zip(self.needed).is_some_and(is_short)
     }
 
-    /// Adds as much of the ordered marks as the maximum has room for.
+    /// Sets `awarded` to the `ordered` marks, capped so that the total does not exceed the maximum.
     pub(crate) fn award(&mut self, ordered: Option<Points>) {
         let room = self.earned().map(|marks| Points(marks.max.0 - marks.total.0));
         self.awarded = ordered
@@ -373,17 +376,17 @@ impl Row {
             .map(|(ordered, room)| ordered.min(room).max(Points(0)));
     }
 
-    /// The marks before any award: the equated marks, or else those of the score.
+    /// Returns the marks before any award: the equated marks, or else the raw score.
     pub fn earned(&self) -> Option<OutOf> {
         self.equated.or(self.score.as_ref().map(|score| score.marks))
     }
 
-    /// Where the attempt that counts was sat. Without one, where the candidate was registered.
+    /// Returns where the attempt that counts was sat or, if there is none, where the candidate was registered.
     pub fn location<'a>(&self, entry: &'a Entry) -> &'a crate::Location {
         entry.location(self.score.as_ref().map(|score| score.sitting))
     }
 
-    /// Whether its marks and its rank are declared.
+    /// Returns whether the row's marks and rank are published.
     pub fn is_declared(&self) -> bool {
         matches!(
             self.status,
@@ -391,7 +394,8 @@ impl Row {
         )
     }
 
-    /// Whether it has the marks that it needs and every section's minimum, whatever its status. Nobody passes with 0 of 0.
+    /// Returns whether the marks reach the pass mark and every section's minimum, regardless of the status. Nobody
+    /// passes with 0 of 0. Returns `None` without marks or without a pass mark.
     pub fn passes(&self) -> Option<bool> {
         let (marks, needed) = self.marks().zip(self.needed)?;
         let has_missed = self
@@ -403,7 +407,7 @@ impl Row {
         Some(marks.total >= needed && marks.max > Points(0) && !has_missed)
     }
 
-    /// Its score, if that counts among the others.
+    /// Returns the score if it takes part in equating and ranking, which a disqualified candidate's does not.
     fn counted(&self) -> Option<&Score> {
         self.score
             .as_ref()
@@ -425,7 +429,7 @@ impl Row {
 }
 
 impl Status {
-    /// In the order in which summaries have them.
+    /// All statuses, in the order in which summaries list them.
     pub const ALL: [Self; 9] = [
         Self::Qualified,
         Self::NotQualified,
@@ -439,7 +443,7 @@ impl Status {
     ];
 }
 
-/// As files have it: `not-qualified`.
+/// Parses a status as files spell it, such as `not-qualified`. Capitals are accepted, and so are spaces for hyphens.
 impl std::str::FromStr for Status {
     type Err = serde::de::value::Error;
 

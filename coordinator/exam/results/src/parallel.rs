@@ -6,7 +6,8 @@ use crate::Error;
 
 const THREADS_MAX: usize = 4;
 
-/// Fewer sheets take less time than a thread needs to start and to prepare its keys.
+/// The smallest chunk that gets a thread. Fewer sheets take less time than a thread needs to start and to prepare its
+/// keys.
 const SHEETS_PER_THREAD_MIN: usize = 1_000;
 
 /// Runs `work` on consecutive chunks, and returns the outputs in that order. If several chunks fail, the first one's error is returned.
@@ -14,7 +15,7 @@ pub(crate) fn map_chunks<S: Sync, T: Send>(
     sheets: &[S],
     work: impl Fn(&[S]) -> Result<T, Error> + Sync,
 ) -> Result<Vec<T>, Error> {
-    // Counting the cores reads files, and a portal comes here for each visitor's sheet.
+    // Return before counting the cores: that reads files, and a portal calls this for each visitor's sheet.
     if sheets.len() <= SHEETS_PER_THREAD_MIN {
         return Ok(vec![work(sheets)?]);
     }

@@ -1,4 +1,4 @@
-//! Marks as a result states them: with four decimal places, held as a whole number, so that all comparisons are exact.
+//! Marks as a result states them: fixed-point numbers with four decimal places, so that all comparisons are exact.
 
 use std::{borrow::Cow, fmt};
 
@@ -8,13 +8,13 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
 const PLACES: u32 = 4;
 
-/// Items are summed with this many places, as many as a share times marks can have. Only the sum is rounded.
+/// The decimal places with which items are summed: as many as a share times marks can have. Only the sum is rounded.
 const FINE_PLACES: u32 = 20;
 
-/// More than all items of a paper can bring together.
+/// The bound on any amount of marks. It exceeds what all items of a paper can be worth together.
 const MARKS_MAX: i64 = 100_000_000;
 
-/// Ten-thousandths of a mark. In JSON it is decimal text, such as `"82.5"`.
+/// An amount of marks, in ten-thousandths of a mark. In JSON it is decimal text, such as `"82.5"`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Points(pub i64);
 
@@ -22,17 +22,17 @@ pub struct Points(pub i64);
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OutOf {
-    /// Below zero where penalties prevail.
+    /// The marks. They are negative if penalties outweigh the correct answers.
     pub total: Points,
-    /// What a faultless attempt gets.
+    /// The marks that a faultless attempt gets.
     pub max: Points,
 }
 
 impl Points {
-    /// A whole mark, which is 10,000 of these steps.
+    /// One whole mark, which is 10,000 points.
     pub const ONE: Self = Self(10_i64.pow(PLACES));
 
-    /// Rounds to four places, a half away from zero.
+    /// Rounds `marks` to four decimal places, with halves away from zero.
     pub fn of(marks: Decimal) -> Self {
         Self::of_fine(fine(marks))
     }
@@ -40,34 +40,37 @@ impl Points {
     pub(crate) fn of_fine(sum: i128) -> Self {
         const DIGITS: u32 = FINE_PLACES - PLACES;
         const STEP: u128 = 10_u128.pow(DIGITS);
-        // This runs for each section of each sheet. A shift leaves 64 bits to divide by a constant, which is a multiplication.
+        // This runs for each section of each sheet, so avoid a 128-bit division. Shifting out the power of two usually
+        // leaves a 64-bit division by a constant, which compiles to a multiplication.
         match u64::try_from((sum.unsigned_abs() + STEP / 2) >> DIGITS) {
             Ok(rest) => Self((rest / 5_u64.pow(DIGITS)) as i64 * sum.signum() as i64),
             Err(_) => Self::quotient(sum, STEP as i128),
         }
     }
 
-    /// Rounds a half away from zero. The divisor is positive. Only an absurd key reaches the bound.
+    /// Divides, and rounds halves away from zero. `divisor` must be positive. The result is clamped to `MARKS_MAX`,
+    /// which only an absurd key reaches.
     pub(crate) fn quotient(dividend: i128, divisor: i128) -> Self {
         let bound = i128::from(MARKS_MAX * Self::ONE.0);
         let rounded = (dividend.saturating_add(dividend.signum() * (divisor / 2))) / divisor;
         Self(rounded.clamp(-bound, bound) as i64)
     }
 
-    /// Without trailing zeros.
+    /// Converts to a decimal without trailing zeros.
     pub fn decimal(self) -> Decimal {
         Decimal::new(self.0, PLACES).normalize()
     }
 }
 
 impl OutOf {
-    /// The same marks with an award added to the total.
+    /// Returns these marks with `awarded` added to the total.
     pub(crate) fn plus(self, awarded: Option<Points>) -> Self {
         let total = Points(self.total.0 + awarded.unwrap_or_default().0);
         Self { total, ..self }
     }
 
-    /// Orders shares of different maxima exactly: a maximum is at most 10¹², so two different shares differ in these 24 places.
+    /// Returns `total / max` with 24 decimal places, as a sort key. The order is exact across different maxima: a
+    /// maximum is at most 10¹², so two different shares differ within these 24 places.
     pub(crate) fn share(self) -> i128 {
         const SCALE: i128 = 10_i128.pow(24);
         (i128::from(self.total.0) * SCALE)
@@ -75,7 +78,7 @@ impl OutOf {
             .unwrap_or_default()
     }
 
-    /// The same share of another maximum.
+    /// Returns the total that is the same share of `max` as this total is of its own maximum.
     pub(crate) fn scaled_to(self, max: Points) -> Points {
         match self.max {
             own if own == max || own.0 <= 0 => self.total,
@@ -84,7 +87,7 @@ impl OutOf {
     }
 }
 
-/// Marks in steps of 10⁻²⁰.
+/// Converts `marks` to an integer in units of 10⁻²⁰ marks.
 pub(crate) fn fine(marks: Decimal) -> i128 {
     let marks = marks.round_dp_with_strategy(FINE_PLACES, RoundingStrategy::MidpointAwayFromZero);
     marks

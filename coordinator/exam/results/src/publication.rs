@@ -1,7 +1,8 @@
 //! A numbered publication: one RFC 6962 tree of a manifest and a leaf for each registration.
 //!
-//! The centre stores only its [`Files`], and computes the leaves again whenever they are asked for. So a field of [`Leaf`] must never be
-//! written differently within one [`FORMAT`]; the golden publication in the tests holds that.
+//! The centre stores only the publication's [`Files`], and recomputes the leaves whenever they are needed. So a field
+//! of [`Leaf`] must never be serialised differently within one [`FORMAT`]. The golden publication in the tests enforces
+//! that.
 
 mod leaf;
 mod manifest;
@@ -37,10 +38,10 @@ pub mod names {
     pub const SHEETS: &str = "sheets";
 }
 
-/// The text of all that the leaves follow from, beside the sheets.
+/// The texts from which, together with the answer sheets, all leaves of a publication are computed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Files {
-    /// Leaf 0, as it is hashed.
+    /// The manifest, which is leaf 0, exactly as it is hashed.
     pub manifest: String,
     /// See [`names::DECISIONS`].
     pub decisions: String,
@@ -50,7 +51,8 @@ pub struct Files {
     pub marks: String,
 }
 
-/// The same with the signed root in place of the bare manifest: what an auditor's set has.
+/// A publication's files as an auditor's set has them: like [`Files`], but with the signed proof in place of the bare
+/// manifest.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignedFiles {
     /// See [`names::PROOF`].
@@ -63,10 +65,10 @@ pub struct SignedFiles {
     pub marks: String,
 }
 
-/// Files that fit their manifest, and what they say.
+/// A publication whose files match the hashes in its manifest, with their parsed contents.
 #[derive(Debug, Clone)]
 pub struct Publication {
-    /// As they are hashed.
+    /// The files' exact texts, as they are hashed.
     pub files: Files,
     /// Leaf 0, parsed.
     pub manifest: Manifest,
@@ -75,8 +77,8 @@ pub struct Publication {
 }
 
 impl Publication {
-    /// `editions` are all signed ones, the oldest first, and `results` follow from their sheets and the inputs.
-    /// `format` is raised if the inputs need that.
+    /// Builds a publication. `editions` are all signed editions, the oldest first, and `results` must be computed from
+    /// their sheets and `inputs`. `format` is raised if the inputs need a newer one.
     pub fn new(
         format: u16,
         heading: Heading,
@@ -189,7 +191,7 @@ impl Publication {
         })
     }
 
-    /// The whole tree. `results` follow from the table and this publication's inputs.
+    /// Builds the publication's Merkle tree. `results` must be computed from `table` and this publication's inputs.
     pub fn tree(&self, table: &Table, results: &Results) -> Tree {
         let leaves = leaves(self.manifest.heading.stage, table, results).map(|leaf| json(&leaf).into_bytes());
         [self.files.manifest.clone().into_bytes()]
@@ -198,7 +200,7 @@ impl Publication {
             .collect()
     }
 
-    /// The file with the manifest and the signed root.
+    /// Signs the root of `tree`, and returns the proof file with the manifest and the signed root.
     pub fn sign(&self, tree: &Tree, key: &BoardKey) -> Result<ProofFile, Error> {
         Ok(ProofFile {
             extra: self.files.manifest.clone().into_bytes(),
@@ -248,8 +250,8 @@ fn check_decisions(format: u16, decisions: &Decisions) -> Result<(), Error> {
 }
 
 impl SignedFiles {
-    /// Checks the signature by the key that the manifest names, and gives the signed root. Whose key that is, the reader must know.
-    /// Line ends may have been changed.
+    /// Verifies the signature with the key that the manifest names, and returns the publication with its signed root.
+    /// The caller must check that this key is the board's. Changed line endings are tolerated.
     pub fn open(&self) -> Result<(Publication, Hash), Error> {
         let proof = ProofFile::parse(&self.proof).map_err(|why| Error(format!("{}: {why}", names::PROOF)))?;
         let (_, signed) = Manifest::proved(&proof, &proof.extra, &proof.path)

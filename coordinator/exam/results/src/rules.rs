@@ -15,7 +15,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use crate::{Error, Points};
 
-/// Of the rules as JSON.
+/// The maximum size of the rules when they are serialised as JSON.
 pub const RULES_BYTES_MAX: usize = 16 * 1024;
 /// The most tie-breaks that rules can have.
 pub const TIE_BREAKS_MAX: usize = 8;
@@ -23,7 +23,7 @@ pub const TIE_BREAKS_MAX: usize = 8;
 /// 100 %, in hundredths of a per cent.
 const ALL: i64 = 10_000;
 
-/// What to do about the usual slips, by the words of the TOML parser's error.
+/// Hints for common mistakes, as pairs of a phrase in the TOML parser's error and the advice to append.
 const ADVICE: [(&str, &str); 3] = [
     (
         "map, expected a sequence",
@@ -46,21 +46,24 @@ pub struct Rules {
     /// Required with `pass`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rounding: Option<Rounding>,
-    /// The categories that need `pass`. Everybody does whom no relaxed rule names, so this only says that they were not forgotten.
+    /// The categories to which the general `pass` applies. It applies to everybody without a relaxed rule anyway, so
+    /// this list only records that these categories were not forgotten.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub categories: Vec<String>,
-    /// What decides between equal shares, in this order: `older`, `younger`, `section:NAME`, `fewer-wrong` or `number`.
-    /// Those who are still equal share a rank.
+    /// The tie-breaks between candidates with the same share of their maximum, applied in order. Each is `older`,
+    /// `younger`, `section:NAME`, `fewer-wrong` or `number`. Candidates who are still tied share a rank.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub tie_breaks: Vec<TieBreak>,
-    /// Orders a new normalisation: the results up to the publication with this number fix no scale. Anybody's marks may change.
+    /// Orders a new normalisation, which ignores any scale fixed by the publications up to this number. Anybody's marks
+    /// may change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub normalise_anew_after: Option<u32>,
-    /// The questions whose key is to stand although another paper has the same question with another key, such as `2v1:7`.
+    /// The questions whose key is confirmed although another paper has the same question with a different key, such as
+    /// `2v1:7`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub keep_keys: BTreeSet<String>,
-    /// Lower pass marks. Somebody whom several name gets the lowest.
+    /// Lower pass marks for some groups. A candidate to whom several apply gets the lowest.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub relaxed: Vec<Relaxed>,
     /// How each paper counts, keyed by its name, such as `2v1`. A large shift that was drawn by lot needs no entry.
@@ -72,7 +75,7 @@ pub struct Rules {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Relaxed {
-    /// As the exam's list has them. Capitals and spaces do not matter.
+    /// The categories, as the exam's list spells them. Case and spaces are ignored.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub categories: Vec<String>,
     /// Whether a disability is enough, in any category.
@@ -82,23 +85,23 @@ pub struct Relaxed {
     pub pass: Percent,
 }
 
-/// Hundredths of a per cent, written as `55%`.
+/// A percentage in hundredths of a per cent. It is written like `55%`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Percent(u16);
 
-/// What is needed where a percentage of the maximum is no whole number.
+/// How the pass mark is rounded when its percentage of the maximum is not a whole number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Rounding {
     /// 55 % of 150 is 82.5, so 82 fails.
     Exact,
-    /// That product is rounded down to whole marks, so 82 passes.
+    /// The pass mark is rounded down to whole marks: 55 % of 150 becomes 82, so 82 passes.
     MarksDown,
     /// The candidate's percentage is rounded to a whole number, a half up: 54.67 % is 55 %.
     PercentNearest,
 }
 
-/// One step between candidates with the same share of their maximum.
+/// One criterion for ranking candidates who have the same share of their maximum.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum TieBreak {
@@ -118,16 +121,16 @@ pub enum TieBreak {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Treatment {
-    /// The others are equated to it.
+    /// The other papers are equated to this paper.
     Base,
-    /// It is equated, however few sat it and however they were chosen.
+    /// The paper is equated, however few candidates sat it and however they were chosen.
     Equate,
-    /// Its marks count as they are, as if it were as hard as the base paper.
+    /// The paper's marks count unchanged, as if it were as hard as the base paper.
     AsScored,
 }
 
 impl Rules {
-    /// Reads and checks an officer's file.
+    /// Parses and validates an officer's TOML file.
     pub fn from_toml(bytes: &[u8]) -> Result<Self, Error> {
         let text = std::str::from_utf8(bytes).map_err(|_| Error("save the rules as UTF-8 text".into()))?;
         let text = text.trim_start_matches('\u{feff}');
@@ -144,12 +147,12 @@ impl Rules {
         rules.check().map(|()| rules)
     }
 
-    /// As [`Self::from_toml`] reads it.
+    /// Serialises the rules in the form that [`Self::from_toml`] parses.
     pub fn to_toml(&self) -> String {
         toml::to_string(self).expect("TOML can write texts, lists and tables")
     }
 
-    /// Says what is missing or contradictory, and how to write it.
+    /// Validates the rules. The error says what is missing or contradictory, and how to write it.
     pub fn check(&self) -> Result<(), Error> {
         let is_nobody = |one: &Relaxed| one.categories.is_empty() && !one.disability;
         let bases = self.papers.values().filter(|one| **one == Treatment::Base);
@@ -191,26 +194,26 @@ impl Rules {
         Err(Error(why))
     }
 
-    /// Whether they have a tie-break that version 0.5 and format 1 do not know.
+    /// Returns whether the rules have a tie-break that version 0.5 and format 1 do not support.
     pub fn needs_format_2(&self) -> bool {
         self.tie_breaks
             .iter()
             .any(|step| matches!(step, TieBreak::FewerWrong | TieBreak::Number))
     }
 
-    /// Whether they have a setting that version 0.6 and format 2 do not know.
+    /// Returns whether the rules have a setting that version 0.6 and format 2 do not support.
     pub fn needs_format_3(&self) -> bool {
         self.normalise_anew_after.is_some() || !self.keep_keys.is_empty()
     }
 
-    /// The paper that they name as the base.
+    /// Returns the paper that the rules name as the base, if any.
     pub fn base(&self) -> Option<&String> {
         self.papers
             .iter()
             .find_map(|(paper, how)| (*how == Treatment::Base).then_some(paper))
     }
 
-    /// The relaxed rule that gives somebody their pass mark, by its place in the list.
+    /// Returns the index of the lowest relaxed rule that applies to a candidate, or `None` if none applies.
     pub fn relaxation(&self, category: &str, has_disability: bool) -> Option<usize> {
         let category = fold(category);
         let applies = |(_, one): &(usize, &Relaxed)| {
@@ -225,17 +228,17 @@ impl Rules {
         lowest.map(|(place, _)| place)
     }
 
-    /// The pass mark under a [`Self::relaxation`].
+    /// Returns the pass percentage for a result of [`Self::relaxation`], or `None` if the rules have no pass mark.
     pub fn percent(&self, relaxation: Option<usize>) -> Option<Percent> {
         relaxation.map(|place| self.relaxed[place].pass).or(self.pass)
     }
 
-    /// The least total that passes out of this maximum.
+    /// Returns the lowest total that passes out of `max`, or `None` if the rules have no pass mark.
     pub fn needed(&self, relaxation: Option<usize>, max: Points) -> Option<Points> {
         Some(self.rounding?.needed(self.percent(relaxation)?, max))
     }
 
-    /// Whom a [`Self::relaxation`] is for, in words.
+    /// Describes in English the group of candidates that a result of [`Self::relaxation`] stands for.
     pub fn group(&self, relaxation: Option<usize>) -> String {
         let Some(one) = relaxation.map(|place| &self.relaxed[place]) else {
             return if self.relaxed.is_empty() {
@@ -255,7 +258,7 @@ impl Rules {
         all.join(", ")
     }
 
-    /// Every category that the rules name.
+    /// Returns every category that the rules name.
     pub fn mentioned(&self) -> impl Iterator<Item = &String> {
         self.categories
             .iter()
@@ -263,11 +266,10 @@ impl Rules {
     }
 }
 
-/// On one line, for the audit log and for the list of changes.
-/// Rules in English, with the titles of the papers' sittings.
+/// Displays rules as one line of English, with the titles of the papers' sittings, for the audit log and the list of
+/// changes.
 #[derive(Debug)]
 pub struct InWords<'a> {
-    /// The rules to describe.
     pub rules: &'a Rules,
     /// A title for each paper that has one.
     pub titles: &'a BTreeMap<String, String>,
@@ -284,7 +286,7 @@ impl fmt::Display for Rules {
 }
 
 impl InWords<'_> {
-    /// A longer list of papers has no titles, so that it stays readable.
+    /// The maximum number of papers that are listed with titles. A longer list has none, so that it stays readable.
     const TITLED_MAX: usize = 6;
 
     fn papers(&self, how: Treatment) -> Option<String> {
@@ -342,7 +344,8 @@ impl fmt::Display for InWords<'_> {
 }
 
 impl Rounding {
-    /// The least total that passes. Totals have four places, so rounding a threshold up to four places changes nobody's result.
+    /// Returns the lowest total that passes. Totals have four decimal places, so rounding a threshold up to four places
+    /// changes nobody's result.
     pub fn needed(self, pass: Percent, max: Points) -> Points {
         let part = |hundredths: i64| i128::from(hundredths) * i128::from(max.0);
         let up = |part: i128| Points((part + i128::from(ALL) - 1).div_euclid(ALL.into()) as i64);
@@ -363,7 +366,7 @@ impl fmt::Display for Rounding {
 }
 
 impl Treatment {
-    /// What a screen says after a paper's name.
+    /// Returns the phrase that a screen shows after a paper's name.
     pub fn in_words(self) -> &'static str {
         match self {
             Self::Base => "is the base",
@@ -380,7 +383,8 @@ impl fmt::Display for Treatment {
 }
 
 impl Percent {
-    /// Whether it is at most 1 %, as a fraction that was taken for a percentage is.
+    /// Returns whether this is at most 1 %, which suggests that somebody entered a fraction such as 0.6 as the
+    /// percentage.
     pub(crate) fn looks_like_a_fraction(self) -> bool {
         self.0 <= 100
     }

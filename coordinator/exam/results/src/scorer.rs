@@ -1,5 +1,6 @@
-//! Scores attempts from the table. What each option of each item brings is asked of `papers::scoring` once, so a sheet of choices is a sum
-//! of lookups. Every other answer goes to `papers::scoring` itself.
+//! Scores attempts from the table. `papers::scoring` is called once for each option of each item, and the marks are
+//! cached, so a sheet of choices is a sum of lookups. Every other kind of answer is passed to `papers::scoring`
+//! directly.
 
 use std::{borrow::Cow, collections::HashMap, rc::Rc, sync::Arc};
 
@@ -16,20 +17,22 @@ use crate::{
     table::{NO_CHOICE, answers_of},
 };
 
-/// One item as a lookup.
+/// The precomputed scores of one item, indexed by the chosen option.
 struct Worths {
-    /// What each choice brings, and at [`NO_CHOICE`] what none does.
+    /// The marks for each choice, in the units of [`fine`]. The index [`NO_CHOICE`] has the marks for an omitted
+    /// answer.
     marks: [i128; NO_CHOICE as usize + 1],
-    /// A bit for each choice that waits for a person.
+    /// A bit mask of the choices that a person must mark or decide.
     waiting: u64,
-    /// A bit for each choice whose verdict is wrong.
+    /// A bit mask of the choices whose verdict is wrong.
     wrong: u64,
 }
 
 /// Scores the attempts of one exam by its newest keys.
 pub struct Scorer<'a> {
     inputs: &'a Inputs,
-    /// By the addresses of the table's shared medium and electives. Equal values at two addresses only make a form twice.
+    /// A cache keyed by the sitting and the addresses of the table's interned medium and electives. Equal values at two
+    /// addresses are harmless: the form is just built twice.
     forms: HashMap<(SittingId, *const u8, *const Electives), Rc<Form<'a>>>,
     worths: HashMap<*const AnswerKey, Rc<[Worths]>>,
     sections: Vec<String>,
@@ -38,7 +41,7 @@ pub struct Scorer<'a> {
 /// The paper as it is for one medium and one choice of electives.
 pub(crate) struct Form<'a> {
     pub(crate) rules: KeyRules<'a>,
-    /// In the order of the key's items.
+    /// The lookup table of each item, in the order of the key's items.
     worths: Rc<[Worths]>,
     pub(crate) parts: Vec<Part>,
     /// The items for which some choices wait for a person, each with [`Worths::waiting`].
@@ -48,49 +51,49 @@ pub(crate) struct Form<'a> {
 
 /// A section, or the items that are in none.
 pub(crate) struct Part {
-    /// Its place in [`Scorer::sections`].
+    /// The section's index in [`Scorer::sections`], or `None` for the items that are in no section.
     section: Option<u16>,
-    /// In ascending order, each with its place in the key.
+    /// The items in ascending order, each with its index in the key.
     pub(crate) items: Vec<(ItemNo, u16)>,
-    /// What the items bring together, including the marks that are spread over them.
+    /// The items' total worth, including the marks of dropped items that are spread over them.
     max: Points,
-    /// What the items that are not dropped bring together.
+    /// The total worth of the items that are not dropped.
     unspread_max: Points,
     minimum: Option<Points>,
 }
 
-/// What one attempt brought.
+/// The score of one attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Score {
-    /// Whose paper it is on.
+    /// The attempt's sitting, which determines the paper.
     pub sitting: SittingId,
-    /// Out of the candidate's own maximum.
+    /// The total, out of the candidate's own maximum.
     pub marks: OutOf,
-    /// Those that they had, in the paper's order.
+    /// The scores of the sections that the candidate had, in the paper's order.
     pub sections: Vec<SectionScore>,
-    /// How many answers wait for a person. They bring nothing meanwhile.
+    /// The number of answers that wait for a person's mark or decision. Until then they earn no marks.
     pub undecided: u16,
 }
 
-/// What one section brought.
+/// The score of one section of an attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SectionScore {
-    /// Its place in [`Scorer::sections`].
+    /// The section's index in [`Scorer::sections`].
     pub section: u16,
-    /// Rounded once, like the whole.
+    /// The section's marks. Like the attempt's total, they are rounded only once, after summing.
     pub marks: OutOf,
-    /// The minimum that the total has missed.
+    /// The section's minimum, if the marks fall below it.
     pub missed: Option<Points>,
 }
 
 /// A section over which the marks of a dropped question are spread.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ScaledSection {
-    /// `None` stands for the questions that are in no section.
+    /// The section's name, or `None` for the questions that are in no section.
     pub name: Option<String>,
-    /// What its remaining questions bring together.
+    /// The total worth of the section's remaining questions.
     pub from: Points,
-    /// The maximum that they are scaled to.
+    /// The maximum to which the section is scaled up.
     pub to: Points,
 }
 
@@ -99,18 +102,18 @@ pub struct ScaledSection {
 pub struct ScoredItem<'a> {
     /// The question's number in the paper.
     pub item: ItemNo,
-    /// For the sheet's medium.
+    /// The item's scoring rule for the sheet's medium.
     pub rule: ItemRule<'a>,
-    /// One, unless none was given, or devices disagree and nobody has decided.
+    /// The candidate's answers. There is exactly one, unless none was given, or devices disagree and nobody has
+    /// decided.
     pub answers: Vec<Option<Response>>,
-    /// What people decided about it.
+    /// The manual ruling on the answer, which is empty if there is none.
     pub ruling: Ruling,
-    /// Its marks and its verdict.
     pub score: ItemScore,
 }
 
 impl<'a> Scorer<'a> {
-    /// The table whose entries it gets must outlive it.
+    /// Creates a scorer. The table whose entries it scores must outlive it.
     pub fn new(inputs: &'a Inputs) -> Self {
         let mut sections = Vec::new();
         for section in inputs.keys.iter().flat_map(|one| &one.set.common.sections) {
@@ -126,12 +129,12 @@ impl<'a> Scorer<'a> {
         }
     }
 
-    /// The names of the sections of all papers. Sections of one name in two papers are one.
+    /// Returns the section names of all papers. Sections with the same name in different papers share one entry.
     pub fn sections(&self) -> &[String] {
         &self.sections
     }
 
-    /// Fails if the inputs lack the sitting or its key.
+    /// Scores one attempt. Fails if the inputs lack the sitting or its key.
     pub fn score(&mut self, entry: &'a Entry, attempt: &'a Attempt) -> Result<Score, Error> {
         let form = self.form(entry, attempt)?;
         let marks = self.inputs.marks_of(entry.candidate, attempt.sitting);
@@ -185,7 +188,7 @@ impl<'a> Scorer<'a> {
         Ok(form.items().map(is_wrong).map(u32::from).sum())
     }
 
-    /// The candidate's sections that are scaled up because a question's marks are spread.
+    /// Returns the candidate's sections that are scaled up because a dropped question's marks are spread over them.
     pub fn scaled_sections(
         &mut self,
         entry: &'a Entry,
@@ -203,7 +206,8 @@ impl<'a> Scorer<'a> {
         Ok(scaled.map(describe).collect())
     }
 
-    /// Each question that the candidate had, by number. Their sum is [`Self::score`], unless a section is scaled up.
+    /// Scores each question that the candidate had, in the order of their numbers. The marks add up to [`Self::score`],
+    /// unless a section is scaled up.
     pub fn items(&mut self, entry: &'a Entry, attempt: &'a Attempt) -> Result<Vec<ScoredItem<'a>>, Error> {
         let form = self.form(entry, attempt)?;
         let marks = self.inputs.marks_of(entry.candidate, attempt.sitting);
@@ -267,14 +271,14 @@ impl Part {
         }
     }
 
-    /// Scales a sum in the steps of [`fine`] up to the maximum, and rounds a half away from zero. Scaling each question instead would
-    /// add up their rounding errors.
+    /// Scales `sum`, in the units of [`fine`], from `unspread_max` up to `max`, and rounds halves away from zero.
+    /// Scaling each question instead would add up their rounding errors.
     fn spread(&self, sum: i128) -> i128 {
         if self.max == self.unspread_max {
             return sum;
         }
         let (to, from) = (i128::from(self.max.0), i128::from(self.unspread_max.0));
-        // The remainder is scaled apart, so that the product cannot overflow.
+        // The remainder is scaled separately, so that the product cannot overflow.
         (sum / from)
             .saturating_mul(to)
             .saturating_add((sum % from * to + sum.signum() * (from / 2)) / from)
@@ -318,17 +322,17 @@ impl<'a> Form<'a> {
         }
     }
 
-    /// The item must be one of the key's.
+    /// Returns the scoring rule of item `no`. Panics if the key lacks that item.
     fn rule(&self, no: ItemNo) -> ItemRule<'a> {
         self.rules.cancellations.rule(no, &self.rules.key.items[&no])
     }
 
-    /// Section by section, each with its place in the key.
+    /// Returns the form's items section by section, each with its index in the key.
     pub(crate) fn items(&self) -> impl DoubleEndedIterator<Item = (ItemNo, u16)> {
         self.parts.iter().flat_map(|part| &part.items).copied()
     }
 
-    /// The items that a lookup cannot score, in ascending order. Most sheets have none.
+    /// Returns the items that a table lookup cannot score, in ascending order. Most sheets have none.
     pub(crate) fn special_items(&self, attempt: &Attempt, marks: &[Mark]) -> Vec<ItemNo> {
         let chosen = self
             .doubtful
@@ -341,7 +345,8 @@ impl<'a> Form<'a> {
         special
     }
 
-    /// The item must be one of the key's.
+    /// Scores item `no` without the lookup table, and returns its answers, its ruling and its score. Panics if the key
+    /// lacks that item.
     pub(crate) fn score_item<'s>(
         &self,
         no: ItemNo,

@@ -1,4 +1,5 @@
-//! A result in figures: how many have each status, who needs which marks, and what the board must look at before it declares it.
+//! The statistics of a result: the counts by status, the pass marks of each group, and what the board must check before
+//! it publishes.
 
 mod equating;
 mod sittings;
@@ -22,37 +23,41 @@ use crate::{
     rules::{Percent, TieBreak},
 };
 
-/// One exam's result, without any candidate's own.
+/// The summary of an exam's result. It contains no individual result.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
 pub struct Summary {
-    /// Of all registrations.
+    /// The counts by status over all registrations.
     pub counts: Counts,
-    /// By the name of the district in which they sat; an empty name stands for none.
+    /// The counts by the name of the district in which the candidates sat. The empty name is for candidates without a
+    /// district.
     pub districts: BTreeMap<String, Counts>,
-    /// By the exam centre at which they sat, or else were to sit, in the order of the districts' and centres' names.
+    /// The counts by the exam centre at which the candidates sat or were to sit, sorted by the names of district and
+    /// exam centre.
     #[serde(default)]
     pub venues: Vec<VenueCounts>,
-    /// By category, in the board's words.
+    /// The counts by category, in the board's words.
     pub categories: BTreeMap<String, Counts>,
-    /// By the code of the medium.
+    /// The counts by the language code of the medium.
     pub mediums: BTreeMap<String, Counts>,
-    /// One for each rule and each maximum that occurs under it. Empty without a pass mark.
+    /// One entry for each pass rule and each maximum that occurs under it. Empty if there is no pass mark.
     pub pass_marks: Vec<PassMark>,
     /// How the papers are compared.
     pub papers: Vec<PaperGroup>,
     /// One row for each sitting that anybody was allotted to or sat.
     #[serde(default)]
     pub sittings: Vec<SittingResult>,
-    /// The papers whose totals make the scale: the regular ones, or the base.
+    /// The papers whose totals form the scale: either the regular papers, or the base paper.
     #[serde(default)]
     pub scale: Vec<String>,
     /// The number of the earlier publication that has fixed the scale.
     #[serde(default)]
     pub scale_fixed_by: Option<u32>,
-    /// How many have a sitting that no draw gave them. Null with one paper, and for an exam from before version 0.7.0.
+    /// The number of candidates whose sitting was not allotted by a draw. Null if there is only one paper, and for an
+    /// exam from before version 0.7.0.
     #[serde(default)]
     pub placed_by_hand: Option<u32>,
-    /// The questions whose key differs from that of the same question in another paper, such as `2v1:7`, each with a sentence.
+    /// The questions whose key differs from that of the same question in another paper, such as `2v1:7`, each with an
+    /// English explanation.
     #[serde(default)]
     pub differing_keys: BTreeMap<String, String>,
     /// What equating does, for each paper that is equated.
@@ -61,14 +66,14 @@ pub struct Summary {
     /// How many declared results have an award.
     #[serde(default)]
     pub awarded: u32,
-    /// How many are qualified, and would not be without their awards.
+    /// The number of candidates who qualify only because of awarded marks.
     #[serde(default)]
     pub qualified_by_award: u32,
-    /// The names of the sections, as the list has its columns.
+    /// The names of the sections, in the order of the columns in the list of results.
     pub sections: Vec<String>,
     /// Why no result can be published, in English. Each says what to do.
     pub blockers: Vec<String>,
-    /// What may be a slip, in English.
+    /// Warnings about possible mistakes, in English.
     pub warnings: Vec<String>,
 }
 
@@ -77,31 +82,32 @@ pub struct Summary {
 pub struct VenueCounts {
     /// The district's name; empty for none.
     pub district: String,
-    /// The exam centre's name; empty for those without a seat.
+    /// The exam centre's name; empty for the candidates without a seat.
     pub venue: String,
-    /// A status that nobody has there is left out.
+    /// The number of candidates with each status. A status that nobody has there is left out.
     pub counts: Counts,
 }
 
-/// What one group needs out of one maximum.
+/// The pass mark of one group of candidates, for one maximum score.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PassMark {
     /// Whom the rule is for, in English.
     pub group: String,
-    /// The rule's share.
+    /// The percentage that the rule requires.
     pub pass: Percent,
-    /// It differs where questions were cancelled for a medium.
+    /// The candidates' maximum score. It can differ between candidates, for example where questions were cancelled for
+    /// one medium.
     pub max: Points,
     /// The least total that passes.
     pub needed: Points,
-    /// How many are ranked under this rule with this maximum. The withheld are among them.
+    /// The number of candidates who are ranked under this rule with this maximum, including the withheld.
     pub candidates: u32,
-    /// How many of them pass.
+    /// How many of `candidates` pass.
     pub reached: u32,
 }
 
 impl Summary {
-    /// `districts` has their names.
+    /// Summarises `results`. `districts` supplies the districts' names.
     pub fn new(
         table: &Table,
         results: &Results,
@@ -149,7 +155,7 @@ impl Summary {
         }
     }
 
-    /// A paper with the titles of its sittings.
+    /// Returns the name of `paper` for display, with the titles of its sittings.
     pub fn paper_name(&self, paper: &str) -> String {
         self.papers
             .iter()
@@ -157,7 +163,7 @@ impl Summary {
             .map_or_else(|| format!("paper {paper}"), PaperGroup::name)
     }
 
-    /// Says in English what the marks are normalised to, if any are.
+    /// Describes in English the scale to which marks are normalised. Returns `None` if no paper is equated.
     pub fn scale_in_words(&self) -> Option<String> {
         self.equating.first()?;
         let scale = match self.scale.as_slice() {
@@ -171,7 +177,7 @@ impl Summary {
         Some(format!("marks are normalised to {scale}{fixed}"))
     }
 
-    /// Says in English what awards have done, if anybody has one.
+    /// Describes the effect of awards in English. Returns `None` if nobody has an award.
     pub fn awards_in_words(&self) -> Option<String> {
         (self.awarded > 0).then(|| {
             format!(
@@ -229,7 +235,8 @@ fn counts_by<'a>(
     merged
 }
 
-/// Gives names that differ only in capitals and spaces the spelling that most have. The rules do not tell them apart either.
+/// Replaces names that differ only in case and spaces by their most common spelling. The rules do not tell such names
+/// apart either.
 fn usual_spellings<T>(mut all: Vec<(&str, T)>, size: impl Fn(&T) -> u32) -> impl Iterator<Item = (&str, T)> {
     all.sort_by_key(|(_, value)| std::cmp::Reverse(size(value)));
     let mut usual = BTreeMap::new();
@@ -263,7 +270,7 @@ fn pass_marks(results: &Results, rules: &Rules) -> Vec<PassMark> {
     rows.collect()
 }
 
-/// Why these results cannot be declared.
+/// Returns the reasons why these results cannot be published, in English.
 pub fn blockers(table: &Table, results: &Results, rules: &Rules) -> Vec<String> {
     let mut found = Vec::new();
     let undecided: Vec<_> = results
@@ -290,7 +297,8 @@ pub fn blockers(table: &Table, results: &Results, rules: &Rules) -> Vec<String> 
     found
 }
 
-/// Names the categories that only the candidates have, or only the rules. `sizes` has how many are in each.
+/// Warns of categories that only the candidates have or only the rules name, and of implausibly low pass marks. `sizes`
+/// has the number of candidates in each category.
 pub fn category_warnings(rules: &Rules, sizes: &BTreeMap<String, u32>) -> Vec<String> {
     let Some(pass) = rules.pass else { return Vec::new() };
     let mentioned: BTreeSet<_> = rules.mentioned().map(|name| fold(name)).collect();

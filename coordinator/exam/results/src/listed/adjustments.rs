@@ -1,4 +1,4 @@
-//! Annulments, awards and revocations in words.
+//! English descriptions of annulments, awards and revocations.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,8 @@ use protocol::ids::CandidateId;
 use super::{all_of, day, grouped};
 use crate::{Adjustments, Decisions, Effect, ListedAdjustment, Points, Results, Table};
 
-/// What an order does, without its candidates. For example: `revocation of order 2, the award of 1 to 5 marks`.
+/// Describes what an order does, without its candidates. For example:
+/// `revocation of order 2, the award of 1 to 5 marks`.
 pub fn title(all: &Adjustments, effect: &Effect) -> String {
     match effect {
         Effect::Annul { sitting, place, .. } if place.is_empty() => format!("annulment of sitting {sitting}"),
@@ -32,14 +33,14 @@ pub fn title(all: &Adjustments, effect: &Effect) -> String {
     }
 }
 
-/// What an annulment or an award does for one candidate. It says nothing about the marks of the others.
+/// Describes what an annulment or an award does for `candidate`, without revealing the marks of other candidates.
 pub fn title_for(all: &Adjustments, effect: &Effect, candidate: CandidateId) -> String {
     effect
         .marks_for(candidate)
         .map_or_else(|| title(all, effect), |own| format!("award of {}", marks(own)))
 }
 
-/// Names everybody who is qualified and would not be without their awards.
+/// Returns a line that names every candidate who qualifies only because of awarded marks, or `None` if there are none.
 pub fn qualified_by_awards(table: &Table, results: &Results) -> Option<String> {
     let rows = table.entries().iter().zip(&results.rows);
     let found = rows.filter(|(_, row)| row.qualifies_only_by_awards());
@@ -47,7 +48,7 @@ pub fn qualified_by_awards(table: &Table, results: &Results) -> Option<String> {
     (!found.is_empty()).then(|| format!("qualified only by awarded marks: {}", all_of(found.iter())))
 }
 
-/// The lines for the orders that `before` does not have. Every candidate is named.
+/// Describes the adjustments that `now` has and `before` lacks, and names every candidate.
 pub(super) fn since(now: &Decisions, before: &Decisions) -> Vec<String> {
     let (all, mut lines) = (&now.adjustments, Vec::new());
     for ListedAdjustment {
@@ -74,7 +75,8 @@ pub(super) fn since(now: &Decisions, before: &Decisions) -> Vec<String> {
     lines
 }
 
-/// One line for each amount, the rarest first, so that one large award cannot hide in a long list of small ones.
+/// Describes an award with one line for each amount, the rarest first, so that one large award cannot hide in a long
+/// list of small ones.
 fn by_amount(each: &BTreeMap<CandidateId, Points>) -> Vec<String> {
     grouped(each.iter().map(|(id, own)| (*id, marks(*own))))
         .map(|(whom, marks)| format!("award of {marks} to {whom}"))

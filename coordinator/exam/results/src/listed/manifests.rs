@@ -1,5 +1,6 @@
-//! What an edition's manifest says differently from the manifest before it. Each takes the exam's details as they are at its approval, and one
-//! person can change those. So the manifests are compared, whichever command made the change.
+//! Compares an edition's manifest with the previous manifest. Each manifest copies the exam's details at the time of
+//! its approval, and one person alone can change those details. Comparing the manifests finds every such change,
+//! whichever command made it.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +8,8 @@ use exams::edition::{ClosedSitting, Manifest};
 
 use super::sheets::quoted;
 
-/// One line for each detail of the exam, a closed sitting or a district that `after` changes or leaves out, and for each new district.
+/// Returns one line for each detail of the exam, a closed sitting or a district that `after` changes or leaves out, and
+/// for each new district.
 pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
     let now = details(after);
     let changed = details(before)
@@ -26,7 +28,8 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
         .collect()
 }
 
-/// What every edition repeats, by name. The other fields describe only their own edition.
+/// Returns the details that every edition's manifest repeats, keyed by their English description. The other fields
+/// describe only their own edition.
 fn details(manifest: &Manifest) -> BTreeMap<String, String> {
     let mut all = BTreeMap::from([
         ("the exam's title".to_owned(), manifest.title.clone()),

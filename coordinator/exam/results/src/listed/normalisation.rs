@@ -1,4 +1,5 @@
-//! The method of normalisation in words. A board that chooses one after the closing has seen the marks, so that is said apart.
+//! English descriptions of the normalisation method. A board that changes the method after the closing has seen the
+//! marks, so such a change gets a line of its own.
 
 use std::collections::BTreeSet;
 

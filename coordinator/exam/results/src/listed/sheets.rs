@@ -11,8 +11,9 @@ use protocol::{
     wording::first_few,
 };
 
-/// Whether a district's late logs do to a sheet only what they do to thousands: they add or continue an attempt that its own candidate sat
-/// there. A report may count such sheets, and must name every other.
+/// Returns whether a change is the routine effect of a district's late logs: they only add or continue attempts that
+/// the district's own candidate sat there. That can affect thousands of sheets, so a report may just count them. It
+/// must name every other changed sheet.
 pub fn is_routine(scope: &Scope, before: &Sheet, after: &Sheet) -> bool {
     let Scope::Logs(district) = scope else {
         return false;
@@ -32,7 +33,8 @@ pub fn is_routine(scope: &Scope, before: &Sheet, after: &Sheet) -> bool {
         && after.attempts.iter().all(was_sat_there)
 }
 
-/// What differs besides the attempts, if anything does. It leaves out which hall and seat, so that people who moved together get one text.
+/// Describes how two sheets differ apart from their attempts, or returns `None` if they do not. It omits the names of
+/// hall and seat, so that candidates who moved together get the same text.
 pub fn differences_beside_attempts(before: &Sheet, after: &Sheet) -> Option<String> {
     let [old, new] = [before, after].map(|one| Sheet {
         seat: [one.seat[0].clone(), String::new(), String::new()],
@@ -65,7 +67,7 @@ fn other_place(before: &SheetAttempt, after: &SheetAttempt) -> Option<String> {
     (old != new).then(|| format!("the place in sitting {} was {old} and is {new}", after.sitting))
 }
 
-/// What a sheet says besides the answers, each with its name.
+/// Returns a sheet's fields other than the answers, as pairs of description and value.
 fn facts(one: &Sheet) -> [(&'static str, String); 10] {
     let attempt = |one: &SheetAttempt| {
         let electives = one.electives.iter().map(ToString::to_string);
@@ -95,7 +97,7 @@ fn facts(one: &Sheet) -> [(&'static str, String); 10] {
     ]
 }
 
-/// Everything in which two unequal sheets differ.
+/// Describes everything in which two unequal sheets differ.
 pub(crate) fn differences(before: &Sheet, after: &Sheet) -> String {
     let changed = facts(before)
         .into_iter()
@@ -119,7 +121,7 @@ pub(crate) fn differences(before: &Sheet, after: &Sheet) -> String {
         all.collect()
     };
     let (old, new) = (answers(before), answers(after));
-    // Each answer of an attempt that is new was blank before, which tells nothing more.
+    // Skip attempts that are new: every answer in them was blank before, so listing them adds nothing.
     let places = old
         .keys()
         .chain(new.keys())

@@ -1,4 +1,4 @@
-//! What a publication declares about each registration.
+//! The leaves of a publication, one for each registration.
 
 use std::collections::BTreeMap;
 
@@ -19,42 +19,42 @@ pub struct Leaf {
     pub candidate: CandidateId,
     /// SHA-256 of their sheet's line. It also salts this leaf.
     pub sheet: Hash,
-    /// A provisional key has none.
+    /// The candidate's status. `None` in a provisional key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<Status>,
-    /// Only for the qualified, the not qualified and the scored.
+    /// The marks and rank. Present only for the statuses qualified, not qualified and scored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub result: Option<Declared>,
 }
 
-/// Somebody's marks and place.
+/// A candidate's declared marks and rank.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Declared {
-    /// Of the attempt that counts.
+    /// The sitting of the attempt that counts.
     pub sitting: SittingId,
-    /// Such as `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// Out of their own maximum.
+    /// The raw marks, out of the candidate's own maximum.
     pub marks: OutOf,
     /// The total of each section that they had, by the section's name.
     pub sections: BTreeMap<String, Points>,
-    /// On the base paper's scale, if theirs was equated.
+    /// The marks on the common scale, if the candidate's paper was equated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub equated: Option<OutOf>,
     /// What the board's awards add. Neither `marks` nor `equated` includes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub awarded: Option<Points>,
-    /// Absent without a pass mark.
+    /// The lowest total that passes. Absent if there is no pass mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed: Option<Points>,
-    /// The best has 1, and equals share a rank.
+    /// The rank, from 1 for the best. Tied candidates share a rank.
     pub rank: u32,
-    /// With seven places.
+    /// The percentile, with seven decimal places.
     pub percentile: String,
 }
 
-/// The counts that a manifest of this stage has.
+/// Returns the counts for a manifest. They are empty for a stage that declares no results.
 pub(crate) fn counts(stage: Stage, results: &Results) -> Counts {
     if stage.has_results() {
         results.counts()
@@ -63,7 +63,7 @@ pub(crate) fn counts(stage: Stage, results: &Results) -> Counts {
     }
 }
 
-/// What a publication of this stage declares, by number.
+/// Returns the leaves of a publication of this `stage`, in the order of candidate numbers.
 pub fn leaves(stage: Stage, table: &Table, results: &Results) -> impl Iterator<Item = Leaf> {
     let leaf = move |(entry, row): (&Entry, &Row)| Leaf {
         candidate: entry.candidate,
@@ -75,7 +75,7 @@ pub fn leaves(stage: Stage, table: &Table, results: &Results) -> impl Iterator<I
 }
 
 impl Declared {
-    /// What the pass mark and the rank go by: the equated marks or else the own ones, with the award.
+    /// Returns the marks that decide passing and rank: the equated marks or else the raw marks, plus any award.
     pub fn total(&self) -> OutOf {
         self.equated.unwrap_or(self.marks).plus(self.awarded)
     }

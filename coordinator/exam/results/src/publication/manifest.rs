@@ -1,4 +1,4 @@
-//! Leaf 0 of a publication: which one it is, and the hashes of all that it rests on.
+//! Leaf 0 of a publication, which identifies it and has the hashes of everything that it is based on.
 
 use std::collections::BTreeMap;
 
@@ -17,53 +17,51 @@ use crate::{
     outcome::Counts,
 };
 
-/// The newest version of the manifest and of all files under it. Format 2 adds the undelivered sites and their candidates' status, and
-/// may rest on editions in format 2. Format 3 adds the method of normalisation, and the scale that earlier results have fixed.
+/// The newest version of the manifest and of all files under it. Format 2 adds the undelivered sites and their
+/// candidates' status, and may be based on editions in format 2. Format 3 adds the method of normalisation, and the
+/// scale that earlier results have fixed.
 pub const FORMAT: u16 = 3;
 
-/// Leaf 0. Every candidate gets it, so it names none of them.
+/// Leaf 0 of a publication. Every candidate gets a copy, so it names no candidate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {
-    /// From 1 to [`FORMAT`].
+    /// The format version, from 1 to [`FORMAT`].
     pub format: u16,
     /// See [`SCORING`].
     pub scoring: u16,
     /// The exam's short name.
     pub exam: String,
-    /// The exam's title.
     pub title: String,
-    /// The board's name.
     pub board: String,
-    /// What the officers asked for.
+    /// The publication's number and stage, as the officers requested it.
     pub heading: Heading,
     /// The closing and each exception, the oldest first.
     pub editions: Vec<ListedEdition>,
     /// BLAKE3 of each sealed paper that has a key here.
     pub papers: BTreeMap<String, Hash>,
-    /// One for each line of `keys.jsonl`.
+    /// One entry for each line of `keys.jsonl`.
     pub keys: Vec<ListedKey>,
-    /// The oldest first. The last counts.
+    /// The versions of the rules, the oldest first. The last is in force.
     pub rules: Vec<RulesVersion>,
     /// SHA-256 of `decisions.json`.
     pub decisions: Hash,
     /// SHA-256 of `marks.jsonl`.
     pub marks: Hash,
-    /// How many leaves follow.
+    /// The number of candidates' leaves that follow this leaf.
     pub candidates: u32,
-    /// Empty for a provisional key.
+    /// The number of candidates with each status. Empty for a provisional key.
     pub counts: Counts,
     /// The board's public key, as a C2SP verifier key.
     pub key: String,
 }
 
-/// Which publication it is.
+/// The part of a manifest that identifies the publication, and links it to earlier publications and the audit log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Heading {
-    /// From 1 within its exam.
+    /// The publication's number within its exam, from 1.
     pub number: u32,
-    /// What it declares.
     pub stage: Stage,
     /// The board's words to the public. A correction has its reason here.
     pub note: String,
@@ -71,9 +69,9 @@ pub struct Heading {
     pub at: Instant,
     /// The roots of all earlier publications, the oldest first.
     pub previous: Vec<Hash>,
-    /// How many entries the audit log had then.
+    /// The number of entries in the audit log at the time `at`.
     pub audit_entries: u64,
-    /// The hash of the last of them.
+    /// The hash of the last of those audit entries.
     pub audit_hash: Hash,
 }
 
@@ -83,13 +81,13 @@ pub struct Heading {
 pub struct ListedEdition {
     /// `closing`, or the scope of an exception.
     pub kind: String,
-    /// How many sheets it has.
+    /// The number of sheets in the edition.
     pub sheets: u32,
-    /// The officers, or `ops`.
+    /// The officers who approved the edition, or `ops` for the operators' token.
     pub by: String,
-    /// When the second approved.
+    /// When the second officer approved.
     pub at: Instant,
-    /// As its observer's file has it.
+    /// The edition's signed root, as in its file for observers.
     pub root: Hash,
 }
 
@@ -97,20 +95,20 @@ pub struct ListedEdition {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ListedKey {
-    /// Such as `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// As the centre counts them, from 1.
+    /// The key's version number at the centre, from 1.
     pub version: u16,
-    /// When it was imported, or approved.
+    /// When the key was imported, or its correction was approved.
     pub at: Instant,
-    /// SHA-256 of its line.
+    /// The SHA-256 hash of the key's line in `keys.jsonl`.
     pub hash: Hash,
-    /// Empty for the version that the closing signed.
+    /// The changes from the paper's previous key. Empty for the version that the closing signed.
     pub changes: Vec<KeyChange>,
 }
 
 impl Manifest {
-    /// Refuses what a later version wrote.
+    /// Parses a manifest. Refuses a format or scoring version that this program does not know.
     pub fn parse(line: &[u8]) -> Result<Self, Error> {
         #[derive(Deserialize)]
         struct Versions {
@@ -136,7 +134,7 @@ impl Manifest {
         }
     }
 
-    /// Parses a manifest that the path shows as leaf 0 under the file's signed root.
+    /// Parses the manifest `line`, and checks that `path` proves it to be leaf 0 under the signed root of `file`.
     pub fn proved(file: &ProofFile, line: &[u8], path: &[Hash]) -> Result<(Self, Checkpoint), Error> {
         let manifest = Self::parse(line)?;
         let signed = file.signed_by(&manifest.key)?;
@@ -149,14 +147,14 @@ impl Manifest {
         Ok((manifest, signed))
     }
 
-    /// The name under which its root is signed.
+    /// Returns the checkpoint origin under which the publication's root is signed.
     pub fn origin(&self) -> String {
         format!("pariksha/{}/publications/{}", self.exam, self.heading.number)
     }
 }
 
 impl ListedEdition {
-    /// What a manifest says of this edition.
+    /// Builds the manifest's entry for the edition that `proof` proves.
     pub fn of(proof: &Proof) -> Self {
         let edition = &proof.manifest.edition;
         Self {
@@ -174,7 +172,7 @@ impl ListedEdition {
 }
 
 impl ListedKey {
-    /// What a manifest says of these versions.
+    /// Builds the manifest's entries for `versions`, each with its changes from the paper's previous key.
     pub fn all(versions: &[KeyVersion]) -> Vec<Self> {
         let listed = |(before, one): (Option<&KeyVersion>, &KeyVersion)| Self {
             paper: one.paper.clone(),

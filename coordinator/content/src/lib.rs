@@ -1,5 +1,5 @@
-//! Papers, questions, answer keys and rosters under one name, for programs outside this repository. There is no code here: each
-//! name is one of the crates [`import`], [`papers`] and `qti`, which the project itself uses directly.
+//! A facade over papers, questions, answer keys and rosters, for programs outside this repository. It only re-exports
+//! the crates [`import`], [`papers`] and `qti`, which the project itself uses directly.
 
 pub use ::import;
 pub use import::spreadsheet;
@@ -9,7 +9,7 @@ pub use papers::{
 };
 pub use qti::{archive, marks, number, xml};
 
-/// QTI 2.1, 2.2 and 3.0: items and tests read, checked and evaluated, and packages imported.
+/// Parses, checks and evaluates items and tests of QTI 2.1, 2.2 and 3.0, and imports packages.
 pub mod qti {
     pub use ::qti::*;
     pub use import::package::{PartlyImported, paper, paper_partly};

@@ -1,4 +1,5 @@
-//! Makes the portal's page of this folder, and of what it takes from the exam page: modules, styles and texts.
+//! Builds the portal's page from this folder, and from the modules, styles and texts that it borrows from the exam
+//! page.
 
 use std::{
     collections::BTreeMap,
@@ -13,9 +14,9 @@ use bundler::{
 use sha2::{Digest, Sha256};
 
 const PLAN: Plan = Plan {
-    // All that leads to a result.
+    // The first bundle has everything needed to show a result.
     start: "portal/js/app.js",
-    // What the portal shows questions with.
+    // The second bundle has the modules that display questions.
     parts: "portal/js/parts.js",
     later: Later::AfterPartsIfNeeded,
     standalone: &[],
@@ -34,7 +35,7 @@ const MOCK_PLAN: Plan = Plan {
 
 /// The path from this folder to the exam page.
 const EXAM_PAGE: &str = "../../../node/web/";
-/// What replaces a board's words on one PC.
+/// The file with the wording that replaces a board's terms for a class test on one PC.
 const CLASS_WORDS: &str = "class_words.json";
 /// The exam page's styles that the portal builds on.
 const STYLES: [&str; 3] = ["css/1_base.css", "css/2_exam.css", "css/6_direction.css"];
@@ -81,8 +82,8 @@ fn main() -> Result<(), Failed> {
     embed(&files, &constants)
 }
 
-/// The modules of both pages as they are served: the exam page's in `js/`, the portal's in `portal/js/`. There the exam page is one
-/// folder up, so imports from it are shortened to match.
+/// Returns the modules of both pages under their served paths: the exam page's in `js/`, and the portal's in
+/// `portal/js/`. The portal's imports from the exam page are rewritten to match that layout.
 fn sources(root: &Path, exam_page: &Path) -> Result<Files, Failed> {
     let mut sources = written(exam_page, "js")?;
     sources.retain(|name, _| !SCRIPTS.contains(&name.as_str()));
@@ -95,7 +96,8 @@ fn sources(root: &Path, exam_page: &Path) -> Result<Files, Failed> {
     Ok(sources)
 }
 
-/// Each language's file: the portal's own texts, and those of the exam page that its scripts name.
+/// Builds each language's locale file: the portal's own texts, plus the exam page's texts that the portal's scripts
+/// use.
 fn texts(root: &Path, exam_texts: &BTreeMap<String, Words>, scripts: &Files) -> Result<Files, Failed> {
     let mut own = languages(root)?;
     let mut files = Files::new();
@@ -123,7 +125,8 @@ fn texts(root: &Path, exam_texts: &BTreeMap<String, Words>, scripts: &Files) -> 
     Ok(files)
 }
 
-/// The mock test's files. It has all of the exam page's styles and texts, and those texts of the portal that its scripts name.
+/// Builds the mock test's files. They include all of the exam page's styles and texts, and the portal's texts that the
+/// mock test's script uses.
 fn mock_test(root: &Path, exam_page: &Path, sources: &Files) -> Result<Files, Failed> {
     let (mut files, _) = scripts(sources, &MOCK_PLAN)?;
     let (own, portal) = (languages(&root.join("mock"))?, languages(root)?);
@@ -145,7 +148,8 @@ fn mock_test(root: &Path, exam_page: &Path, sources: &Files) -> Result<Files, Fa
     Ok(files)
 }
 
-/// Allows the portal's own files, and the one style within `busy.html`, which must not need a second request.
+/// Builds the Content Security Policy. It allows the portal's own files, and the inline style of `busy.html`, which
+/// must not need a second request.
 fn policy(busy: &str) -> Result<String, Failed> {
     let (style, _) = busy
         .split_once("<style>")
@@ -158,7 +162,8 @@ fn policy(busy: &str) -> Result<String, Failed> {
     ))
 }
 
-/// The index with a class's words. Its addresses are relative, because a node serves it below a prefix.
+/// Returns the index page with the wording for a class test. Its URLs are relative, because a node serves it under a
+/// path prefix.
 fn for_a_class(index: &str, exam_page: &Path) -> Result<String, Failed> {
     let words = fs::read_to_string(exam_page.join(CLASS_WORDS))?;
     let words = words.replace('&', "&amp;").replace('\'', "&#39;");

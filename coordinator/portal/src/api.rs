@@ -1,6 +1,7 @@
-//! What the portal's page asks and gets, as JSON. Times are milliseconds since 1970, and marks are decimal text.
+//! The JSON API between the portal and its page. Times are milliseconds since the Unix epoch, and marks are decimal
+//! text.
 //!
-//! | route | gives |
+//! | route | returns |
 //! |---|---|
 //! | `GET /api/v1/board` | [`BoardView`] |
 //! | `GET /api/v1/exams/{exam}/{number}` | [`PublicationView`] |
@@ -8,20 +9,22 @@
 //! | `GET /api/v1/exams/{exam}/{number}/papers/{paper}` | a [`protocol::paper::Paper`] |
 //! | `GET /api/v1/exams/{exam}/{number}/keys/{paper}?medium=mr` | a list of [`KeyView`], in the paper's order |
 //! | `POST /api/v1/certificates/check` with [`CertificateQuery`] | [`CertificateCheck`] |
-//! | `GET /api/v1/me` | a list of [`MyExam`], the newest first. This is the sign-in |
+//! | `GET /api/v1/me` | a list of [`MyExam`], newest first. This is the sign-in |
 //! | `GET /api/v1/me/{exam}/sheet` | [`MySheet`] |
 //! | `GET /api/v1/me/{exam}/proof` | the candidate's proof file, of the newest result or else of the provisional key |
-//! | `GET /api/v1/me/{exam}/certificate` | [`MyCertificate`], while it stands |
-//! | `GET /api/v1/me/{exam}/statement` | [`MyStatement`], once they have a result |
-//! | `PUT /api/v1/me/{exam}/objections/{number}/{item}` with [`NewObjection`] | [`MyObjection`], once it is on the disk. Item 0 is the result |
-//! | `DELETE /api/v1/me/{exam}/objections/{number}/{item}` | nothing; withdraws it |
+//! | `GET /api/v1/me/{exam}/certificate` | [`MyCertificate`], while it is valid |
+//! | `GET /api/v1/me/{exam}/statement` | [`MyStatement`], once the candidate has a result |
+//! | `PUT /api/v1/me/{exam}/objections/{number}/{item}` with [`NewObjection`] | [`MyObjection`], once it is on disk. Item 0 is the result |
+//! | `DELETE /api/v1/me/{exam}/objections/{number}/{item}` | nothing; withdraws the objection |
 //! | `PUT /api/v1/me/{exam}/evidence/{blake3}?offset=N` with a chunk of a promised file | [`UploadProgress`] |
 //!
-//! There are no sessions. Each request under `/me` has `Authorization: Candidate NUMBER CODE`, with the code in capitals and without dashes.
+//! There are no sessions. Each request under `/me` has `Authorization: Candidate NUMBER CODE`, with the code in
+//! capitals and without dashes.
 //!
-//! After many failures from one address or for one number, a request is refused with [`Refusal::Work`] until it brings a stamp in the
-//! header `Pariksha-Stamp`. A stamp is a decimal number for which the BLAKE3 of `{challenge} {stamp}` begins with `bits` zero bits. The
-//! challenge depends on the number and the code, so each guess costs that work, and the right code still gets in.
+//! After many failures from one address or for one number, a request is refused with [`Refusal::Work`] until it carries
+//! a proof of work, called a stamp, in the header `Pariksha-Stamp`. A stamp is a decimal number for which the BLAKE3 of
+//! `{challenge} {stamp}` begins with `bits` zero bits. The challenge depends on the number and the code, so each guess
+//! costs that work, while the right code still signs in.
 
 mod changes;
 
@@ -55,7 +58,7 @@ pub use self::particulars::{
     EarlierCertificate, ElectiveSubject, MyStatement, Particulars, SectionName, SignedList,
 };
 
-/// What anybody sees first.
+/// The public data for the portal's start page.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct BoardView {
     /// The board's name. Empty until the centre has sent anything.
@@ -65,63 +68,63 @@ pub struct BoardView {
     pub contact: exams::board::Contact,
     /// The board's public key, as a C2SP verifier key.
     pub key: String,
-    /// The newest first.
+    /// The board's notices, newest first.
     pub notices: Vec<Notice>,
-    /// Those with a publication that is live or scheduled, the newest first.
+    /// The exams that have a live or scheduled publication, newest first.
     pub exams: Vec<ExamView>,
 }
 
 /// An exam in the public list.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ExamView {
-    /// Its short name.
+    /// The exam's short name.
     pub exam: String,
-    /// As the board wrote it.
+    /// The exam's title.
     pub title: String,
-    /// Those that are live, the newest first.
+    /// The live publications, newest first.
     pub publications: Vec<Heading>,
-    /// When the next one goes live, if one is scheduled and here.
+    /// When the next publication goes live, if one is scheduled and its file has arrived at this portal.
     pub next_at: Option<Instant>,
 }
 
-/// A publication that is live.
+/// The summary of a live publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Heading {
-    /// From 1 within its exam.
+    /// The publication's number within its exam, counted from 1.
     pub number: u32,
-    /// What it declares.
+    /// The kind of publication, such as a provisional key or the final result.
     pub stage: Stage,
-    /// The board's words to the public.
+    /// The board's public note on the publication.
     pub note: String,
-    /// When it went live.
+    /// When the publication went live.
     pub live_at: Instant,
-    /// The closing time for objections, which may be past. A later publication that is live has ended them.
+    /// The closing time for objections, which may be in the past. Objections also end when a later publication goes
+    /// live.
     pub objections_until: Option<Instant>,
 }
 
-/// All that is public of a publication.
+/// The public data of a publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct PublicationView {
-    /// The result by sitting, without the small ones. Empty for an exam with one sitting.
+    /// The results by sitting, without small sittings. Empty for an exam with one sitting.
     #[serde(default)]
     pub shifts: Vec<results::summary::SittingResult>,
     /// The exam's title.
     pub title: String,
-    /// Which publication it is.
     pub heading: Heading,
-    /// What the board signed.
+    /// The root of the publication's Merkle tree, which the board signed.
     pub root: Hash,
-    /// How many registrations it has.
+    /// The number of registrations in the publication.
     pub candidates: u32,
-    /// Empty for a provisional key, like the next two.
+    /// The number of candidates with each status. Empty for a provisional key, as are `districts` and `pass_marks`.
     pub counts: Counts,
-    /// By the district's name.
+    /// The counts of each district, keyed by its name.
     pub districts: BTreeMap<String, Counts>,
-    /// What each group needs.
+    /// The pass mark of each group of candidates.
     pub pass_marks: Vec<PassMark>,
-    /// How many of the qualified would not be so without their awards. Null if no declared result has an award.
+    /// The number of candidates who qualify only because of awarded marks. Null if no declared result has an award.
     pub qualified_by_award: Option<u32>,
-    /// The papers that it has a key of, such as `1v1`.
+    /// The papers for which the publication has an answer key, such as `1v1`.
     pub papers: Vec<String>,
 }
 
@@ -130,58 +133,65 @@ pub struct PublicationView {
 pub struct KeyView {
     /// The question's number in the paper.
     pub item: ItemNo,
-    /// Whether it counts, is dropped, or is a bonus.
+    /// Whether the question counts, is dropped, or is a bonus.
     pub status: ItemStatus,
     /// Present if a dropped question's marks are spread over its section, or a bonus is only for those who answered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cancellation: Option<papers::Cancellation>,
-    /// What a right answer brings.
+    /// The marks for a correct answer.
     pub worth: Points,
-    /// Any one of these is right. Empty if people mark it, or if only its own rules can tell.
+    /// The accepted answers. Empty if the question is marked by hand, or if its QTI rules declare no correct response.
     pub right: Vec<RightAnswer>,
-    /// Whether people mark it.
     pub is_marked_by_hand: bool,
 }
 
 /// One of a candidate's exams.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyExam {
-    /// Its short name.
+    /// The exam's short name.
     pub exam: String,
-    /// As the board wrote it.
+    /// The exam's title.
     pub title: String,
-    /// As this exam's sheet has them.
+    /// The candidate's details, as recorded in this exam.
     pub person: Person,
-    /// The newest publication that is live and has them.
+    /// The newest live publication that includes the candidate.
     pub publication: Heading,
-    /// Of the newest live publication with results. That is an earlier one if a resit's provisional key has followed it.
+    /// The candidate's result in the newest live publication that has results. That is an earlier publication if a
+    /// resit's provisional key has followed it.
     pub result: Option<MyResult>,
     /// Whether there is a [`MySheet`].
     pub has_sheet: bool,
-    /// Why they have no sheet in a provisional key although they sat: the reason for which their sitting was cancelled.
+    /// The reason why the candidate's sitting was cancelled, if that is why they have no sheet in a provisional key.
+    /// Otherwise empty.
     pub cancellation: String,
-    /// In a provisional key, the withholding or disqualification that stands. Their sheet then has no totals.
+    /// In a provisional key, the withholding or disqualification that is in force. The candidate's sheet then has no
+    /// totals.
     pub hold: Option<OwnHold>,
-    /// The annulments and awards that name them in the newest publication, the oldest first.
+    /// The annulments and awards that name the candidate in the newest publication, oldest first.
     #[serde(default)]
     pub orders: Vec<OwnOrder>,
-    /// Whether the newest publication takes objections now, and where. A provisional key takes them to questions, any other to the result.
+    /// Whether the newest publication accepts objections now, and where. Objections to a provisional key concern
+    /// questions; all others concern the result.
     pub objecting: Objecting,
-    /// Those of all rounds that are not withdrawn, the newest round first. Only the portal that takes objections has them.
+    /// The candidate's objections in all rounds, except withdrawn ones, newest round first. Only the portal that
+    /// accepts objections has them.
     pub objections: Vec<MyObjection>,
-    /// The portal that takes objections, if that is another one and any round of this exam has had a closing time.
+    /// The address of the portal that accepts objections, if that is another portal and any round of this exam has had
+    /// a closing time.
     pub objections_url: Option<String>,
-    /// Whether the board takes the ground `not-my-answer`, and in a provisional key an objection to item 0 from those without a sheet.
+    /// Whether the board accepts the ground `not-my-answer` and, in a provisional key, an objection to item 0 from
+    /// candidates without a sheet.
     #[serde(default)]
     pub takes_sheet_objections: bool,
-    /// A round that a newer publication has ended early. It is told while that publication is the newest, or the announced time is to come.
+    /// A round of objections that a newer publication ended early. It is reported while that publication is the newest,
+    /// or the announced closing time is still in the future.
     pub ended_early: Option<EndedRound>,
 }
 
 /// A round of objections that ended before the time that the board had announced.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EndedRound {
-    /// The stage of the publication that took the objections.
+    /// The stage of the publication that the round belonged to.
     pub stage: Stage,
     /// The closing time that candidates were told.
     pub announced: Instant,
@@ -189,100 +199,102 @@ pub struct EndedRound {
     pub ended_at: Instant,
 }
 
-/// Who a sheet belongs to.
+/// The personal details of an answer sheet's owner.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     /// The number on the admit card.
     pub number: CandidateId,
-    /// As the exam's list had it.
+    /// The name from the exam's registration list.
     pub name: String,
-    /// Empty if the list had none.
+    /// The mother's name. Empty if the registration list had none.
     pub mothers_name: String,
     /// The application number. It is empty for a candidate who has none.
     pub application: String,
-    /// The roll number, or else the application's number.
+    /// The roll number, or else the application number.
     pub roll: String,
-    /// In the board's own words.
+    /// The candidate's category, as the board names it.
     pub category: String,
-    /// Whether they have a disability.
     pub has_disability: bool,
-    /// The code of a language; empty if they chose none.
+    /// The code of the candidate's exam language. Empty if they chose none.
     pub medium: String,
 }
 
-/// What a publication declares about them.
+/// A candidate's result in one publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyResult {
-    /// The publication that declares it.
+    /// The publication that declares the result.
     pub publication: Heading,
-    /// Never `pending`.
+    /// The candidate's status, which is never `pending`.
     pub status: Status,
-    /// The board's words on why it is withheld, or why they are disqualified or their sitting was cancelled.
+    /// The board's reason why the result is withheld, the candidate is disqualified, or their sitting was cancelled.
     pub reason: String,
-    /// Whether their exam centre has not delivered everything, and their last answers may be missing. Left out if not.
+    /// Whether the candidate's venue has not delivered everything, so that their last answers may be missing. Omitted
+    /// if false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_incomplete: bool,
-    /// Only for the qualified, the not qualified and the scored.
+    /// The marks. Null unless the status is qualified, not qualified or scored.
     pub marks: Option<MyMarks>,
-    /// Their total in the live publication before this one, if it had one for them. For a provisional key, what it would have given.
-    /// It is null whenever `marks` is.
+    /// The candidate's total in the previous live publication, if it had one; for a provisional key, the total that the
+    /// key implied. Null whenever `marks` is.
     pub before: Option<Before>,
-    /// What this result and earlier ones have changed for them, the newest first.
+    /// What this result and earlier ones changed for the candidate, newest first.
     #[serde(default)]
     pub revisions: Vec<Revision>,
-    /// Null unless a final result has ever declared them qualified.
+    /// The status of the candidate's certificate. Null unless a final result has ever declared them qualified.
     pub certificate: Option<CertificateStatus>,
-    /// Whether their certificate stands, and an earlier print of it says something else. Left out if not.
+    /// Whether the certificate is valid, but a copy printed earlier shows different details. Omitted if false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_reprint: bool,
-    /// Whether the key, the answers or the marking of their attempt differ from its first publication. Left out if not.
+    /// Whether the key, the answers or the marking of the attempt have changed since it was first published. Omitted if
+    /// false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_rescored: bool,
 }
 
-/// Declared marks.
+/// The marks in a candidate's result.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyMarks {
-    /// Out of their own maximum.
+    /// The marks by the answer key, out of the candidate's own maximum.
     pub raw: OutOf,
-    /// On the base paper's scale, if theirs was equated.
+    /// The marks on the base paper's scale, if the candidate's paper was equated.
     pub equated: Option<OutOf>,
-    /// What the board's awards add. Neither `raw` nor `equated` includes it.
+    /// The marks added by the board's awards. Neither `raw` nor `equated` includes them.
     pub awarded: Option<Points>,
-    /// What the pass mark and the rank go by: the equated or else the raw marks, with the awards.
+    /// The marks that decide passing and rank: the equated or else the raw marks, plus awards.
     #[serde(default)]
     pub counted: OutOf,
-    /// Null without a pass mark.
+    /// The total needed to pass. Null without a pass mark.
     pub needed: Option<Points>,
-    /// Those that they had, in the paper's order.
+    /// The sections that the candidate had, in the paper's order.
     pub sections: Vec<MySection>,
-    /// The best has 1.
+    /// The rank, where 1 is the best.
     pub rank: u32,
-    /// How many have a rank. Null for a file of 0.5.0 in which results are withheld.
+    /// The number of ranked candidates. Null for a file of 0.5.0 in which results are withheld.
     pub ranked: Option<u32>,
-    /// With seven places.
+    /// The percentile, with seven decimal places.
     pub percentile: String,
 }
 
-/// What one section brought.
+/// The candidate's marks in one section.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MySection {
-    /// As the paper's items name it.
+    /// The section's name, as the paper's items refer to it.
     pub name: String,
-    /// Its translations into the page's languages. Empty in a sheet, where the page has the paper.
+    /// The section's title in each of the page's languages. Empty in a [`MySheet`], where the page takes them from the
+    /// paper.
     pub titles: BTreeMap<String, String>,
-    /// Out of their own maximum.
+    /// The marks, out of the candidate's own maximum for the section.
     pub marks: OutOf,
-    /// The section's minimum, if they are below it.
+    /// The section's minimum, if the candidate is below it.
     pub missed: Option<Points>,
 }
 
-/// An earlier total.
+/// The candidate's total in an earlier publication.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub struct Before {
-    /// Of that publication.
+    /// The stage of that publication.
     pub stage: Stage,
-    /// Not equated.
+    /// The total before equating.
     pub marks: OutOf,
 }
 
@@ -290,233 +302,239 @@ pub struct Before {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Objecting {
-    /// At this portal.
+    /// Objections are accepted at this portal.
     Open,
-    /// At [`MyExam::objections_url`].
+    /// Objections are accepted at [`MyExam::objections_url`].
     Elsewhere,
-    /// The closing time is past, or there is none.
+    /// The closing time has passed, or the publication accepts no objections.
     Closed,
 }
 
 /// A candidate's answers beside the key of the newest live publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MySheet {
-    /// That publication's number, for the address of the paper.
+    /// The number of that publication, which the page needs for the paper's URL.
     pub publication: u32,
-    /// Such as `1v1`.
+    /// The paper, such as `1v1`.
     pub paper: String,
-    /// What the node gave the exam page at the start, so the page's `placesOf` gives the hall's order and numbering.
+    /// The order that the node sent the exam page at the start. From it, the page's `placesOf` reproduces the order and
+    /// numbering that the candidate saw.
     pub order: Vec<Place>,
-    /// Each question that they had, by its number in the paper.
+    /// The questions that the candidate had, ordered by their number in the paper.
     pub questions: Vec<MyQuestion>,
-    /// What this key gives. Answers that wait for a person bring nothing. Null under a [`MyExam::hold`].
+    /// The total by this key. Answers that await a person's marking count as zero. Null while there is a
+    /// [`MyExam::hold`].
     pub marks: Option<OutOf>,
-    /// The same by section.
+    /// The marks by section.
     pub sections: Vec<MySection>,
 }
 
 /// One question of a sheet.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyQuestion {
-    /// For their medium.
+    /// The question's key for the candidate's medium.
     pub key: KeyView,
-    /// None if they gave none, and several if devices disagree and nobody has decided. Null is a cleared one.
+    /// The candidate's answers: empty if they gave none, and several if devices disagree and nobody has decided. Null
+    /// is a cleared answer.
     pub answers: Vec<Option<Response>>,
     /// How the answer was judged.
     pub verdict: Verdict,
-    /// Negative for a penalty.
+    /// The marks earned; negative for a penalty.
     pub marks: Points,
-    /// If its key or its marks differ from those in the first live publication that had this attempt.
+    /// The earlier key and marks, if either differs from the first live publication that had this attempt.
     pub change: Option<QuestionChange>,
 }
 
-/// What a question had before.
+/// A question's key and marks in an earlier publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct QuestionChange {
-    /// The key then.
     pub key: KeyView,
-    /// What their answer brought then.
+    /// The marks that the candidate's answer earned then.
     pub marks: Points,
 }
 
-/// An objection as the candidate sends it. Sending the same again changes nothing.
+/// An objection as the candidate sends it. Sending the same objection again is idempotent.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NewObjection {
-    /// What is wrong.
+    /// The ground of the objection.
     pub ground: Ground,
-    /// The answer that they hold to be right, in a form that the question takes.
+    /// The answer that the candidate believes is right, in a form that the question accepts.
     #[serde(default)]
     pub proposed: Option<Response>,
-    /// Not empty, and at most [`exams::portal::TEXT_CHARS_MAX`].
+    /// The explanation. It must not be empty, and has at most [`exams::portal::TEXT_CHARS_MAX`] characters.
     pub text: String,
-    /// What becomes of the attached file.
+    /// Whether to attach, keep or remove an evidence file.
     pub evidence: NewEvidence,
-    /// [`MyObjection::at`] of the version that they changed; null for a new one. It keeps a delayed request from undoing a later change.
+    /// The [`MyObjection::at`] of the version that this replaces; null for a new objection. It stops a delayed request
+    /// from undoing a later change.
     #[serde(default)]
     pub replaces: Option<Instant>,
 }
 
-/// `"none"`, `"keep"`, `{"file":"…"}` or `{"promised":{…}}`.
+/// The evidence of a [`NewObjection`]. In JSON it is `"none"`, `"keep"`, `{"file":"…"}` or `{"promised":{…}}`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum NewEvidence {
-    /// It has none, or none any more.
+    /// The objection has no evidence; an existing file is detached.
     None,
-    /// It keeps what it has.
+    /// The objection keeps its existing evidence.
     Keep,
-    /// A PDF, JPEG or PNG in base64, of at most [`exams::portal::EVIDENCE_BYTES_MAX`].
+    /// A PDF, JPEG or PNG file in base64, of at most [`exams::portal::EVIDENCE_BYTES_MAX`] bytes.
     File(String),
-    /// Such a file follows in chunks, so that the objection does not wait for it.
+    /// The file will be uploaded afterwards in chunks, so that storing the objection does not wait for it.
     Promised(PromisedFile),
 }
 
-/// The length of every chunk of a promised file but the last. At 32 kbit/s one takes four seconds.
+/// The length of every chunk of a promised file except the last. At 32 kbit/s, a chunk takes four seconds.
 pub const EVIDENCE_CHUNK_BYTES: usize = 16 * 1024;
 
-/// How far a promised file has come. An empty chunk, or one at another offset, changes nothing and gets this too.
+/// The progress of a promised file's upload. An empty chunk, or a chunk at the wrong offset, changes nothing and also
+/// gets this reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UploadProgress {
-    /// The offset of the next chunk. It is the file's length only once the whole file is checked and on the disk.
+    /// The offset of the next chunk. It equals the file's length only once the whole file is verified and on disk.
     pub received: usize,
 }
 
 /// A stored objection.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MyObjection {
-    /// The number on their slip.
+    /// The reference number on the candidate's acknowledgement slip.
     pub slip: String,
-    /// The number of the publication that it objects to.
+    /// The number of the publication that is objected to.
     pub publication: u32,
-    /// The paper that `item` counts in; null for the result. After a resit it is not the paper of their sheet.
+    /// The paper that `item` belongs to; null for an objection to the result. After a resit, it differs from the paper
+    /// of the candidate's current sheet.
     pub paper: Option<String>,
     /// The question's number in the paper, or 0 for the result.
     pub item: ItemNo,
-    /// What is wrong.
+    /// The ground of the objection.
     pub ground: Ground,
-    /// The answer that they hold to be right.
+    /// The answer that the candidate believes is right.
     pub proposed: Option<Response>,
-    /// In their own words.
+    /// The candidate's explanation.
     pub text: String,
-    /// What they attached.
+    /// The attached file.
     pub evidence: Option<Evidence>,
-    /// The file that they promised, until it has arrived.
+    /// The promised file, until it has arrived.
     pub awaited: Option<PromisedFile>,
-    /// When it was last changed.
+    /// When the objection was last changed.
     pub at: Instant,
-    /// Shown once a later publication is live. An answer about a final result is shown as soon as it is here.
+    /// The board's answer. It is shown once a later publication is live or, for an objection to a final result, as soon
+    /// as it reaches the portal.
     pub answer: Option<ResultAnswer>,
 }
 
-/// Whether a certificate holds, by the newest live final result or correction.
+/// Whether a certificate is valid, according to the newest live final result or correction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CertificateStatus {
-    /// Its holder is declared qualified.
+    /// The certificate is valid: its holder is declared qualified.
     Stands,
-    /// Its holder's result is withheld.
+    /// The holder's result is withheld.
     Suspended,
-    /// Its holder has any other status.
+    /// The holder has any status other than qualified or withheld.
     Cancelled,
 }
 
-/// All that a certificate prints.
+/// Everything that is printed on a certificate.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyCertificate {
-    /// Such as `TET-1/0123456789`.
+    /// The certificate number, such as `TET-1/0123456789`.
     pub number: String,
-    /// Such as `ABCD-EFGH-JKLM-NPQR`.
+    /// The check code, such as `ABCD-EFGH-JKLM-NPQR`.
     pub check_code: String,
     /// This portal's address, without a path.
     pub portal_url: String,
-    /// Rows of `1` for dark and `0` for light, without a margin. It holds `{portal_url}/#check/{number}/{check_code}`.
+    /// The QR code of `{portal_url}/#check/{number}/{check_code}`, as rows of `1` for dark and `0` for light, without a
+    /// margin.
     pub qr: Vec<String>,
-    /// What a school's check shows too.
+    /// The data that a school also sees when it verifies the certificate.
     pub check: CertificateCheck,
-    /// Its holder.
+    /// The certificate's holder.
     pub person: Person,
 }
 
-/// What a school types.
+/// A request to verify a certificate, as typed by a school.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CertificateQuery {
-    /// In any case, and with spaces.
+    /// The certificate number. Case and spaces are ignored.
     pub number: String,
-    /// In any case, with or without dashes.
+    /// The check code. Case and dashes are ignored.
     pub check_code: String,
 }
 
-/// A certificate whose holder's leaf, sheet and name were checked against the signed root.
+/// The result of verifying a certificate, whose holder's leaf, sheet and name were checked against the signed root.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct CertificateCheck {
-    /// Whether it holds today.
+    /// Whether the certificate is valid now.
     pub status: CertificateStatus,
     /// The holder's name, as the newest publication has it.
     pub name: String,
-    /// Other names under which earlier final results gave the certificate, the oldest first.
+    /// Other names under which earlier final results issued the certificate, oldest first.
     pub former_names: Vec<String>,
-    /// Empty if the list had none.
+    /// The mother's name. Empty if the registration list had none.
     pub mothers_name: String,
     /// The board's name.
     pub board: String,
     /// The exam's title.
     pub title: String,
-    /// The marks that count, while it stands.
+    /// The marks that count. Null unless the certificate is valid.
     pub marks: Option<OutOf>,
-    /// The publication that it was checked against.
+    /// The publication that the certificate was checked against.
     pub publication: Heading,
     /// That publication's signed root.
     pub root: Hash,
-    /// What the paper must say, while it stands.
+    /// The details that a printed certificate must show. Null unless the certificate is valid.
     pub particulars: Option<Particulars>,
     /// The certificate's date: when the first final or revised result that qualified its holder went live.
     pub declared_at: Option<Instant>,
-    /// When it was suspended or cancelled. While it stands, when its particulars last changed, if they ever did.
+    /// When the certificate was suspended or cancelled. For a valid certificate, when its particulars last changed, if
+    /// they ever did.
     pub changed_at: Option<Instant>,
-    /// What outdated papers say, the newest first.
+    /// The details on outdated printed versions, newest first.
     pub earlier: Vec<EarlierCertificate>,
-    /// The publications that have this certificate, the newest first.
+    /// The publications that contain this certificate, newest first.
     pub lists: Vec<SignedList>,
-    /// The portal's time.
+    /// The portal's time at the check.
     pub checked_at: Instant,
 }
 
-/// The body of every reply with a status of 400 or more under `/api`. The page has its own words for each.
+/// The body of every reply with a status of 400 or more under `/api`. The page has its own message for each.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "error", rename_all = "kebab-case")]
 pub enum Refusal {
-    /// 401: no live record opens with this number and code. It does not say which of them is wrong.
+    /// 401: the number and code open no live record. The reply does not say which of them is wrong.
     SignIn,
-    /// 404: no such publication, sheet or certificate. A wrong check code gets the same.
+    /// 404: no such publication, sheet or certificate. A wrong check code also gets this.
     NotFound,
-    /// 429: send the request again with a stamp.
+    /// 429: the request must be sent again with a proof-of-work stamp.
     Work {
-        /// What the stamp is for. It stays the same for at least an hour, so the page can keep its stamp.
+        /// The text that the stamp must be computed for. It stays the same for at least an hour, so the page can reuse
+        /// its stamp.
         challenge: String,
         /// How many zero bits the hash must begin with.
         bits: u8,
     },
-    /// 409: this publication takes no objections now, or not at this portal.
+    /// 409: this publication accepts no objections now, or not at this portal.
     Closed,
     /// 409: the objection was changed on another device.
     Changed,
     /// 422: the request is malformed, or the objection does not fit its question.
     Invalid {
-        /// In English, for programs.
+        /// The reason in English, for API clients.
         message: String,
     },
-    /// 422: the file is no PDF, JPEG or PNG.
+    /// 422: the file is not a PDF, JPEG or PNG.
     EvidenceKind,
     /// 413: the file or the request is too large.
     TooLarge,
-    /// 409: they have attached as many files, or written as much, as one candidate may.
+    /// 409: the candidate has reached the limit on attached files or on the total size of their objections.
     TooMany,
     /// 503 with `Retry-After`: the portal is overloaded. Nothing was stored.
-    Busy {
-        /// When to try again.
-        retry_after_seconds: u32,
-    },
+    Busy { retry_after_seconds: u32 },
     /// 507 or 500: the disk is full or failed. The request was not acknowledged, and may be sent again.
     Storage,
 }

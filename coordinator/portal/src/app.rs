@@ -1,4 +1,5 @@
-//! The running portal: two listeners, and one task that tends files, certificate and metrics.
+//! The running portal: two listeners, and one periodic task that refreshes the files, the TLS certificate and the
+//! metrics.
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
@@ -16,17 +17,18 @@ use crate::{
 
 const TEND_EVERY: Duration = Duration::from_secs(1);
 
-/// It serves until the token of its tasks is cancelled.
+/// A handle to the running portal, which serves until the shutdown token of its tasks is cancelled.
 pub(crate) struct App {
-    /// With the real port, like the next.
+    /// The public listener's bound address. Like `metrics_address`, it has the real port if port 0 was configured.
     pub(crate) address: SocketAddr,
     pub(crate) metrics_address: SocketAddr,
-    /// Stuck while the disk does not answer.
+    /// Detects that the periodic task is stuck, as it is while the disk does not respond.
     pub(crate) probe: LivenessProbe,
 }
 
 impl App {
-    /// Must be called within a tokio runtime. It writes nothing that it needs, so it starts on a full disk.
+    /// Binds the listeners and starts the tasks. It must be called within a tokio runtime. No write is essential, so
+    /// the portal starts even on a full disk.
     pub(crate) fn start(
         (data, invitation): (&DataDirectory, Invitation),
         settings: &PortalSettings,

@@ -4,19 +4,20 @@ use std::sync::Mutex;
 
 use crate::lock::lock;
 
-/// A lookup is a linear search.
+/// The maximum number of entries. It is small because a lookup is a linear search.
 const ENTRIES_MAX: usize = 64;
 
 pub(crate) struct Cache<K, V> {
     bytes_max: usize,
-    /// The most recently used last, each with its weight.
+    /// Each entry's key, value and weight, with the most recently used last.
     entries: Mutex<Vec<(K, V, usize)>>,
-    /// Thousands ask for the same value in the second in which it goes live. One of them loads it.
+    /// Serialises loading. Thousands of visitors request the same value in the second in which it goes live, and only
+    /// one should load it.
     loading: Mutex<()>,
 }
 
 impl<K: PartialEq, V: Clone> Cache<K, V> {
-    /// The newest value stays even if it is heavier than `bytes_max`.
+    /// Creates a cache. The newest value is always kept, even if it weighs more than `bytes_max`.
     pub(crate) fn new(bytes_max: usize) -> Self {
         Self {
             bytes_max,
@@ -25,7 +26,8 @@ impl<K: PartialEq, V: Clone> Cache<K, V> {
         }
     }
 
-    /// `load` gives the value and its weight. It must not use this cache.
+    /// Returns the cached value for `key`, or else calls `load`, which returns the value and its weight. `load` must
+    /// not use this cache.
     pub(crate) fn get_or_load<E>(
         &self,
         key: K,

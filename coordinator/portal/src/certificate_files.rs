@@ -1,4 +1,4 @@
-//! The HTTPS certificate and its key, as files that somebody else renews.
+//! Loads the HTTPS certificate and its key from files that another program renews.
 
 use std::{fs, io, path::PathBuf, sync::Arc};
 
@@ -14,13 +14,13 @@ pub(crate) struct CertificateFiles {
     pub(crate) key: PathBuf,
 }
 
-/// The content of both files. It cannot be printed.
+/// The contents of the certificate and key files. It has no `Debug`, because it contains the private key.
 pub(crate) struct Pem {
     chain: String,
     key: String,
 }
 
-/// A chain with the key that belongs to it.
+/// A certificate chain with its matching key, ready for TLS.
 pub(crate) struct Certificate {
     pub(crate) config: Arc<ServerConfig>,
     pub(crate) not_after: Instant,
@@ -40,7 +40,7 @@ pub(crate) enum CertificateError {
 }
 
 impl CertificateFiles {
-    /// `None` behind a proxy.
+    /// Returns the configured paths, or `None` if the portal runs behind a proxy.
     pub(crate) fn of(settings: &HttpSettings) -> Option<Self> {
         (!settings.behind_proxy).then(|| Self {
             chain: settings.certificate_file.clone(),
@@ -68,7 +68,7 @@ impl Pem {
         Hash::blake3(format!("{}\n{}", self.chain, self.key).as_bytes())
     }
 
-    /// Fails if the key is another certificate's.
+    /// Parses the chain and the key. Fails if the key belongs to another certificate.
     pub(crate) fn parse(&self) -> Result<Certificate, CertificateError> {
         Ok(Certificate {
             config: server_config(&self.chain, &self.key).map_err(|error| match error {
@@ -89,7 +89,7 @@ impl Certificate {
     }
 }
 
-/// Of an address such as `https://results.example.org:8443`.
+/// Extracts the host from a URL such as `https://results.example.org:8443`.
 pub(crate) fn host_of(url: &str) -> &str {
     let authority = url.split_once("://").map_or(url, |(_, rest)| rest);
     let host = match authority.strip_prefix('[') {

@@ -1,4 +1,5 @@
-//! The command line of `pariksha-portal`. stdout is for data, stderr for the rest; exit codes are in `--help`.
+//! The command line of `pariksha-portal`. Data goes to stdout, and everything else to stderr. `--help` lists the exit
+//! codes.
 
 mod doctor;
 mod place;
@@ -74,13 +75,14 @@ enum ConfigCommand {
     Show,
 }
 
-/// Runs the command line and says how it ended.
+/// Runs the command line with `arguments`, and returns the exit code.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let program = upkeep::examples::attach(Arguments::command(), EXAMPLES);
     let arguments: Arguments = match upkeep::examples::parse(program, arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
-            // Help and version come this way too; nobody is left to tell if the terminal is gone.
+            // `--help` and `--version` also arrive here. A failure to print is ignored, because it could not be
+            // reported anywhere.
             let _ = error.print();
             return u8::try_from(error.exit_code()).map_or(ExitCode::FAILURE, ExitCode::from);
         }
@@ -109,7 +111,7 @@ fn dispatch(place: &PortalDirectory, command: Command) -> Result<()> {
         Command::Import { folder } => stick::import(place, &folder),
         Command::Export { folder } => stick::export(place, &folder),
         Command::Config(ConfigCommand::Show) => {
-            // What cannot be loaded is said first: a wrong value is why people look here.
+            // Report invalid settings first, because a wrong value is the usual reason for running this command.
             place.settings()?;
             Ok(place.layers()?.show()?.into_iter().try_for_each(stdout::line)?)
         }

@@ -1,4 +1,5 @@
-//! The data directory: what lies where, and whose it is. [`portal_format::objections`] names the folders of objections and evidence.
+//! The layout and ownership of the data directory. [`portal_format::objections`] defines the folders of objections and
+//! evidence.
 
 use std::{
     fs::{self, DirBuilder},
@@ -21,17 +22,18 @@ impl DataDirectory {
         self.0.join("invitation")
     }
 
-    /// The signed files that passed their checks.
+    /// Returns the folder of the signed files that have been verified.
     pub(crate) fn files(&self) -> PathBuf {
         self.0.join("files")
     }
 
-    /// Those that are still arriving.
+    /// Returns the folder of the signed files that are still being uploaded.
     pub(crate) fn uploads(&self) -> PathBuf {
         self.0.join("uploads")
     }
 
-    /// Gives what root has written to the directory's owner. The service could not read it otherwise.
+    /// When running as root, changes the owner of `path` to the data directory's owner. The service could not read it
+    /// otherwise.
     pub(crate) fn hand_back(&self, path: &Path) -> io::Result<()> {
         let owner = fs::metadata(&self.0)?;
         if rustix::process::geteuid().is_root() && owner.uid() != 0 {
@@ -40,7 +42,8 @@ impl DataDirectory {
         Ok(())
     }
 
-    /// Makes a folder and its name durable. The name is synced even if it exists: a killed process may have left it unsynced.
+    /// Creates `folder` and fsyncs its directory entries. They are synced even if the folder exists, because a killed
+    /// process may have left them unsynced.
     pub(crate) fn create_folder(&self, folder: &Path) -> io::Result<()> {
         DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
         for made in folder.ancestors().take_while(|one| *one != self.0) {
@@ -51,7 +54,7 @@ impl DataDirectory {
     }
 }
 
-/// Turns "there is no such file" into `None`.
+/// Converts a "not found" error into `None`.
 pub(crate) fn if_present<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     match result {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
@@ -59,7 +62,7 @@ pub(crate) fn if_present<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
-/// Calls `visit` with each name in a folder, which may be missing.
+/// Calls `visit` with each file name in `folder`. A missing folder counts as empty.
 pub(crate) fn each_name(folder: &Path, mut visit: impl FnMut(&str) -> io::Result<()>) -> io::Result<()> {
     for entry in if_present(fs::read_dir(folder))?.into_iter().flatten() {
         if let Some(name) = entry?.file_name().to_str() {

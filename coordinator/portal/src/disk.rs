@@ -1,10 +1,12 @@
-//! Who may still write as the disk fills. Large files from the centre are refused first, then evidence, and objections' texts last.
+//! Prioritises writes as the disk fills. Large files from the centre are refused first, then evidence, and the texts of
+//! objections last.
 
 use std::{io, path::PathBuf};
 
 use crate::{data::DataDirectory, settings::DiskSettings};
 
-/// A schedule or a notice, which may move a closing time, has the same claim as an objection.
+/// Signed files up to this size have the same priority as objections, because a schedule or a notice may move a closing
+/// time.
 const SMALL_FILE_BYTES: u64 = 1 << 20;
 
 #[derive(Debug, Clone)]
@@ -13,10 +15,10 @@ pub(crate) struct Disk {
     reserve_bytes: u64,
 }
 
-/// What is about to be written.
+/// The kind of data that is about to be written, which determines its priority.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Claim {
-    /// A signed file, of which so many bytes are known.
+    /// A signed file, with its size as far as it is known.
     File(u64),
     Evidence,
     List,
@@ -35,7 +37,7 @@ impl Disk {
         Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
     }
 
-    /// Fails as a full disk does, unless so many further bytes leave what this claim must leave.
+    /// Fails with `StorageFull` if writing `bytes` more would leave less free space than the reserve for `claim`.
     pub(crate) fn admit(&self, claim: Claim, bytes: u64) -> io::Result<()> {
         let kept = match claim {
             Claim::List | Claim::File(..=SMALL_FILE_BYTES) => self.reserve_bytes / 16,
@@ -51,7 +53,7 @@ impl Disk {
         Err(io::Error::new(io::ErrorKind::StorageFull, why))
     }
 
-    /// Whether some objections are refused.
+    /// Returns whether the disk is so full that evidence, and so some objections, are refused.
     pub(crate) fn is_full(&self) -> bool {
         self.admit(Claim::Evidence, 0).is_err()
     }

@@ -1,4 +1,5 @@
-//! A portal without listeners, inside another process. The centre's tests use it to learn what a real portal would tell a school.
+//! A portal without listeners, embedded in another process. The centre's tests use it to see what a real portal would
+//! answer when a school verifies a certificate.
 
 use std::{
     net::{IpAddr, Ipv4Addr},
@@ -27,7 +28,8 @@ pub struct EmbeddedPortal {
 }
 
 impl EmbeddedPortal {
-    /// Opens an existing folder. It keeps no disk space in reserve, and practically never limits guesses.
+    /// Opens a portal on an existing folder. It keeps no disk space in reserve, and practically never rate-limits
+    /// guesses.
     pub fn open(folder: &Path, invitation: Invitation, clock: Arc<dyn Clock>) -> Result<Self> {
         let (data, mut settings) = (DataDirectory(folder.into()), PortalSettings::default());
         settings.disk.reserve_mib = 0;
@@ -48,7 +50,7 @@ impl EmbeddedPortal {
         Ok(())
     }
 
-    /// Returns `None` if no live result has this certificate.
+    /// Verifies a certificate. Returns `None` if no live result contains it.
     pub fn check_certificate(&self, query: &CertificateQuery) -> Result<Option<CertificateCheck>> {
         let visitor = Visitor {
             network: IpAddr::from(Ipv4Addr::LOCALHOST).into(),

@@ -1,4 +1,4 @@
-//! Why a visitor's request fails. No text here quotes a record, a code or an objection, so each may be logged.
+//! Why a visitor's request fails. No message quotes a record, a code or an objection, so all may be logged.
 
 use std::io;
 
@@ -6,7 +6,7 @@ use crate::api::Refusal;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {
-    /// The visitor's own doing, or overload.
+    /// The request was refused because of the visitor's input, or because of overload.
     #[error("the request was refused")]
     Refused(Refusal),
     #[error(transparent)]

@@ -1,5 +1,5 @@
-//! Makes guessing costly without locking anybody out. Only failures count. Above a limit each guess needs a stamp, which is a proof of
-//! work on that very guess; [`crate::api`] has its form.
+//! Makes guessing codes costly without locking anybody out. Only failures are counted. Above a limit, each guess needs
+//! a stamp, which is a proof of work on that particular guess; [`crate::api`] describes its form.
 
 use std::net::{IpAddr, Ipv6Addr};
 
@@ -8,7 +8,7 @@ use protocol::hash::Hash;
 
 use crate::{api::Refusal, settings::GuessingSettings};
 
-/// A phone would work for minutes on more.
+/// The maximum difficulty of a stamp. A phone would need minutes for more bits.
 const STAMP_BITS_MAX: u8 = 20;
 const CHALLENGE_DIGITS: usize = 32;
 
@@ -22,17 +22,17 @@ pub(crate) struct Guessing {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) struct Network(IpAddr);
 
-/// Who asks.
+/// The sender of a request: their network, and the stamp that they supplied.
 #[derive(Debug, Clone)]
 pub(crate) struct Visitor {
     pub(crate) network: Network,
     pub(crate) stamp: Option<u64>,
 }
 
-/// A number with the code that somebody tries for it.
+/// One attempt to use a code for a candidate or certificate number.
 pub(crate) struct Guess<'a> {
     pub(crate) visitor: &'a Visitor,
-    /// A candidate's or a certificate's, in its normal form.
+    /// The normalised candidate or certificate number.
     pub(crate) number: &'a str,
     pub(crate) code: &'a str,
 }
@@ -56,7 +56,8 @@ impl Guessing {
         }
     }
 
-    /// Call it before the code is looked at: a refusal must not tell whether the code is right.
+    /// Requires a valid stamp if the guess's number or address has too many recent failures. Call it before checking
+    /// the code, so that a refusal does not reveal whether the code is right.
     pub(crate) fn admit(&self, guess: &Guess<'_>, now_ms: u64) -> Result<(), Refusal> {
         let Guess {
             visitor,
@@ -69,7 +70,8 @@ impl Guessing {
         {
             return Ok(());
         }
-        // It needs no secret and no time: work that is done early, or shown twice, still buys one guess.
+        // The challenge needs no secret and no timestamp: a stamp that is precomputed or replayed still pays for only
+        // one guess.
         let mut challenge = Hash::blake3(format!("challenge {number} {code}").as_bytes()).to_string();
         challenge.truncate(CHALLENGE_DIGITS);
         let bits = limits.stamp_bits.min(STAMP_BITS_MAX);

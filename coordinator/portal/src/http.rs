@@ -1,11 +1,12 @@
-//! The portal over HTTP: it decodes a request, calls [`Portal`] on a blocking thread, and encodes the reply. It has no rules of its own.
+//! The portal's HTTP layer: it decodes a request, calls [`Portal`] on a blocking thread, and encodes the reply. It
+//! contains no business rules.
 //!
-//! | module | does |
+//! | module | responsibility |
 //! |---|---|
-//! | [`listener`], [`admission`], [`tls`] | connections, and who gets one |
-//! | [`route`], [`body`] | decode |
+//! | [`listener`], [`admission`], [`tls`] | connections, and admission control |
+//! | [`route`], [`body`] | decoding requests |
 //! | [`visitors`], [`centre`], [`static_files`], [`operators`] | the handlers |
-//! | [`reply`], [`refusal`] | encode; only the latter picks an error's status |
+//! | [`reply`], [`refusal`] | encoding replies; only the latter chooses an error's status |
 
 mod admission;
 mod body;
@@ -42,16 +43,17 @@ use self::{
 };
 use crate::{cache::Cache, service::Portal, settings::HttpSettings};
 
-/// What candidates, schools and the centre reach.
+/// The handler of the public listener, which serves candidates, schools and the centre.
 pub(crate) struct PublicSite {
     portal: Arc<Portal>,
     admission: Arc<Admission>,
     is_behind_proxy: bool,
     files: StaticFiles,
-    /// Every visitor asks for it, so it is encoded once.
+    /// The encoded reply for `/api/v1/board`, cached because every visitor requests it.
     board: Cache<(u64, usize), Encoded>,
     bodies: Bodies,
-    /// Three pools, so that a slow disk's syncs hold up no reader, and a crowd does not hold up the centre.
+    /// There are three worker pools, so that slow fsyncs do not block readers, and a crowd of visitors does not block
+    /// the centre.
     readers: Workers,
     writers: Workers,
     centre: Workers,
@@ -92,7 +94,8 @@ impl PublicSite {
         }
     }
 
-    /// The proxy appends its own peer. All entries before that are the client's words.
+    /// Returns the client's address from `X-Forwarded-For`, if behind a proxy. Only the last entry is trusted, because
+    /// the proxy appends it; the client controls the others.
     fn forwarded_for(&self, headers: &HeaderMap) -> Option<IpAddr> {
         let last = headers
             .get_all("x-forwarded-for")
@@ -116,7 +119,7 @@ impl Site for PublicSite {
         let (name, mut body) = (route.name(), RequestBody::new(body));
         let mut reply = self.dispatch(route, &head, &mut body, peer).await;
         let headers = reply.headers_mut();
-        // What may be kept says so itself.
+        // Replies are not cacheable unless their handler has said so.
         headers
             .entry(header::CACHE_CONTROL)
             .or_insert(const { HeaderValue::from_static("no-store") });

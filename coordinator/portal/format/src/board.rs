@@ -1,4 +1,5 @@
-//! The file that belongs to no exam: the board's name, contact and notices, and which portal takes objections.
+//! The portal file that belongs to no exam: the board's name, contact details and notices, and which portal accepts
+//! objections.
 
 use std::io::Write;
 
@@ -12,32 +13,32 @@ use crate::{
 
 const SECTION: &str = "board";
 
-/// The same for all portals.
+/// The content of the board's file, which is the same for all portals.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Board {
-    /// The board's name.
     pub name: String,
     /// How candidates reach the board. A centre of 0.5.0 sends none, and a portal of 0.5.0 ignores it.
     #[serde(default)]
     pub contact: Contact,
-    /// The newest first.
+    /// The board's notices, newest first.
     pub notices: Vec<Notice>,
-    /// The one portal that takes objections. The others send candidates there.
+    /// The address of the only portal that accepts objections. The other portals send candidates there.
     pub objections_url: Option<String>,
-    /// Whether the centre can read personal objections in a provisional key's round. A centre of 0.5.0 cannot, and leaves this out.
+    /// Whether the centre can process personal objections during a provisional key's round. A centre of 0.5.0 cannot,
+    /// and omits this field.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub takes_sheet_objections: bool,
 }
 
 impl Board {
-    /// Writes the whole file.
+    /// Writes the whole file, signed with `key`.
     pub fn write(&self, out: impl Write, revision: Revision, key: &BoardKey) -> Result<(), Error> {
         let mut writer = Writer::new(out);
         writer.json(SECTION, self)?;
         writer.finish(FileName::Board, revision, key)
     }
 
-    /// Fails for a file of another kind.
+    /// Reads the board's data from `file`. Fails for a file of another kind.
     pub fn read(file: &SignedFile) -> Result<Self, Error> {
         file.json(SECTION)
     }

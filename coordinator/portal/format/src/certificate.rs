@@ -1,4 +1,5 @@
-//! A certificate's number and check code. Both stay the same in every correction, and neither shows the candidate's number or code.
+//! A certificate's number and check code. Both stay the same in every corrected result, and neither reveals the
+//! candidate's number or access code.
 
 use protocol::{
     ids::CandidateId,
@@ -10,19 +11,19 @@ use crate::{CentreKey, PortalKeys, RecordKey, is_exam_name};
 
 const FEISTEL_ROUNDS: u8 = 10;
 
-/// What is printed on a certificate, and what a school types.
+/// The identifier that is printed on a certificate, and that a school types in to verify it.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CertificateId {
     /// The exam's short name.
     pub exam: String,
-    /// Unique within the exam.
+    /// The certificate's serial number, unique within the exam.
     pub serial: u32,
-    /// 80 bits, written like an access code.
+    /// A secret of 80 bits, formatted like an access code.
     pub check_code: String,
 }
 
 impl CertificateId {
-    /// The one that a candidate gets if they qualify.
+    /// Derives the identifier of the certificate that `candidate` gets if they qualify.
     pub fn new(centre: &CentreKey, exam: &str, candidate: CandidateId) -> Self {
         let secret = centre.derive(&[b"check code", exam.as_bytes(), &candidate.0.to_be_bytes()]);
         Self {
@@ -32,7 +33,8 @@ impl CertificateId {
         }
     }
 
-    /// From what somebody typed, in any case and with spaces. `None` if no certificate looks so.
+    /// Parses a typed certificate number and check code, ignoring case and spaces. Returns `None` if either is
+    /// malformed.
     pub fn parse(number: &str, check_code: &str) -> Option<Self> {
         let (exam, serial) = parse_number(number)?;
         Some(Self {
@@ -42,14 +44,15 @@ impl CertificateId {
         })
     }
 
-    /// The exam and the candidate that a typed number stands for. Any serial gives some number, so look whether the exam has it.
+    /// Returns the exam and the candidate that a typed certificate number belongs to. Every serial maps to some
+    /// candidate number, so the caller must check that the exam has that candidate.
     pub fn holder(centre: &CentreKey, number: &str) -> Option<(String, CandidateId)> {
         let (exam, serial) = parse_number(number)?;
         let swapped = feistel(centre, &exam, serial.rotate_left(16), (0..FEISTEL_ROUNDS).rev());
         Some((exam, CandidateId(swapped.rotate_left(16))))
     }
 
-    /// Such as `TET-1/0123456789`.
+    /// Formats the certificate number, such as `TET-1/0123456789`.
     pub fn number(&self) -> String {
         format!("{}/{:010}", self.exam.to_ascii_uppercase(), self.serial)
     }
@@ -65,7 +68,8 @@ fn parse_number(typed: &str) -> Option<(String, u32)> {
     Some((exam.into(), serial.parse().ok()?))
 }
 
-/// A keyed permutation, so that no two candidates share a serial. With the halves swapped and the rounds reversed, it is its own inverse.
+/// Applies a keyed permutation (a Feistel network), so that no two candidates share a serial. To invert it, swap the
+/// halves and reverse the rounds.
 fn feistel(centre: &CentreKey, exam: &str, value: u32, rounds: impl Iterator<Item = u8>) -> u32 {
     let (mut left, mut right) = ((value >> 16) as u16, value as u16);
     for round in rounds {

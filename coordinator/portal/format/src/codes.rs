@@ -1,5 +1,5 @@
-//! An exam's record keys, each wrapped under its candidate's access code. The file has no hash of a code, and no check value: only a
-//! record shows whether a code was right.
+//! The codes file: an exam's record keys, each wrapped under its candidate's access code. The file has no hash of a
+//! code and no check value, so only decrypting a record shows whether a code was right.
 
 use std::io::Write;
 
@@ -18,14 +18,14 @@ use crate::{
 
 const TABLE: &str = "codes";
 
-/// An open file of this kind.
+/// An open codes file.
 #[derive(Debug)]
 pub struct Codes {
     file: SignedFile,
     table: Table,
 }
 
-/// Writes the whole file from the hash of each candidate's access code.
+/// Writes the whole codes file. `hashes` yields the hash of each candidate's access code.
 pub fn write(
     out: impl Write,
     (exam, revision): (&str, Revision),
@@ -44,18 +44,19 @@ pub fn write(
 }
 
 impl Codes {
-    /// Fails for a file of another kind.
+    /// Opens `file` as a codes file. Fails for a file of another kind.
     pub fn open(file: SignedFile) -> Result<Self, Error> {
         let table = Table::open(&file, TABLE)?;
         Ok(Self { file, table })
     }
 
-    /// What it was opened from.
+    /// Returns the underlying signed file.
     pub fn file(&self) -> &SignedFile {
         &self.file
     }
 
-    /// The key that a typed code gives. **It is right only if it opens a record.** `None` if the exam lacks the number, or no code looks so.
+    /// Unwraps the candidate's record key with the `typed` access code. **A wrong code also yields a key; it is right
+    /// only if it opens a record.** Returns `None` if the exam lacks the candidate, or the code is malformed.
     pub fn record_key(
         &self,
         keys: &PortalKeys,

@@ -1,18 +1,17 @@
 //! Why a portal's file cannot be written or used.
 
-/// The text does not name the file. The caller adds that.
+/// Why a portal's file cannot be written or used. The message does not name the file; the caller adds that.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// It is cut short, altered, or of another kind.
+    /// The file is truncated, altered, or of another kind.
     #[error("it is damaged ({0}); get it from the main server again")]
     Damaged(String),
-    /// The board's key has not signed it.
+    /// The file is not signed with the board's key.
     #[error("it is not signed by this portal's board: it was altered, or comes from another main server")]
     Signature,
-    /// A later version wrote it.
+    /// The file has this unknown format version, so a later release wrote it.
     #[error("it has format {0}, which this version cannot read; upgrade the portal")]
     Format(u8),
-    /// The disk failed.
     #[error(transparent)]
     Io(#[from] std::io::Error),
 }

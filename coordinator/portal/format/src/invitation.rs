@@ -1,4 +1,5 @@
-//! All that a new portal gets from its centre, as one line that a person can paste. It is secret, and opens nothing at the centre.
+//! The invitation: everything that a new portal needs from its centre, as one line that a person can paste. It is
+//! secret, but grants no access to the centre.
 
 use std::{fmt, str::FromStr};
 
@@ -11,21 +12,22 @@ use crate::PortalKeys;
 const PREFIX: &str = "pariksha-portal-1.";
 const CHECK_DIGITS: usize = 8;
 
-/// A portal's identity.
+/// A portal's identity and keys.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Invitation {
-    /// Where candidates and the centre reach it, such as `https://results.example.org`. It has no path.
+    /// The URL at which candidates and the centre reach the portal, such as `https://results.example.org`. It has no
+    /// path.
     pub url: String,
-    /// The board's public key, as a C2SP verifier key. The portal takes only files that it has signed.
+    /// The board's public key, as a C2SP verifier key. The portal accepts only files that are signed with it.
     pub board_key: String,
-    /// BLAKE3 of the centre's bearer token.
+    /// The BLAKE3 hash of the centre's bearer token.
     pub token_hash: Hash,
-    /// What opens a record together with an access code.
+    /// The keys that, together with an access code, decrypt a candidate's record.
     pub keys: PortalKeys,
 }
 
 impl Invitation {
-    /// Compares in constant time.
+    /// Returns whether `token` is the centre's bearer token. The comparison takes constant time.
     pub fn is_token(&self, token: &str) -> bool {
         blake3::hash(token.as_bytes()) == self.token_hash.0
     }
@@ -38,7 +40,7 @@ impl fmt::Display for Invitation {
     }
 }
 
-/// Ignores the spaces and line ends that a mail program may have added.
+/// Parses an invitation, ignoring any spaces and line breaks that a mail program has added.
 impl FromStr for Invitation {
     type Err = &'static str;
 

@@ -1,7 +1,8 @@
-//! The keys of candidates' records. None of these types can be printed.
+//! The encryption keys of candidates' records. None of these types can be printed.
 //!
-//! The centre derives one [`RecordKey`] for each registration. A portal has only [`PortalKeys`], which unwrap that key together with the
-//! right access code. So a new code changes 32 bytes, and leaves the records and objections as they are.
+//! The centre derives one [`RecordKey`] for each registration. A portal has only [`PortalKeys`], which unwrap that key
+//! when given the right access code. A new access code therefore changes only 32 bytes, and leaves the records and
+//! objections as they are.
 
 use papers::wrap::{self, NONCE_BYTES};
 use protocol::{hash::Hash, ids::CandidateId};
@@ -9,27 +10,28 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::Error;
 
-/// A ciphertext's length then says little about a result or a name.
+/// JSON is padded to a multiple of this size before encryption, so that a ciphertext's length reveals little about a
+/// result or a name.
 const PADDING_BYTES: usize = 256;
 
-/// The centre's secret behind all others. It never leaves the coordinators.
+/// The centre's root secret, from which all other portal keys are derived. It never leaves the coordinators.
 #[derive(Clone)]
 pub struct CentreKey([u8; 32]);
 
-/// What a portal gets once, in its invitation.
+/// The keys that a portal receives once, in its invitation.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PortalKeys {
-    /// Makes the hash of an access code, as at the nodes.
+    /// The key for hashing access codes, the same as on the nodes.
     pub(crate) code_key: Hash,
-    /// No node has it, so the hashes on a stolen node open nothing.
+    /// A secret that no node has, so that the code hashes on a stolen node decrypt nothing.
     secret: Hash,
 }
 
-/// Encrypts all that is one candidate's in one exam.
+/// The key that encrypts all of one candidate's data in one exam.
 #[derive(Clone, PartialEq, Eq)]
 pub struct RecordKey(pub(crate) [u8; 32]);
 
-/// A keyed hash over parts, each with its length.
+/// Returns the keyed BLAKE3 hash of `parts`, each prefixed with its length.
 pub(crate) fn derive(key: &[u8; 32], parts: &[&[u8]]) -> [u8; 32] {
     let mut hasher = blake3::Hasher::new_keyed(key);
     for part in parts {
@@ -39,23 +41,23 @@ pub(crate) fn derive(key: &[u8; 32], parts: &[&[u8]]) -> [u8; 32] {
 }
 
 impl CentreKey {
-    /// From 32 secret bytes that a restored centre has too.
+    /// Wraps `secret`, which must be the same after the centre is restored from a backup.
     pub fn new(secret: [u8; 32]) -> Self {
         Self(secret)
     }
 
-    /// `code_key` is the cluster's key for the hashes of access codes.
+    /// Derives the keys that portals receive. `code_key` is the cluster's key for hashing access codes.
     pub fn portal_keys(&self, code_key: Hash) -> PortalKeys {
         let secret = Hash(self.derive(&[b"portal secret"]));
         PortalKeys { code_key, secret }
     }
 
-    /// The same in every publication of the exam.
+    /// Derives the candidate's record key, which is the same in every publication of the exam.
     pub fn record_key(&self, exam: &str, candidate: CandidateId) -> RecordKey {
         RecordKey(self.derive(&[b"record", exam.as_bytes(), &candidate.0.to_be_bytes()]))
     }
 
-    /// The bearer token that the centre shows to the portal at this address.
+    /// Derives the bearer token that the centre presents to the portal at `url`.
     pub fn token(&self, url: &str) -> String {
         Hash(self.derive(&[b"token", url.as_bytes()])).to_string()
     }
@@ -66,7 +68,8 @@ impl CentreKey {
 }
 
 impl PortalKeys {
-    /// Wraps a record's key under the hash of an access code, or unwraps it. A wrong hash gives a key that opens nothing.
+    /// Wraps or unwraps a record key by XOR with a pad derived from `code_hash`. A wrong hash yields a key that
+    /// decrypts nothing.
     pub(crate) fn mask(&self, exam: &str, code_hash: Hash, key: [u8; 32]) -> [u8; 32] {
         let pad = derive(&self.secret.0, &[b"code", exam.as_bytes(), &code_hash.0]);
         std::array::from_fn(|place| key[place] ^ pad[place])
@@ -79,14 +82,15 @@ impl PortalKeys {
 }
 
 impl RecordKey {
-    /// AES-256-GCM. The nonce is a keyed hash of the plaintext, so only equal plaintexts share one, and every coordinator writes the same.
+    /// Encrypts `plain` with AES-256-GCM. The nonce is a keyed hash of the plaintext, so only equal plaintexts share a
+    /// nonce, and every coordinator produces the same bytes.
     pub(crate) fn seal(&self, context: &str, plain: &[u8]) -> Result<Vec<u8>, Error> {
         let hash = derive(&self.0, &[b"nonce", context.as_bytes(), plain]);
         let nonce: [u8; NONCE_BYTES] = std::array::from_fn(|place| hash[place]);
         wrap::wrap(&self.cipher_key(), context, plain, nonce).map_err(Error::damaged)
     }
 
-    /// `None` under another key or context, or if the bytes were altered.
+    /// Decrypts `sealed`. Returns `None` if the key or context is wrong, or the bytes were altered.
     pub(crate) fn open(&self, context: &str, sealed: &[u8]) -> Option<Vec<u8>> {
         wrap::unwrap(&self.cipher_key(), context, sealed).ok()
     }
@@ -105,7 +109,7 @@ impl RecordKey {
         let parsed = self
             .open(context, sealed)
             .map(|json| serde_json::from_slice(&json));
-        // The parser's message could quote the plaintext.
+        // Discard the parser's message, which could quote the plaintext.
         parsed
             .transpose()
             .map_err(|_| Error::damaged(format!("{context} cannot be parsed")))

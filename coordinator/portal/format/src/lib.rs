@@ -1,17 +1,18 @@
-//! What the centre and the portal must agree on. `docs/reference/portal.md` has the formats.
+//! The formats that the centre and the portal share. `docs/reference/portal.md` specifies them.
 //!
-//! The centre gives a portal [signed files](signed_file), over the network or on a stick. Each is whole by itself:
+//! The centre sends a portal [signed files](signed_file), over the network or on a USB drive. Each is self-contained:
 //!
-//! | [`FileName`] | holds | changes |
+//! | [`FileName`] | contains | changes |
 //! |---|---|---|
-//! | [`board`] | notices, and which portal takes objections | with either |
-//! | [`publication`] | papers, keys, the tree, and each candidate's encrypted record and certificate | never |
+//! | [`board`] | notices, and which portal accepts objections | with either |
+//! | [`publication`] | papers, keys, the Merkle tree, and each candidate's encrypted record and certificate | never |
 //! | [`codes`] | each candidate's [`RecordKey`], wrapped under their access code | with a new code |
 //! | [`schedule`] | when publications go live, and the board's answers to objections | with either |
 //!
-//! The portal gives back each candidate's encrypted [`objections`]. [`wire`] has the routes that carry both.
+//! The portal returns each candidate's encrypted [`objections`]. [`wire`] has the HTTP routes for both directions.
 //!
-//! No clock, no network and no randomness. It reads and writes only the files that it is handed, and those calls block.
+//! This crate uses no clock, network or randomness. It reads and writes only the files that it is given, with blocking
+//! calls.
 
 pub mod board;
 pub mod certificate;

@@ -9,7 +9,8 @@ use crate::Error;
 const EXTENSION: &str = ".portal";
 const EXAM_NAME_BYTES_MAX: usize = 100;
 
-/// Sorted by this order, files come as a portal should get them: a schedule after all that it makes live.
+/// The name of a signed file. Names sort in the order in which a portal should receive the files: a schedule comes
+/// after everything that it makes live.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum FileName {
@@ -19,7 +20,7 @@ pub enum FileName {
     Exam(String, ExamFile),
 }
 
-/// Which of an exam's files.
+/// The kind of an exam's file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ExamFile {
     /// `tet-1.codes.portal`
@@ -30,7 +31,7 @@ pub enum ExamFile {
     Schedule,
 }
 
-/// Whether a text could be an exam's short name. Such a text cannot leave a folder.
+/// Returns whether `text` has the form of an exam's short name. Such a name is safe as a path component.
 pub fn is_exam_name(text: &str) -> bool {
     let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
     text.len() <= EXAM_NAME_BYTES_MAX

@@ -1,6 +1,7 @@
-//! A candidate's objections and evidence, as the portal stores them and the centre collects them: encrypted under the record's key.
+//! A candidate's objections and evidence, as the portal stores them and the centre collects them: encrypted under the
+//! candidate's record key.
 //!
-//! A portal's disk and a stick have the same layout, so a stick is a copy of a folder:
+//! A portal's disk and a USB drive have the same layout, so exporting them is copying a folder:
 //!
 //! ```text
 //! objections/EXAM/NUMBER          all objections of one candidate
@@ -19,47 +20,50 @@ const LIST: &str = "objections v1";
 const EVIDENCE: &str = "evidence v1";
 const CHUNK: &str = "evidence chunk v1";
 
-/// Of one candidate's encrypted list. The portal refuses an objection that would pass it.
+/// The maximum size of one candidate's encrypted list of objections. The portal refuses an objection that would exceed
+/// it.
 pub const LIST_BYTES_MAX: usize = 2 << 20;
 
-/// An objection as a list stores it. A reader of 0.5.0 skips the fields that [`Objection`] lacks.
+/// An objection as it is stored in a candidate's list. Version 0.5.0 ignores the fields that [`Objection`] lacks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ListEntry {
-    /// It names its evidence only once that file is on the portal's disk.
+    /// The objection, which refers to its evidence only once that file is on the portal's disk.
     #[serde(flatten)]
     pub objection: Objection,
-    /// The file that was to follow the objection. This stays after the file has arrived.
+    /// The evidence file that the candidate announced with the objection. It stays set after the file has arrived.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub promised: Option<PromisedFile>,
-    /// The time on the candidate's slip, if the file's arrival has since raised the objection's `at`.
+    /// The time on the candidate's acknowledgement slip, if the arrival of the file has since advanced the objection's
+    /// `at`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sent_at: Option<Instant>,
-    /// A keyed hash of the access code that this version was sent with. Versions up to 0.6.0 do not write it.
+    /// A keyed hash of the access code with which this version of the objection was sent. Releases up to 0.6.0 do not
+    /// write it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sent_with: Option<Hash>,
-    /// The evidence of earlier versions that were sent with another code. It stays on the disk, because staff can make a new code.
+    /// The evidence of earlier versions that were sent with another access code. It is kept on disk, because staff can
+    /// issue a new code, so the sender may have been somebody else.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub earlier_evidence: Vec<Hash>,
 }
 
-/// A file of evidence that is uploaded after its objection is stored.
+/// An evidence file that is announced with an objection, and uploaded afterwards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PromisedFile {
-    /// The plain BLAKE3 of its content. No other content is accepted.
+    /// The unkeyed BLAKE3 hash of the file. No other content is accepted.
     pub blake3: Hash,
-    /// What the sender says it is. The portal looks for itself when the file is complete.
+    /// The file type that the sender declares. The portal checks it when the upload is complete.
     pub kind: EvidenceKind,
-    /// Its length.
     pub bytes: u32,
 }
 
 impl ListEntry {
-    /// The promised file, while it has not arrived.
+    /// Returns the promised file if it has not arrived yet.
     pub fn awaited(&self) -> Option<PromisedFile> {
         self.promised.filter(|_| self.objection.evidence.is_none())
     }
 
-    /// When the candidate sent this version.
+    /// Returns when the candidate sent this version of the objection.
     pub fn slip_time(&self) -> Instant {
         self.sent_at.unwrap_or(self.objection.at)
     }
@@ -77,39 +81,40 @@ impl From<Objection> for ListEntry {
     }
 }
 
-/// The folder with one folder for each exam.
+/// Returns the folder of the objection lists, which has a subfolder for each exam.
 pub fn lists_folder(root: &Path) -> PathBuf {
     root.join("objections")
 }
 
-/// The same for evidence.
+/// Returns the folder of the evidence files, which has a subfolder for each exam.
 pub fn evidence_folder(root: &Path) -> PathBuf {
     root.join("evidence")
 }
 
-/// `exam` must have passed [`crate::is_exam_name`].
+/// Returns the path of a candidate's list of objections. `exam` must have passed [`crate::is_exam_name`].
 pub fn list_path(root: &Path, exam: &str, candidate: CandidateId) -> PathBuf {
     lists_folder(root).join(exam).join(candidate.to_string())
 }
 
-/// `exam` must have passed [`crate::is_exam_name`].
+/// Returns the path of an evidence file. `exam` must have passed [`crate::is_exam_name`].
 pub fn evidence_path(root: &Path, exam: &str, candidate: CandidateId, id: Hash) -> PathBuf {
     evidence_folder(root).join(exam).join(format!("{candidate}-{id}"))
 }
 
 impl RecordKey {
-    /// Withdrawn objections stay in the list, so that the centre learns of that.
+    /// Encrypts a list of objections. Withdrawn objections must stay in the list, so that the centre learns of the
+    /// withdrawal.
     pub fn seal_objections(&self, all: &[Objection]) -> Result<Vec<u8>, Error> {
         self.seal_json(LIST, &all)
     }
 
-    /// Fails under another candidate's or exam's key.
+    /// Decrypts a list of objections. Fails with the key of another candidate or exam.
     pub fn open_objections(&self, sealed: &[u8]) -> Result<Vec<Objection>, Error> {
         self.open_json(LIST, sealed)?
             .ok_or_else(|| Error::damaged("the objections do not open"))
     }
 
-    /// Encrypts a list with its promised files. [`Self::open_objections`] reads it too.
+    /// Encrypts a list with its promised files. [`Self::open_objections`] can read it too.
     pub fn seal_entries(&self, all: &[ListEntry]) -> Result<Vec<u8>, Error> {
         self.seal_json(LIST, &all)
     }
@@ -142,27 +147,28 @@ impl RecordKey {
         self.seal(CHUNK, chunk)
     }
 
-    /// Returns `None` for a damaged chunk.
+    /// Decrypts a chunk from [`Self::seal_chunk`]. Returns `None` if it is damaged.
     pub fn open_chunk(&self, sealed: &[u8]) -> Option<Vec<u8>> {
         self.open(CHUNK, sealed)
     }
 
-    /// A keyed hash, so that nobody can test a portal's disk for a known file.
+    /// Returns the identifier of an evidence file. It is a keyed hash, so that nobody can test a portal's disk for a
+    /// known file.
     pub fn evidence_id(&self, file: &[u8]) -> Hash {
         Hash(derive(&self.0, &[b"evidence", file]))
     }
 
-    /// Tells whether two requests came with the same access code.
+    /// Returns a keyed hash of `code`, which shows whether two requests used the same access code.
     pub fn code_id(&self, code: &str) -> Hash {
         Hash(derive(&self.0, &[b"sent with", code.as_bytes()]))
     }
 
-    /// The bytes are not looked at.
+    /// Encrypts an evidence file, without validating its content.
     pub fn seal_evidence(&self, file: &[u8]) -> Result<Vec<u8>, Error> {
         self.seal(EVIDENCE, file)
     }
 
-    /// Fails unless it is the file with this id.
+    /// Decrypts an evidence file. Fails unless its content matches `id`.
     pub fn open_evidence(&self, id: Hash, sealed: &[u8]) -> Result<Vec<u8>, Error> {
         let file = self
             .open(EVIDENCE, sealed)

@@ -1,5 +1,5 @@
-//! One publication as a portal has it. What everybody may see stands in the clear. What is one candidate's stands in their [`Record`],
-//! which is encrypted and outside the signed tree.
+//! The portal's file of one publication. Public data is stored unencrypted. Each candidate's own data is in their
+//! [`Record`], which is encrypted and outside the signed Merkle tree.
 
 mod orders;
 mod shifts;
@@ -39,96 +39,102 @@ const KEYS: &str = "keys";
 const RECORDS: &str = "records";
 const CERTIFICATES: &str = "certificates";
 
-/// What belongs to no candidate.
+/// The public part of a publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Head {
-    /// The auditor's `publication.tlog-proof`: the manifest and the signed root.
+    /// The auditor's file `publication.tlog-proof`, which contains the manifest and the signed root.
     pub proof: String,
-    /// All that are closed.
+    /// The paper and question order of every closed sitting.
     pub sittings: BTreeMap<SittingId, SittingOrder>,
-    /// Counts by the district's name. Empty for a provisional key.
+    /// The number of candidates with each status, keyed by district name. Empty for a provisional key.
     pub districts: BTreeMap<String, Counts>,
-    /// Empty for a provisional key, and without a pass mark.
+    /// The pass mark of each group. Empty for a provisional key, or if the exam has no pass mark.
     pub pass_marks: Vec<PassMark>,
-    /// How many are ranked on each paper, and how the papers are compared. Empty for a provisional key, and in a file of 0.5.0.
+    /// How many candidates are ranked on each paper, and how the papers are compared. Empty for a provisional key, and
+    /// in a file of 0.5.0.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub papers: Vec<PaperGroup>,
-    /// How many are qualified and would not be without their awards. `None` if no declared result has an award.
+    /// The number of candidates who qualify only because of awarded marks. `None` if no declared result has an award.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub qualified_by_award: Option<u32>,
-    /// The result by sitting, if there are several. Groups so small that they would identify people are left out.
+    /// The results by sitting, if there are several sittings. Groups so small that they would identify people are
+    /// omitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub shifts: Vec<results::summary::SittingResult>,
-    /// The number of the earlier publication that has fixed the scale.
+    /// The number of the earlier publication that fixed the equating scale, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scale_fixed_by: Option<u32>,
 }
 
-/// What one group needs out of one maximum. How many reached it is left out, because that would show whether the withheld passed.
+/// The pass mark of one group for one maximum total. The number who reached it is omitted, because that would show
+/// whether candidates with withheld results passed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PassMark {
-    /// Whom the rule is for, in English.
+    /// The candidates that the rule applies to, in English.
     pub group: String,
-    /// The rule's share.
+    /// The percentage that the rule requires.
     pub pass: Percent,
-    /// It differs where questions were dropped for a medium.
+    /// The maximum total, which differs where questions were dropped for a medium.
     pub max: Points,
-    /// The least total that passes.
+    /// The lowest total that passes.
     pub needed: Points,
 }
 
-/// What gives each candidate the paper as they had it in the hall.
+/// The data needed to show each candidate the paper in the order in which they saw it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingOrder {
-    /// Such as `1v1`.
+    /// The sitting's paper, such as `1v1`.
     pub paper: String,
-    /// For [`protocol::order::of_candidate`]. The portal does not hand it out.
+    /// The secret for [`protocol::order::of_candidate`]. The portal never reveals it.
     pub order_secret: Hash,
 }
 
-/// All that a publication has of one candidate.
+/// Everything that a publication contains about one candidate.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
-    /// The leaf's place in the tree.
+    /// The index of the candidate's leaf in the Merkle tree.
     pub index: u64,
-    /// The line of their [`Leaf`].
+    /// The candidate's [`Leaf`], as a line of JSON.
     pub leaf: String,
-    /// The line of their [`exams::sheet::Sheet`].
+    /// The candidate's [`exams::sheet::Sheet`], as a line of JSON.
     pub sheet: String,
-    /// The line of their [`exams::sheet::Identity`].
+    /// The candidate's [`exams::sheet::Identity`], as a line of JSON.
     pub name: String,
-    /// Of the attempt that they may read. The withheld and the disqualified have none in a result.
+    /// The sitting of the attempt that the candidate may read. In a result, it is `None` for withheld and disqualified
+    /// candidates.
     pub sitting: Option<SittingId>,
-    /// People's marks in that attempt.
+    /// The manual marks given in that attempt.
     pub marks: Vec<Mark>,
-    /// What a provisional key gives that attempt, unless there is a `hold`. A result has its marks in the leaf.
+    /// The attempt's total under a provisional key, unless there is a `hold`. In a result, the marks are in the leaf
+    /// instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub total: Option<OutOf>,
-    /// The board's words on why the result is withheld, or why they are disqualified or their sitting was cancelled.
+    /// The board's reason why the result is withheld, the candidate is disqualified, or their sitting was cancelled.
     pub reason: String,
-    /// In a provisional key, the withholding or disqualification that stands.
+    /// In a provisional key, the withholding or disqualification that is in force.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<OwnHold>,
-    /// The annulments and awards that name them, the oldest first. Revoked ones are among them.
+    /// The annulments and awards that name the candidate, oldest first, including revoked ones.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub orders: Vec<OwnOrder>,
-    /// Whether their last answers may not have arrived.
+    /// Whether the candidate's last answers may not have reached the centre.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_incomplete: bool,
-    /// The sections in which they are below the minimum.
+    /// The sections in which the candidate is below the minimum.
     pub missed_sections: Vec<String>,
-    /// If this or an earlier final result has declared them qualified. It stands only while the leaf says so.
+    /// The candidate's certificate, if this or an earlier final result declared them qualified. It is valid only while
+    /// the leaf says that they qualified.
     pub certificate: Option<CertificateId>,
 }
 
-/// An open file of this kind, whose manifest is under a root that the board has signed.
+/// An open publication file, whose manifest is proved to be under a root that the board has signed.
 #[derive(Debug)]
 pub struct PublicationFile {
-    /// As it is stored.
+    /// The publication's public data.
     pub head: Head,
-    /// Leaf 0.
+    /// The manifest, which is leaf 0 of the Merkle tree.
     pub manifest: Manifest,
-    /// What the board signed.
+    /// The root of the Merkle tree, which the board signed.
     pub root: Hash,
     proof: ProofFile,
     file: SignedFile,
@@ -137,14 +143,15 @@ pub struct PublicationFile {
 }
 
 impl Record {
-    /// What is declared about them.
+    /// Parses the candidate's leaf, which contains their declared result.
     pub fn leaf(&self) -> Result<Leaf, Error> {
         serde_json::from_str(&self.leaf).map_err(Error::damaged)
     }
 }
 
 impl PublicationFile {
-    /// Reads little. `board_key` is the one that `file` was opened with.
+    /// Opens a publication file, reading only its head and a sample of its indexes. `board_key` must be the key that
+    /// `file` was opened with.
     pub fn open(file: SignedFile, board_key: &str) -> Result<Self, Error> {
         let head: Head = file.json(HEAD)?;
         let proof = ProofFile::parse(&head.proof).map_err(Error::damaged)?;
@@ -172,7 +179,7 @@ impl PublicationFile {
         })
     }
 
-    /// What it was opened from.
+    /// Returns the underlying signed file.
     pub fn file(&self) -> &SignedFile {
         &self.file
     }
@@ -187,7 +194,8 @@ impl PublicationFile {
         Ok(())
     }
 
-    /// How many have a rank. A file of 0.5.0 cannot tell while results are withheld, because an absentee's can be withheld too.
+    /// Returns the number of ranked candidates. It is `None` for a file of 0.5.0 with withheld results, because those
+    /// may include absentees, who have no rank.
     pub fn ranked(&self) -> Option<u32> {
         if !self.head.papers.is_empty() {
             return Some(
@@ -208,7 +216,8 @@ impl PublicationFile {
         })
     }
 
-    /// Whether one exam can have both: the later one names the root of the earlier.
+    /// Returns whether both publications can belong to one exam's history: their chains of roots must agree as far as
+    /// both go.
     pub fn is_consistent_with(&self, other: &Self) -> bool {
         let roots = |one: &Self| [one.manifest.heading.previous.as_slice(), &[one.root]].concat();
         roots(self)
@@ -217,7 +226,7 @@ impl PublicationFile {
             .all(|(one, other)| one == other)
     }
 
-    /// Each version of each paper's key, the oldest first. Parses them at every call.
+    /// Returns every version of each paper's answer key, oldest first. They are parsed on every call.
     pub fn keys(&self) -> Result<Vec<KeyVersion>, Error> {
         let lines: Vec<String> = self.file.json(KEYS)?;
         let hashes = lines.iter().map(|line| Hash::sha256(line.as_bytes()));
@@ -229,27 +238,30 @@ impl PublicationFile {
             .collect()
     }
 
-    /// Where a [`protocol::paper::Paper`] lies, as gzipped JSON.
+    /// Returns the location in the file of the [`protocol::paper::Paper`] called `name`, which is stored as gzipped
+    /// JSON.
     pub fn paper(&self, name: &str) -> Option<Span> {
         self.file.section(&paper_section(name)).ok()
     }
 
-    /// `None` if there is none, or if the key is wrong. A record that opens is the sign-in.
+    /// Decrypts the candidate's record. Returns `None` if there is none, or `key` is wrong. Signing in consists of
+    /// opening a record successfully.
     pub fn record(&self, key: &RecordKey, candidate: CandidateId) -> Result<Option<Record>, Error> {
         self.open_row(&self.records, candidate.0, key)
     }
 
-    /// The record of a certificate's holder. `None` if there is none, or if the check code is wrong.
+    /// Decrypts the record of a certificate's holder. Returns `None` if there is none, or the check code is wrong.
     pub fn certificate(&self, keys: &PortalKeys, id: &CertificateId) -> Result<Option<Record>, Error> {
         self.open_row(&self.certificates, id.serial, &id.key(keys))
     }
 
-    /// Whether it has a certificate with this number, whatever the check code.
+    /// Returns whether a certificate with this number exists, ignoring the check code.
     pub fn has_certificate(&self, id: &CertificateId) -> Result<bool, Error> {
         Ok(self.certificates.get(&self.file, id.serial)?.is_some())
     }
 
-    /// The file that [`results::candidate_file::make`] gives at the centre. `keys` are from [`Self::keys`].
+    /// Builds the same proof file that [`results::candidate_file::make`] produces at the centre. `keys` come from
+    /// [`Self::keys`].
     pub fn candidate_file(&self, record: &Record, keys: &[KeyVersion]) -> Result<ProofFile, Error> {
         let sheet: exams::sheet::Sheet = serde_json::from_str(&record.sheet).map_err(Error::damaged)?;
         let key = |attempt: &exams::sheet::SheetAttempt| {
@@ -293,7 +305,7 @@ fn paper_section(name: &str) -> String {
     format!("paper {name}")
 }
 
-/// Binds a record to its publication.
+/// Returns the encryption context that binds a record to its publication.
 fn context(root: Hash) -> String {
     format!("record {root}")
 }

@@ -1,4 +1,5 @@
-//! What the board decides about an exam after it has published: when each publication goes live, and its answers to objections.
+//! The schedule file: what the board decides about an exam after publishing, namely when each publication goes live,
+//! and the answers to objections.
 
 use std::{collections::BTreeMap, io::Write};
 
@@ -18,28 +19,28 @@ use crate::{
 const SECTION: &str = "rounds";
 const TABLE: &str = "answers";
 
-/// By the number of the publication that was objected to.
+/// The answers to one candidate's personal objections, keyed by the number of the publication that was objected to.
 pub type ResultAnswers = BTreeMap<u32, ResultAnswer>;
 
-/// One publication, with the answers to the objections to its questions.
+/// The timing of one publication, and the answers to the objections to its questions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Round {
-    /// When it goes live, and how long it takes objections.
+    /// When the publication goes live, and how long objections are accepted.
     pub timing: Timing,
-    /// By paper, such as `1v1`, and question.
+    /// The answers, keyed by paper (such as `1v1`) and question.
     pub answers: BTreeMap<String, BTreeMap<ItemNo, QuestionAnswer>>,
 }
 
-/// An open file of this kind.
+/// An open schedule file.
 #[derive(Debug)]
 pub struct Schedule {
-    /// By the publication's number. One that is not here is never shown.
+    /// The rounds, keyed by publication number. A publication that is not listed is never shown.
     pub rounds: BTreeMap<u32, Round>,
     file: SignedFile,
     result_answers: Table,
 }
 
-/// Writes the whole file. An answer about somebody's result is encrypted like their record.
+/// Writes the whole schedule file. Answers about a candidate's own result are encrypted with their record key.
 pub fn write(
     out: impl Write,
     (exam, revision): (&str, Revision),
@@ -56,7 +57,7 @@ pub fn write(
 }
 
 impl Schedule {
-    /// Fails for a file of another kind.
+    /// Opens `file` as a schedule. Fails for a file of another kind.
     pub fn open(file: SignedFile) -> Result<Self, Error> {
         Ok(Self {
             rounds: file.json(SECTION)?,
@@ -65,12 +66,13 @@ impl Schedule {
         })
     }
 
-    /// What it was opened from.
+    /// Returns the underlying signed file.
     pub fn file(&self) -> &SignedFile {
         &self.file
     }
 
-    /// The board's answer to an objection, whether or not it may be shown yet. `key` has opened the candidate's record.
+    /// Returns the board's answer to `objection`, whether or not it may be shown yet. `key` must already have opened
+    /// the candidate's record.
     pub fn answer(
         &self,
         key: &RecordKey,

@@ -1,4 +1,4 @@
-//! A file of named sections that the board's key has signed. It is written in one pass, and read by position.
+//! A file of named sections, signed with the board's key. It is written in one pass, and read with positional reads.
 //!
 //! ```text
 //! the sections | the trailer as a line of JSON | a signed note over that line | u32: bytes of line and note | "PKP" | format
@@ -17,26 +17,27 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::{Error, FileName};
 
-/// Of one file. A publication of a million candidates takes about a quarter of it.
+/// The maximum size of one file. A publication of a million candidates takes about a quarter of this.
 pub const FILE_BYTES_MAX: u64 = 8 << 30;
 
 const MAGIC: [u8; 3] = *b"PKP";
 const FORMAT: u8 = 1;
 const FOOTER_BYTES: u64 = 8;
 const TRAILER_BYTES_MAX: u64 = 256 * 1024;
-/// Of what is read into memory at once.
+/// The maximum number of bytes that one read loads into memory.
 const READ_BYTES_MAX: u64 = 256 << 20;
 const CHUNK_BYTES: u64 = 1 << 20;
 
-/// When a file's content last changed at the centre, in milliseconds since 1970. A portal never goes back to a lower one.
+/// When a file's content last changed at the centre, in milliseconds since the Unix epoch. A portal never goes back to
+/// a lower revision.
 pub type Revision = i64;
 
-/// Where a section lies in its file.
+/// A range of bytes in a signed file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
-    /// From the start of the file.
+    /// The offset from the start of the file.
     pub offset: u64,
-    /// Its length.
+    /// The length of the range.
     pub bytes: u64,
 }
 
@@ -44,7 +45,7 @@ pub struct Span {
 struct Trailer {
     name: FileName,
     revision: Revision,
-    /// Of all that stands before the trailer.
+    /// The length of everything before the trailer, which `blake3` also covers.
     bytes: u64,
     blake3: Hash,
     sections: BTreeMap<String, Span>,
@@ -57,7 +58,8 @@ pub(crate) struct Writer<W> {
     section_start: u64,
 }
 
-/// An open file whose trailer has the board's signature. Only [`Self::check_whole`] reads the sections against it.
+/// An open file whose trailer has a valid signature from the board. Only [`Self::check_whole`] verifies the sections
+/// against the trailer's hash.
 #[derive(Debug)]
 pub struct SignedFile {
     file: File,
@@ -100,7 +102,7 @@ impl<W: Write> Writer<W> {
         self.out.write_all(bytes)
     }
 
-    /// Names all that was written since the last section.
+    /// Records everything written since the previous section as the section `name`.
     pub(crate) fn end_section(&mut self, name: &str) {
         let (offset, end) = (self.section_start, self.position());
         self.section_start = end;
@@ -145,7 +147,7 @@ impl<W: Write> Writer<W> {
 }
 
 impl SignedFile {
-    /// `board_key` is a C2SP verifier key.
+    /// Opens `file` and verifies the signature of its trailer. `board_key` is a C2SP verifier key.
     pub fn open(file: File, board_key: &str) -> Result<Self, Error> {
         let cut_short = || Error::damaged("its end is missing");
         let end = file
@@ -175,7 +177,7 @@ impl SignedFile {
         if trailer.bytes != end - length {
             return Err(Error::damaged("it does not have the length that was signed"));
         }
-        // Readers add to the sections' offsets, which then cannot overflow.
+        // Check the bounds once, so that readers can add to a section's offset without overflow.
         trailer
             .sections
             .values()
@@ -183,12 +185,12 @@ impl SignedFile {
         Ok(Self { file, trailer })
     }
 
-    /// The name that was signed, whatever the file is called on a disk.
+    /// Returns the name that was signed, regardless of the file's name on disk.
     pub fn name(&self) -> &FileName {
         &self.trailer.name
     }
 
-    /// Tells two versions of one name apart.
+    /// Returns the revision, which orders the versions of a file with the same name.
     pub fn revision(&self) -> Revision {
         self.trailer.revision
     }
@@ -208,7 +210,7 @@ impl SignedFile {
         Err(Error::damaged("its content is not what was signed"))
     }
 
-    /// Some bytes of the file.
+    /// Reads the bytes in `span`. Fails if it is out of bounds or too large.
     pub fn read(&self, span: Span) -> Result<Vec<u8>, Error> {
         self.trailer.check_bounds(span)?;
         if span.bytes > READ_BYTES_MAX {
@@ -219,7 +221,7 @@ impl SignedFile {
         Ok(bytes)
     }
 
-    /// Each chunk but the last has 1 MiB.
+    /// Reads `span` in chunks of 1 MiB; the last may be shorter.
     pub(crate) fn chunks(&self, span: Span) -> impl Iterator<Item = Result<Vec<u8>, Error>> {
         (0..span.bytes).step_by(CHUNK_BYTES as usize).map(move |from| {
             self.read(Span {
@@ -238,7 +240,7 @@ impl SignedFile {
         serde_json::from_slice(&self.read(self.section(name)?)?).map_err(Error::damaged)
     }
 
-    /// The short name of the exam that it belongs to.
+    /// Returns the short name of the file's exam, or an empty string for the board's file.
     pub(crate) fn exam(&self) -> &str {
         match self.name() {
             FileName::Board => "",

@@ -1,6 +1,7 @@
-//! Values by a 32-bit key, as two sections of a signed file: the values, and a sorted index.
+//! An on-disk map from 32-bit keys to values, stored as two sections of a signed file: the values, and a sorted index.
 //!
-//! A reader keeps a fixed number of the index's keys in memory. A lookup is then two reads, whatever the table's size.
+//! A reader keeps a bounded sample of the index's keys in memory. A lookup then takes two reads, whatever the table's
+//! size.
 
 use std::io::Write;
 
@@ -9,10 +10,10 @@ use crate::{
     signed_file::{SignedFile, Span, Writer},
 };
 
-/// A key, the value's length and its offset, each big-endian.
+/// The size of an index entry: the key, the value's length and its offset, each big-endian.
 const ENTRY_BYTES: u64 = 4 + 4 + 8;
 const FENCES_MAX: u64 = 2048;
-/// Keeps a damaged index from asking for much memory.
+/// The maximum size of a value, so that a damaged index cannot cause a huge allocation.
 const VALUE_BYTES_MAX: u64 = 16 << 20;
 
 #[derive(Debug)]
@@ -23,7 +24,7 @@ pub(crate) struct Table {
     fences: Vec<u32>,
 }
 
-/// The rows may come in any order, each key once.
+/// Writes the table `name`. The `rows` may come in any order, but their keys must be unique.
 pub(crate) fn write<W: Write>(
     writer: &mut Writer<W>,
     name: &str,

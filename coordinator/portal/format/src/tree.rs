@@ -1,5 +1,5 @@
-//! The hashes of a publication's RFC 6962 tree as a section, in the layout of [`merkle`]. The portal reads inclusion proofs from it, and
-//! never has the leaves of others.
+//! Stores the hashes of a publication's RFC 6962 Merkle tree as a section, in the layout of [`merkle`]. The portal
+//! reads inclusion proofs from it, without needing other candidates' leaves.
 
 use std::io::Write;
 
@@ -23,7 +23,7 @@ pub(crate) fn write<W: Write>(writer: &mut Writer<W>, tree: &Tree) -> Result<(),
     Ok(())
 }
 
-/// The inclusion proof of a leaf in a tree of `size` leaves.
+/// Returns the inclusion proof of leaf `index` in a tree of `size` leaves.
 pub(crate) fn path(file: &SignedFile, size: u64, index: u64) -> Result<Vec<Hash>, Error> {
     let (start, mut path) = (file.section(SECTION)?.offset, Vec::new());
     for sibling in merkle::siblings(size, index) {
@@ -36,7 +36,7 @@ pub(crate) fn path(file: &SignedFile, size: u64, index: u64) -> Result<Vec<Hash>
     Ok(path)
 }
 
-/// The root over the leaves' hashes, computed with memory for one hash a level.
+/// Recomputes the root from the leaves' hashes, keeping only one hash per level in memory.
 pub(crate) fn root(file: &SignedFile, size: u64) -> Result<Option<Hash>, Error> {
     let leaves = Span {
         bytes: size * HASH_BYTES,

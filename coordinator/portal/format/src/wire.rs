@@ -1,15 +1,15 @@
-//! The routes by which the centre reaches a portal. Each takes `Authorization: Bearer` with [`crate::CentreKey::token`]. A portal never
-//! calls the centre.
+//! The HTTP routes by which the centre calls a portal. Each requires `Authorization: Bearer` with
+//! [`crate::CentreKey::token`]. A portal never calls the centre.
 //!
 //! | route | does |
 //! |---|---|
-//! | `GET /centre/v1/status` | gives [`Status`] |
-//! | `PUT /centre/v1/files/{name}?offset=N` | writes a chunk of an upload. Offset 0 begins anew, and any other must be the length so far |
-//! | `POST /centre/v1/files/{name}` | checks the upload whole, and installs it |
-//! | `GET /centre/v1/objections/{exam}?since=CURSOR&after=NUMBER` | gives a [`Page`]; both parameters are optional |
-//! | `GET /centre/v1/evidence/{exam}/{candidate}/{id}` | gives the encrypted file |
+//! | `GET /centre/v1/status` | returns [`Status`] |
+//! | `PUT /centre/v1/files/{name}?offset=N` | writes a chunk of an upload. Offset 0 restarts it, and any other must be the length so far |
+//! | `POST /centre/v1/files/{name}` | verifies the whole upload, and installs it |
+//! | `GET /centre/v1/objections/{exam}?since=CURSOR&after=NUMBER` | returns a [`Page`]; both parameters are optional |
+//! | `GET /centre/v1/evidence/{exam}/{candidate}/{id}` | returns the encrypted file |
 //! | `PUT /centre/v1/evidence/{exam}/{candidate}/{id}` | stores an encrypted file that the portal has lost |
-//! | `PUT /centre/v1/objections/{exam}/{candidate}?replaces=BLAKE3` | stores an encrypted list, if the held one has this hash. Without the parameter, none may be held |
+//! | `PUT /centre/v1/objections/{exam}/{candidate}?replaces=BLAKE3` | stores an encrypted list, if the stored list has this hash. Without the parameter, no list may exist yet |
 //!
 //! A refusal has a status of 400 or more, and its reason as plain text.
 
@@ -21,55 +21,57 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Error, FileName, signed_file::Revision};
 
-/// What all routes begin with.
+/// The path prefix of all routes.
 pub const PREFIX: &str = "/centre/v1";
 
-/// Of one `PUT`. nginx takes this much without further settings.
+/// The maximum size of one upload chunk. nginx accepts this much with its default settings.
 pub const CHUNK_BYTES_MAX: usize = 1_000_000;
 
-/// The largest encrypted list or file of evidence.
+/// The maximum size of an encrypted list or evidence file.
 pub const SEALED_BYTES_MAX: usize = exams::portal::EVIDENCE_BYTES_MAX + 1024;
-/// A [`Page`] ends with the list that brings it to this size.
+/// The target size of a [`Page`], which ends with the list that reaches this size.
 pub const PAGE_BYTES: usize = 1 << 20;
 
-/// What a portal holds.
+/// A portal's report of its state and its files.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
-    /// Such as `0.5.0`.
+    /// The portal's version, such as `0.5.0`.
     pub version: String,
-    /// Its clock, in milliseconds since 1970. That decides when publications go live.
+    /// The portal's clock, in milliseconds since the Unix epoch. It decides when publications go live.
     pub now: i64,
-    /// Those that are installed and sound.
+    /// The revision of each file that is installed and intact.
     pub files: BTreeMap<FileName, Revision>,
-    /// Why the last upload of a name was refused, until one succeeds.
+    /// Why the last upload of each file was refused. An entry is removed when an upload succeeds.
     pub refused: BTreeMap<FileName, String>,
-    /// For each exam that has objections, a cursor that changes whenever one does.
+    /// For each exam that has objections, a cursor that changes whenever any of them changes.
     pub objections: BTreeMap<String, String>,
-    /// Whether its disk is too full to take objections.
+    /// Whether the portal's disk is too full to accept objections.
     pub is_disk_full: bool,
-    /// This changes at each start of the portal. Portals up to 0.6.0 send none, and take no objections back.
+    /// An identifier that changes each time the portal starts. Portals up to 0.6.0 send none, and do not accept lost
+    /// objections back from the centre.
     #[serde(default)]
     pub instance: Option<String>,
 }
 
-/// Some candidates' objections. A cursor from [`Status`] leaves out those that have not changed since; an unknown one leaves out none.
+/// One page of candidates' objections. Given a cursor from [`Status`], lists that have not changed since are omitted;
+/// an unknown cursor omits nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Page {
-    /// By ascending number. An empty page is the last.
+    /// The lists, by ascending candidate number. An empty page is the last.
     pub lists: Vec<SealedList>,
 }
 
-/// All objections of one candidate.
+/// The encrypted list of all objections of one candidate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SealedList {
-    /// Whose key opens them.
+    /// The candidate whose record key decrypts the list.
     pub candidate: CandidateId,
     /// The stored file, in base64.
     pub sealed: String,
 }
 
 impl SealedList {
-    /// From the stored file.
+    /// Encodes the bytes of a stored list.
     pub fn new(candidate: CandidateId, sealed: &[u8]) -> Self {
         Self {
             candidate,
@@ -77,7 +79,7 @@ impl SealedList {
         }
     }
 
-    /// The stored file.
+    /// Decodes the bytes of the stored list.
     pub fn bytes(&self) -> Result<Vec<u8>, Error> {
         STANDARD.decode(&self.sealed).map_err(Error::damaged)
     }

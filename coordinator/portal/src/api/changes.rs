@@ -7,10 +7,10 @@ use protocol::time::Instant;
 use results::{OutOf, Points, Status};
 use serde::{Deserialize, Serialize};
 
-/// What one result has changed for a candidate. A field is left out if its value has stayed the same.
+/// What one result has changed for a candidate. A field is omitted if its value has stayed the same.
 ///
-/// Marks are compared with the last ones that the candidate was shown, so across a time in which the result was withheld. While the
-/// newest result declares no marks, no revision has any.
+/// Marks are compared with the last marks that the candidate was shown, skipping any publications in which the result
+/// was withheld. While the newest result declares no marks, no revision shows marks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Revision {
     /// The number of the publication that made the changes.
@@ -27,22 +27,23 @@ pub struct Revision {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Changes {
-    /// Its causes are only those that moved the candidate towards the new status.
+    /// The status. Its causes are only those that moved the candidate towards the new status.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<Change<Status>>,
     /// The marks that count, after equating and awards.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub marks: Option<Change<OutOf>>,
-    /// The marks by the key, if other marks count. Beside changed `marks` they are given even if they are the same, then without causes.
+    /// The marks by the answer key, if they are not the marks that count. When `marks` changes, they are included even
+    /// if unchanged, then without causes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub raw: Option<Change<OutOf>>,
-    /// What awards add to the marks that count.
+    /// The marks that awards add.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub awarded: Option<Change<Points>>,
     /// The marks that are needed to qualify, or null without a pass mark.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub needed: Option<Change<Option<Points>>>,
-    /// The category in the board's words.
+    /// The category, as the board names it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub category: Option<Change<String>>,
     /// Whether the candidate is recorded with a disability.
@@ -60,7 +61,7 @@ pub struct Change<T> {
     pub was: T,
     /// The value in this publication.
     pub is: T,
-    /// At least one cause, if the values differ.
+    /// The reasons for the change. There is at least one if the values differ.
     pub causes: Vec<Cause>,
 }
 
@@ -76,17 +77,17 @@ pub enum Cause {
     Reinstated,
     /// An order annuls the candidate's sitting.
     Annulled,
-    /// Such an order was revoked.
+    /// An order that annulled the candidate's sitting was revoked.
     AnnulmentRevoked,
-    /// The sitting was cancelled at the candidate's place.
+    /// The sitting was cancelled where the candidate sat it.
     Cancelled,
     /// An attempt in a sitting that was closed later counts now.
     Resit,
     /// The candidate has no attempt in the resit that followed.
     MissedResit,
-    /// The candidate's exam centre has not delivered all answers.
+    /// The candidate's venue has not delivered all answers.
     Undelivered,
-    /// The exam centre has delivered since, and had no attempt of the candidate.
+    /// The venue has since delivered everything, and had no attempt by the candidate.
     Delivered,
     /// An exception has changed the answers on the candidate's sheet.
     Answers,
@@ -94,7 +95,7 @@ pub enum Cause {
     Key,
     /// Another medium's key applies to the candidate.
     Medium,
-    /// People have marked or decided an answer, or changed their marks.
+    /// An answer was marked or reviewed by hand, or such marks were changed.
     Marking,
     /// The marks are equated now, and were not before.
     Equated,
@@ -104,32 +105,33 @@ pub enum Cause {
     OtherBase,
     /// The key of the paper that the marks are equated to was corrected.
     OtherKey,
-    /// The key of the candidate's own paper was corrected, which changed their place among those who sat it.
+    /// The key of the candidate's own paper was corrected, which changed their rank among those who sat it.
     GroupKey,
-    /// Equating goes by other candidates, or by other marks of theirs.
+    /// The equating is based on a different set of candidates, or on changed marks of other candidates.
     Others,
     /// An order awards marks.
     Awarded,
-    /// Such an order was revoked.
+    /// An order that awarded marks was revoked.
     AwardRevoked,
-    /// An award is limited by the maximum, and has more or less room than before.
+    /// An award is capped by the maximum marks, and more or less of it fits than before.
     Capped,
-    /// The pass mark is a share of a maximum that has changed.
+    /// The pass mark is a percentage of the maximum marks, which have changed.
     Maximum,
     /// Another pass mark applies to the candidate's new category.
     Category,
-    /// Another pass mark applies since the entry about a disability was changed.
+    /// Another pass mark applies because the candidate's disability status was changed.
     Disability,
     /// The board has changed the pass mark or its rounding.
     Rules,
-    /// The causes beside this one have taken the candidate across a section's minimum.
+    /// The other listed causes have moved the candidate across a section's minimum.
     Minimum,
     /// The board has changed the candidate's details.
     Details,
 }
 
 impl<T: PartialEq> Change<T> {
-    /// `None` if the values are equal. Each cause is kept once, in the order of [`Cause`].
+    /// Returns the change from `was` to `is`, or `None` if they are equal. `causes` are deduplicated and sorted in the
+    /// order of [`Cause`].
     pub(crate) fn between(was: T, is: T, causes: impl IntoIterator<Item = Cause>) -> Option<Self> {
         (was != is).then(|| {
             let causes: BTreeSet<_> = causes.into_iter().collect();

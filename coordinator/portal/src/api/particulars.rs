@@ -1,4 +1,4 @@
-//! What certificates and statements of marks print.
+//! The data that is printed on certificates and statements of marks.
 
 use std::collections::BTreeMap;
 
@@ -9,20 +9,21 @@ use serde::{Deserialize, Serialize};
 
 use super::{MyResult, Person};
 
-/// Every line of a certificate that a revised result can change.
+/// Every detail of a certificate that a revised result can change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Particulars {
     /// The board's name.
     pub board: String,
     /// The exam's title.
     pub title: String,
-    /// The holder.
+    /// The certificate's holder.
     pub person: Person,
-    /// Such as `1980-01-31`, or empty.
+    /// The date of birth, such as `1980-01-31`, or empty.
     pub date_of_birth: String,
-    /// The electives that they were examined in. It is empty for a paper without electives.
+    /// The electives that the candidate was examined in. Empty for a paper without electives.
     pub subjects: Vec<ElectiveSubject>,
-    /// The midnight in India before the attempt that counts. It is null without such an attempt, or if its sheet has no time.
+    /// The start of the day, in Indian time, of the attempt that counts. Null without such an attempt, or if its sheet
+    /// has no time.
     pub exam_day: Option<Instant>,
     /// The marks that count, after equating and with awards.
     pub marks: Option<OutOf>,
@@ -36,48 +37,49 @@ pub struct Particulars {
 /// An elective of the paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ElectiveSubject {
-    /// Its short name, such as `science`.
+    /// The elective's short name, such as `science`.
     pub elective: String,
     /// The sections that only this elective has.
     pub sections: Vec<SectionName>,
 }
 
-/// What a section is called.
+/// A section's name and its translations.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SectionName {
     /// The name in the answer key.
     pub name: String,
-    /// Its translations into the page's languages.
+    /// The section's title in each of the page's languages.
     pub titles: BTreeMap<String, String>,
 }
 
-/// A version of a certificate that could once be printed, and that the board no longer stands by.
+/// A version of a certificate that could once be printed, and is now superseded or withdrawn.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct EarlierCertificate {
-    /// When it could no longer be printed.
+    /// When this version stopped being printable.
     pub until: Instant,
-    /// What such a paper says.
+    /// The details on a print of this version.
     pub particulars: Particulars,
 }
 
-/// A final or revised result that has a certificate. Version 0.5.0 printed the date and the root of the newest one.
+/// A final or revised result that contains a certificate. Version 0.5.0 printed the date and root of the newest such
+/// result on the certificate.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct SignedList {
-    /// Whether it is the final result or a revised one.
+    /// Whether this is the final result or a revised one.
     pub stage: Stage,
-    /// When it went live.
+    /// When the publication went live.
     pub live_at: Instant,
-    /// What the board signed.
+    /// The root of the publication's Merkle tree, which the board signed.
     pub root: Hash,
 }
 
-/// All that a statement of marks prints.
+/// Everything that is printed on a statement of marks.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyStatement {
-    /// The candidate as the result's publication has them.
+    /// The candidate's details in the result's publication.
     pub particulars: Particulars,
-    /// Their newest live result.
+    /// The candidate's newest live result.
     pub result: MyResult,
-    /// The portal's time.
+    /// The portal's time when the statement was produced.
     pub at: Instant,
 }

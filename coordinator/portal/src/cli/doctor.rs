@@ -1,4 +1,5 @@
-//! `doctor`: looks at the disk, the certificate, every byte of the files, and the service. It can run beside the portal.
+//! `doctor`: checks the disk, the certificate, every byte of the files, and the service. It can run while the portal is
+//! running.
 
 use std::{
     io::{self, Read as _, Write as _},
@@ -24,7 +25,8 @@ use crate::{
     settings::HttpSettings,
 };
 
-/// Certificates of 90 days are renewed with 30 left, so fewer than this means that the renewal fails.
+/// Warn when a certificate has fewer days left than this. A 90-day certificate is normally renewed with 30 days left,
+/// so its renewal must be failing.
 const RENEWAL_DAYS: i64 = 14;
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 
@@ -109,7 +111,8 @@ pub(super) fn https(
     findings
 }
 
-/// Root can read any file, so it asks as the service's user.
+/// Returns a fault if the service's user cannot read the certificate or key. Root can read any file, so the test runs
+/// as that user.
 pub(super) fn unreadable_for_service(place: &PortalDirectory, files: &CertificateFiles) -> Option<Finding> {
     let user = PACKAGE.name;
     let is_unreadable = |path: &&PathBuf| {
@@ -161,7 +164,8 @@ fn files(place: &PortalDirectory, invitation: &Invitation) -> Result<Vec<Finding
     })
 }
 
-/// The portal cannot open a list without its candidate, so it can only count them.
+/// Counts the objection lists of each exam. The portal cannot decrypt a list without its candidate's code, so it cannot
+/// check their content.
 fn objections(place: &PortalDirectory) -> io::Result<Vec<Finding>> {
     let (folder, mut findings) = (lists_folder(place.path()), Vec::new());
     for exam in exams_in(&folder)? {

@@ -1,4 +1,5 @@
-//! The data directory as a command sees it: its settings, its invitation, and whether the package's service runs on it.
+//! The data directory as the commands use it: its settings, its invitation, and whether the installed service runs on
+//! it.
 
 use std::{fs, path::Path};
 
@@ -12,7 +13,8 @@ use crate::{
     settings::{self, PortalSettings},
 };
 
-/// Its name is also that of the service's user. It has no versions side by side, so only its service's commands apply.
+/// The portal's system package, whose name is also that of the service's user. It does not install versions side by
+/// side, so only the service-related methods of [`Package`] apply.
 pub(super) const PACKAGE: Package = Package {
     name: "pariksha-portal",
     data: "/var/lib/pariksha-portal",
@@ -67,7 +69,7 @@ impl PortalDirectory {
         text.map(|text| text.parse().map_err(damaged)).transpose()
     }
 
-    /// As a person types it for this directory.
+    /// Formats the command line that a person would type to run the subcommand `words` on this directory.
     pub(super) fn command(&self, words: &str) -> String {
         if self.path() == Path::new(PACKAGE.data) {
             format!("sudo {} {words}", PACKAGE.name)

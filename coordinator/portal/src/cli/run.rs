@@ -1,4 +1,4 @@
-//! `run`: the portal in the foreground, until it is asked to stop or loses a part.
+//! `run`: runs the portal in the foreground, until it is asked to stop or one of its tasks ends.
 
 use std::{sync::Arc, time::Duration};
 
@@ -11,7 +11,7 @@ use daemon::{
 use super::place::PortalDirectory;
 use crate::app::App;
 
-/// Longer than the listeners wait for requests under way.
+/// The shutdown timeout. It is longer than the time that the listeners allow for requests in progress.
 const STOP_WITHIN: Duration = Duration::from_secs(8);
 
 pub(super) fn run(place: &PortalDirectory) -> Result<()> {
@@ -19,7 +19,7 @@ pub(super) fn run(place: &PortalDirectory) -> Result<()> {
     daemon::telemetry::init(&settings.log)?;
     let _own = OwnData::take(place.path(), "pariksha-portal run")?;
     raise_open_files();
-    // It gets one thread for each core that this process may use.
+    // The runtime gets one thread for each core that this process may use.
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .thread_name("portal")
@@ -36,7 +36,7 @@ pub(super) fn run(place: &PortalDirectory) -> Result<()> {
         tracing::info!("the portal has stopped");
         Ok(())
     });
-    // The check of an upload may still run. Nothing of it was acknowledged.
+    // Do not wait for an upload that is still being verified. Nothing of it was acknowledged.
     runtime.shutdown_background();
     ended
 }

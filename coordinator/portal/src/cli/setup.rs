@@ -1,4 +1,5 @@
-//! `setup`: checks all that it is given, and only then writes the invitation and the settings. It can be given again, to change either.
+//! `setup`: validates all its input, and only then writes the invitation and the settings. It can be run again to
+//! change either.
 
 use std::{
     fs::{self, DirBuilder},
@@ -23,7 +24,7 @@ use crate::{
     settings::{self, HttpSettings, PROXIED_ADDRESS, PortalSettings},
 };
 
-/// More is no invitation.
+/// The maximum number of bytes read as an invitation.
 const INVITATION_BYTES_MAX: u64 = 16 * 1024;
 
 const SETTINGS_HEADING: &str = "# `pariksha-portal config show` lists every setting.\n[http]\n";
@@ -94,7 +95,7 @@ fn check(
 ) -> Result<(Invitation, HttpSettings, Option<CertificateFiles>)> {
     let mut files = None;
     if let Some((chain, key)) = flags.certificate.as_ref().zip(flags.key.as_ref()) {
-        // Links stay links: a renewal points them at new files.
+        // Do not resolve symbolic links, because a renewal points them at new files.
         let given = files.insert(CertificateFiles {
             chain: path::absolute(chain)?,
             key: path::absolute(key)?,
@@ -134,7 +135,7 @@ fn invitation(place: &PortalDirectory, given: Option<&str>) -> Result<Invitation
     Ok(new)
 }
 
-/// An empty value gives a setting its default back.
+/// Returns the settings to write for `flags`. An empty value resets a setting to its default.
 fn changes(
     flags: &Setup,
     old: &HttpSettings,

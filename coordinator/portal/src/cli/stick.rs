@@ -1,4 +1,5 @@
-//! `import` and `export`: what the centre does over the line, by a folder on a stick. Both can run beside the portal.
+//! `import` and `export`: transfer by a folder on a USB drive what the centre otherwise transfers over the network.
+//! Both can run while the portal is running.
 
 use std::{
     collections::BTreeSet,
@@ -23,7 +24,7 @@ use crate::{
     objections::exams_in,
 };
 
-/// A refused file keeps no other out.
+/// Installs the portal files in `folder`. A refused file does not stop the others from being installed.
 pub(super) fn import(place: &PortalDirectory, folder: &Path) -> Result<()> {
     let (invitation, settings) = (place.invitation()?, place.settings()?);
     let mut names = BTreeSet::new();
@@ -65,7 +66,7 @@ pub(super) fn import(place: &PortalDirectory, folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// The portal keeps all that it exports.
+/// Copies all objections and evidence to `folder`. Nothing is removed from the portal.
 pub(super) fn export(place: &PortalDirectory, folder: &Path) -> Result<()> {
     place.invitation()?;
     let unwritable = || format!("{} cannot be written; the export is not whole", folder.display());
@@ -74,11 +75,12 @@ pub(super) fn export(place: &PortalDirectory, folder: &Path) -> Result<()> {
         folder.canonicalize()? != place.path().canonicalize()?,
         "that is the portal's own folder; name one on a USB drive"
     );
-    // Lists first: evidence is on the disk before the list that names it.
+    // Copy the lists first. Evidence is stored before the list that refers to it, so every file that a copied list
+    // needs is then copied too.
     let lists = copy_exams(&lists_folder(place.path()), &lists_folder(folder)).with_context(unwritable)?;
     let files =
         copy_exams(&evidence_folder(place.path()), &evidence_folder(folder)).with_context(unwritable)?;
-    // One sync for all, because a stick takes long for each.
+    // Sync once for all files, because each sync is slow on a USB drive.
     rustix::fs::syncfs(File::open(folder)?).with_context(unwritable)?;
     let folder = folder.display();
     stdout::line(format_args!(
@@ -89,7 +91,8 @@ pub(super) fn export(place: &PortalDirectory, folder: &Path) -> Result<()> {
     ))?)
 }
 
-/// Gives the number of files. Names with a dot are half-written or set aside.
+/// Copies the files in each exam's folder, and returns their number. Names with a dot are half-written or set aside as
+/// damaged, and are skipped.
 fn copy_exams(from: &Path, to: &Path) -> io::Result<usize> {
     let mut copied = 0;
     for exam in exams_in(from)? {

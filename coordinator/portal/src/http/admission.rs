@@ -1,4 +1,5 @@
-//! Who gets a connection. Above the bound a few more are let in for one request each, to be told when to try again.
+//! Admission control for connections. Above the limit, a few more are accepted for one request each, so that they can
+//! be told when to retry.
 
 use std::{collections::VecDeque, net::IpAddr, sync::Mutex};
 
@@ -9,29 +10,30 @@ use crate::{guessing::Network, lock::lock, settings::HttpSettings};
 
 const OVERFLOW_MAX: usize = 512;
 const CENTRE_CONNECTIONS_MAX: usize = 16;
-/// Each coordinator may be the leader, over IPv4 or IPv6.
+/// The number of the centre's addresses that are remembered. Any coordinator may be the leader, over IPv4 or IPv6.
 const CENTRE_ADDRESSES_MAX: usize = 8;
 const OPERATOR_CONNECTIONS_MAX: usize = 32;
 
-/// What a connection may do.
+/// The class under which a connection was admitted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Seat {
     Regular,
-    /// One request, which is served only if it is the centre's or a health check.
+    /// The connection is over the limit. It gets one request, which is served only if it comes from the centre or is a
+    /// health check.
     Overflow,
 }
 
 pub(crate) struct Admission {
     regular: Quota<Network>,
     overflow: Quota<Network>,
-    /// For addresses from which the centre's token has come, when even the overflow is full.
+    /// Connections reserved for addresses that have presented the centre's token, used when even the overflow is full.
     reserved: Quota<Network>,
     centre_addresses: Mutex<VecDeque<IpAddr>>,
     dropped: Counter,
 }
 
 impl Admission {
-    /// `dropped` counts those who get no connection at all.
+    /// Creates the limits of the public listener. `dropped` counts the connections that are closed without a reply.
     pub(crate) fn for_the_public(settings: &HttpSettings, dropped: Counter) -> Self {
         let (all, each) = (
             settings.connections_max.get(),
@@ -67,8 +69,9 @@ impl Admission {
         }
     }
 
-    /// `None` means that the connection is closed without a word. That happens when [`OVERFLOW_MAX`] connections above the bound are open
-    /// already, so further visitors do not get the page that says when to come back.
+    /// Admits a connection from `address`. `None` means that it must be closed without a reply. That happens when
+    /// [`OVERFLOW_MAX`] connections above the limit are already open, so further visitors do not get the page that says
+    /// when to retry.
     pub(super) fn admit(&self, address: IpAddr) -> Option<(Seat, Ticket<Network>)> {
         let network = address.into();
         if let Some(ticket) = self.regular.try_take(network, 1) {
@@ -96,7 +99,7 @@ impl Admission {
         self.regular.used()
     }
 
-    /// Whether this address's idle connections should make room.
+    /// Returns whether connections are scarce for `address`, so that its idle ones should be closed.
     pub(super) fn is_crowded(&self, address: IpAddr) -> bool {
         self.regular.is_tight(address.into())
     }

@@ -1,4 +1,4 @@
-//! Requests' bodies, bounded in size, in time, and in how much of them is in memory at once.
+//! Reads request bodies, with limits on their size, their duration, and the total amount in memory at once.
 
 use std::time::Duration;
 
@@ -14,38 +14,42 @@ use tokio::time::timeout;
 
 use super::quota::{Quota, Ticket};
 
-/// An objection with its file in base64.
+/// The maximum size of an objection's body, including its file in base64.
 pub(super) const OBJECTION_BYTES_MAX: usize = EVIDENCE_BYTES_MAX.div_ceil(3) * 4 + 64 * 1024;
 
-/// Smaller bodies are bounded by the connections alone, so that files never hold up an objection that has none.
+/// Bodies up to this size are limited only by the number of connections, so that uploads of files never block an
+/// objection without one.
 const SMALL_BYTES_MAX: usize = 16 * 1024;
 const IN_FLIGHT_BYTES_MAX: usize = 64 << 20;
 const SILENCE_MAX: Duration = Duration::from_secs(20);
-/// A body gets [`SILENCE_MAX`], and a second for so many bytes. A 2G phone sends that much.
+/// The minimum upload rate, which a 2G phone achieves. A body's timeout is [`SILENCE_MAX`] plus its length at this
+/// rate.
 const BYTES_PER_SECOND_MIN: usize = 5_000;
 
-/// `None` once it has ended, or was given up.
+/// The unread body of a request. `None` once it has ended, or was abandoned.
 pub(super) struct RequestBody(Option<Incoming>);
 
-/// The large bodies of objections that are being read or stored.
+/// The memory quota for large bodies of objections that are being read or stored.
 pub(super) struct Bodies(Quota<CandidateId>);
 
 #[derive(Debug)]
 pub(super) enum BodyError {
     TooLarge,
-    /// It broke off, or came too slowly.
+    /// The body was cut off, or arrived too slowly.
     Incomplete,
-    /// Too many others are in memory.
+    /// Too many other bodies are in memory.
     NoRoom,
 }
 
 impl Bodies {
     pub(super) fn new() -> Self {
-        // Two, because the portal may not know yet that a candidate's first try has broken off.
+        // Allow each candidate two bodies, because the portal may not yet have noticed that their first attempt was cut
+        // off.
         Self(Quota::new(IN_FLIGHT_BYTES_MAX, 2 * OBJECTION_BYTES_MAX))
     }
 
-    /// Keep the ticket for as long as the body's content.
+    /// Reserves memory for `body`; a small body needs no ticket. Keep the ticket for as long as the body's content is
+    /// in memory.
     pub(super) fn admit(
         &self,
         candidate: CandidateId,
@@ -99,14 +103,15 @@ impl RequestBody {
         read.map(|()| bytes)
     }
 
-    /// A client that is still sending would not read why it was refused. One that has sent `Expect` waits for the reply.
+    /// Discards the rest of the body, because a client that is still sending would not read the refusal. A client that
+    /// sent `Expect` waits for the reply, and is skipped.
     pub(super) async fn drain(self, head: &Parts) {
         if let Some(body) = self.0.filter(|_| !head.headers.contains_key(header::EXPECT)) {
             daemon::drain::drain_body(body).await;
         }
     }
 
-    /// The announced length, or else the most that it may have.
+    /// Returns the body's declared length, or `bytes_max` if it declares none. Fails if the length exceeds `bytes_max`.
     fn bytes_within(&self, bytes_max: usize) -> Result<usize, BodyError> {
         match self.0.as_ref().map_or(Some(0), |body| body.size_hint().exact()) {
             Some(bytes) if bytes > bytes_max as u64 => Err(BodyError::TooLarge),

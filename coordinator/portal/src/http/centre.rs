@@ -1,4 +1,4 @@
-//! The routes of [`portal_format::wire`]. They are served under overload too.
+//! The handlers for the routes of [`portal_format::wire`]. They are served even under overload.
 
 use std::str::FromStr;
 

@@ -1,7 +1,7 @@
-//! The name of an XML file's root element, from its first bytes alone. It only helps to choose a reader; the reader decides
-//! whether the file is XML.
+//! Detects the name of an XML file's root element from its first bytes alone. It only helps to choose an importer; the
+//! parser decides whether the file is valid XML.
 
-/// The name without its prefix; `None` where no element begins.
+/// Returns the root element's name without its prefix, or `None` if `head` does not begin like XML.
 pub fn root_name(head: &[u8]) -> Option<String> {
     let text = decoded(head);
     let mut rest = text.trim_start_matches('\u{feff}').trim_start();
@@ -20,13 +20,13 @@ pub fn root_name(head: &[u8]) -> Option<String> {
     None
 }
 
-/// The same name for all versions of QTI: QTI 3 writes them with hyphens.
+/// Normalises a root element's name across QTI versions: lower case, without QTI 3's `qti-` prefix and hyphens.
 pub fn qti_name(root: &str) -> String {
     let plain = root.strip_prefix("qti-").unwrap_or(root);
     plain.replace('-', "").to_ascii_lowercase()
 }
 
-/// Where a document type ends: the first `>` outside of its own part in brackets.
+/// Returns the offset just past the end of the DOCTYPE, which is the first `>` outside its internal subset in brackets.
 fn doctype_end(text: &str) -> Option<usize> {
     let mut depth = 0_usize;
     for (place, byte) in text.bytes().enumerate() {

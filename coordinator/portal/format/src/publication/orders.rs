@@ -16,7 +16,7 @@ pub struct OwnOrder {
     pub effect: OwnEffect,
     /// When and why the board gave the order.
     pub given: Approval,
-    /// When and why the board revoked the order, or `None` while it stands.
+    /// When and why the board revoked the order, or `None` while it is in force.
     pub revoked: Option<Approval>,
 }
 
@@ -26,7 +26,7 @@ pub struct OwnOrder {
 pub enum OwnEffect {
     /// Attempts in these sittings do not count: the annulled sitting and its reserves.
     Annul(Vec<SittingId>),
-    /// The ordered marks. The maximum may leave room for fewer.
+    /// The marks that were awarded. Fewer may be added if the total would exceed the maximum.
     Award(Points),
 }
 
@@ -39,22 +39,23 @@ pub struct Approval {
     pub reason: String,
 }
 
-/// Why a provisional key adds up no total for a candidate. Its leaves have no status that could say so.
+/// Why a provisional key shows no total for a candidate. It is needed because the leaves of a provisional key have no
+/// status.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OwnHold {
     /// Either withheld or disqualified.
     pub status: Status,
-    /// The reason in the board's words. It is empty for somebody who was taken out of the exam.
+    /// The reason in the board's words. It is empty for a candidate who was removed from the exam.
     pub reason: String,
 }
 
 impl OwnOrder {
-    /// Whether the order stands and annuls this sitting.
+    /// Returns whether the order is in force and annuls `sitting`.
     pub fn annuls(&self, sitting: SittingId) -> bool {
         self.revoked.is_none() && matches!(&self.effect, OwnEffect::Annul(all) if all.contains(&sitting))
     }
 
-    /// The ordered marks, if the order is an award that stands.
+    /// Returns the awarded marks, if the order is an award that is in force.
     pub fn award(&self) -> Option<Points> {
         match self.effect {
             OwnEffect::Award(marks) if self.revoked.is_none() => Some(marks),
@@ -62,7 +63,7 @@ impl OwnOrder {
         }
     }
 
-    /// The orders that name a candidate, the oldest first.
+    /// Returns the orders that name `candidate`, oldest first.
     pub(super) fn all(decisions: &Decisions, candidate: CandidateId) -> Vec<Self> {
         let approval = |order: &Adjustment| Approval {
             at: order.at,

@@ -1,11 +1,13 @@
-//! Which rows of the result by sitting anybody may see.
+//! Limits the statistics by sitting to what can be published without revealing individual results.
 
 use results::{Points, summary::SittingResult};
 
-/// The mean and the pass rate of fewer people say too much about each of them.
+/// The smallest group whose statistics are published. The mean and pass rate of fewer people reveal too much about each
+/// of them.
 const GROUP_MIN: u32 = 30;
 
-/// Leaves out the small groups. The exam's totals are public, so those that are left out must together be a large group too.
+/// Removes small groups, and coarsens the remaining statistics. The exam's totals are public, so the removed groups
+/// must together be large enough too.
 pub(super) fn for_the_public(mut rows: Vec<SittingResult>) -> Vec<SittingResult> {
     if rows.len() < 2 {
         return Vec::new();
@@ -29,7 +31,8 @@ pub(super) fn for_the_public(mut rows: Vec<SittingResult>) -> Vec<SittingResult>
     rows
 }
 
-/// Two exact means, before and after somebody is withheld, would give that person's marks. So a smaller group's mean has fewer places.
+/// Rounds `mean`, the more coarsely the smaller the group. Two exact means, from before and after a result is withheld,
+/// would reveal that person's marks.
 fn blurred(mean: Points, counted: u32) -> Points {
     let step = Points::ONE.0
         / match counted {

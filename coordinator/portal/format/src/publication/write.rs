@@ -1,4 +1,4 @@
-//! Makes a portal's file of a publication. It holds one record at a time, and the index.
+//! Writes a portal's file of a publication. It keeps only one record at a time in memory, plus the index.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -26,29 +26,30 @@ use crate::{
     tree,
 };
 
-/// A publication with all that follows from it.
+/// A publication, with all the data needed to write its portal file.
 pub struct Source<'a> {
-    /// As two officers approved it.
+    /// The publication as two officers approved it.
     pub publication: &'a Publication,
-    /// Its tree.
+    /// The publication's Merkle tree.
     pub tree: &'a Tree,
-    /// Its sheets.
+    /// The answer sheets that the publication covers.
     pub table: &'a Table,
-    /// What its inputs make of those.
+    /// The results computed from `table` and the publication's inputs.
     pub results: &'a Results,
     /// The names of the districts.
     pub districts: &'a BTreeMap<DistrictId, String>,
-    /// Each paper that it has a key of.
+    /// Every paper for which the publication has an answer key.
     pub papers: &'a [Paper],
-    /// The secret of each of its sittings' order.
+    /// Each sitting's secret for the order of its questions.
     pub order_secrets: &'a BTreeMap<SittingId, Hash>,
-    /// Those whom it or an earlier final result declares qualified. Empty unless it is the final result or a correction.
+    /// The candidates whom this or an earlier final result declares qualified. Empty unless the publication is the
+    /// final result or a correction.
     pub certified: &'a BTreeSet<CandidateId>,
-    /// The stored lines of a candidate's sheet and name.
+    /// Returns the stored JSON lines of a candidate's answer sheet and identity.
     pub lines: &'a dyn Fn(CandidateId) -> Option<[String; 2]>,
 }
 
-/// Writes the whole file. The same source always gives the same records.
+/// Writes the whole file. The same `source` always produces the same records.
 pub fn write(
     out: impl Write,
     source: &Source<'_>,
@@ -79,7 +80,7 @@ pub fn write(
     });
     table::write(&mut writer, RECORDS, records)?;
 
-    // In the order of their serials, so that their places do not show whose they are.
+    // Sort by serial, so that a certificate's position in the file does not reveal whose it is.
     let places = source
         .certified
         .iter()

@@ -1,5 +1,5 @@
-//! From the state to the shapes of the ops API. Pure reads of one state; handlers call them under the state's lock, so
-//! each is bounded by what it names.
+//! Converts the state into the ops API's types. These are pure reads. Handlers call them under the state's lock, so
+//! each does only as much work as its arguments call for.
 
 pub(crate) mod halls;
 mod labels;
@@ -24,15 +24,18 @@ pub(crate) use self::{
     recent::Recent,
 };
 
-/// Candidates that are looked at under one lock of the state, so that applying never waits long.
+/// The maximum number of candidates that are read while holding the state's lock, so that applying Raft entries is
+/// never delayed for long.
 pub const CANDIDATES_AT_ONCE: usize = 500;
 
-/// A walk over a larger roster takes many seconds, because most of it is on the disk.
+/// The largest number of people that is still scanned in full. Scanning more takes many seconds, because most of them
+/// are on disk.
 const WALKED_WHOLE_MAX: usize = 1_000_000;
 
 const RECENT_MS: i64 = 180 * 86_400_000;
 
-/// Whom searches and hall sheets look at: everybody, except that a large roster leaves out the batches and exams that are long over.
+/// Returns the candidates that searches and hall sheets consider. That is everybody, except that a very large roster
+/// leaves out batches and exams that are long over.
 pub(crate) fn working_roster(state: &State, now: Instant) -> Vec<CandidateId> {
     if state.candidate_count() + state.exam_people_count() <= WALKED_WHOLE_MAX {
         state.candidate_ids()
@@ -41,14 +44,14 @@ pub(crate) fn working_roster(state: &State, now: Instant) -> Vec<CandidateId> {
     }
 }
 
-/// A district's name; its number where it has none.
+/// Returns a district's name, or its number if the district is unknown.
 pub fn district_name(state: &State, id: DistrictId) -> String {
     state
         .district(id)
         .map_or_else(|| id.to_string(), |row| row.name.clone())
 }
 
-/// How many candidates each batch has.
+/// Counts the candidates of each batch.
 pub(crate) fn batches(state: &State) -> BTreeMap<String, usize> {
     let mut sizes = BTreeMap::new();
     for cohort in state.cohorts() {
@@ -59,7 +62,7 @@ pub(crate) fn batches(state: &State) -> BTreeMap<String, usize> {
     sizes
 }
 
-/// All nodes, planned ones too (without addresses).
+/// Lists all nodes. Those that have not joined yet have empty addresses.
 pub(crate) fn nodes(state: &State) -> Vec<NodeRow> {
     let row = |(id, row): (protocol::ids::NodeId, &state::NodeRow)| NodeRow {
         id: id.0,
@@ -83,7 +86,7 @@ pub(crate) fn nodes(state: &State) -> Vec<NodeRow> {
     state.nodes().map(row).collect()
 }
 
-/// All published papers.
+/// Lists the published papers that satisfy `is_wanted`.
 pub(crate) fn papers(state: &State, is_wanted: impl Fn(protocol::ids::PaperRef) -> bool) -> Vec<PaperRow> {
     let row = |(paper, row): (protocol::ids::PaperRef, &state::PaperRow)| PaperRow {
         paper: paper.to_string(),
@@ -135,7 +138,8 @@ fn log_row(state: &State, log: LogId) -> LogRow {
     }
 }
 
-/// An attempt with its answers. The caller must seal the row while [`State::are_answers_sealed`].
+/// Converts an attempt to a row, including its answers. The caller must seal the row while
+/// [`State::are_answers_sealed`] is true.
 pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> AttemptRow {
     let submission = attempt.submission().map(|submitted| SubmissionRow {
         id: hex::encode(submitted.submission.id),
@@ -182,7 +186,7 @@ fn response_row(item: ItemNo, register: &Register, late: bool) -> ResponseRow {
     }
 }
 
-/// A policy as it is shown.
+/// Returns the name under which the API shows a policy for late answers.
 pub(crate) fn policy_name(policy: LatePolicy) -> &'static str {
     match policy {
         LatePolicy::InTimeOnly => "in-time-only",
@@ -190,7 +194,7 @@ pub(crate) fn policy_name(policy: LatePolicy) -> &'static str {
     }
 }
 
-/// A policy as it is asked for.
+/// Converts a request's `count_late` flag to a policy.
 pub(crate) fn policy_of(count_late: bool) -> LatePolicy {
     if count_late {
         LatePolicy::CountLate

@@ -1,8 +1,9 @@
-//! The lot that gives an exam's candidates their seats. The same request always gives the same seats.
+//! Assigns seats to an exam's candidates by lot. The same request always produces the same seats.
 //!
-//! Candidates are put into an order by a keyed hash of their number, and each takes the first seat that the rules allow. Halls fill one
-//! after the other, so that as few as possible open, and the seats of a hall are given in an order of their own. Nobody gives a seat back,
-//! so whoever stays without one had no allowed seat. `docs/reference/lists.md` lists the rules.
+//! Candidates are ordered by a keyed hash of their number, and each takes the first seat that the rules allow. Halls
+//! are filled one after another, so that as few as possible are opened, and the seats within a hall are shuffled
+//! separately. No seat is ever given back, so a candidate who is left without one had no allowed seat.
+//! `docs/reference/lists.md` lists the rules.
 
 mod halls;
 mod joint;
@@ -22,116 +23,111 @@ use self::halls::Halls;
 pub use self::joint::draw_together;
 use crate::{Shift, Stay, Venue};
 
-/// All that a draw depends on.
+/// All the inputs of a draw.
 #[derive(Debug, Clone, Default)]
 pub struct Request {
-    /// The exam's name, so that one seed gives two exams other neighbours.
+    /// The exam's name. It is mixed into the seed, so that two exams with the same seed get different seatings.
     pub exam: String,
     /// Decides the order of candidates and seats. It is recorded, so that an auditor can repeat the draw.
     pub seed: u64,
-    /// The share of each hall's computers that nobody gets.
+    /// The percentage of each hall's computers that is kept spare.
     pub spare_percent: u8,
-    /// In the order in which they are filled.
+    /// The venues, in the order in which they are filled.
     pub venues: Vec<Venue>,
     /// The exam's sittings that can still be begun.
     pub shifts: Vec<Shift>,
-    /// Seats that were given before, in any exam.
+    /// The seats that are already assigned, in any exam.
     pub taken: Vec<Taken>,
-    /// Those without a seat, in any order.
+    /// The candidates who need a seat, in any order.
     pub applicants: Vec<Applicant>,
 }
 
-/// A hall of [`Request::venues`].
+/// The position of a hall within [`Request::venues`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HallIndex {
-    /// The place of its venue.
+    /// The index of the hall's venue.
     pub venue: usize,
-    /// Its place in that venue.
+    /// The index of the hall within that venue.
     pub hall: usize,
 }
 
-/// A seat that somebody has.
+/// A seat that is already assigned.
 #[derive(Debug, Clone, Copy)]
 pub struct Taken {
-    /// The hall that the seat is in.
     pub hall: HallIndex,
-    /// `None` for a label such as `D7`. It takes one of the hall's computers all the same.
+    /// The seat's number, or `None` for a label such as `D7`. Such a seat still occupies one of the hall's computers.
     pub seat: Option<u16>,
-    /// Whether the next seat stays empty too.
+    /// Whether the next seat is also taken, by a scribe.
     pub has_scribe: bool,
-    /// When it is in use.
+    /// The period during which the seat is in use.
     pub stay: Stay,
 }
 
-/// Somebody who needs a seat.
+/// A candidate who needs a seat.
 #[derive(Debug, Clone, Default)]
 pub struct Applicant {
-    /// Their candidate number, whose keyed hash gives their place in the lot.
+    /// The candidate number, whose keyed hash decides the applicant's position in the draw.
     pub id: CandidateId,
-    /// The first choice first. Without any, every district will do.
+    /// The preferred districts, first choice first. If it is empty, any district will do.
     pub preferences: Vec<DistrictId>,
-    /// A sitting that they were given by hand.
+    /// The sitting, if it was assigned by hand.
     pub sitting: Option<SittingId>,
-    /// A venue that they were given by hand.
+    /// The venue, if it was assigned by hand.
     pub venue: Option<Elsewhere>,
-    /// Extra time in thousandths of the duration. With any, an accessible hall comes first.
+    /// Extra time in thousandths of the duration. Candidates with extra time are offered accessible halls first.
     pub extra_permille: u16,
     /// Whether only an accessible hall will do.
     pub needs_access: bool,
-    /// Whether the next seat must stay empty.
+    /// Whether the next seat must be kept free for a scribe.
     pub has_scribe: bool,
-    /// Their other exams, and the venue of each that has one.
+    /// The periods of the candidate's other exams, each with its venue if one is assigned.
     pub other_papers: Vec<(Stay, Option<Elsewhere>)>,
 }
 
-/// A venue that somebody is bound to.
+/// A venue at which a candidate must sit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Elsewhere {
-    /// By its place in [`Request::venues`].
+    /// The venue at this index of [`Request::venues`].
     Listed(usize),
-    /// A file named it, and its halls are not known.
+    /// A venue that is not in the request, such as one that an imported list named and whose halls are unknown.
     Unlisted,
 }
 
 /// A seat that was drawn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Seated {
-    /// The candidate who gets the seat.
     pub id: CandidateId,
-    /// The sitting in which the seat is theirs.
     pub sitting: SittingId,
-    /// The hall that the seat is in.
     pub hall: HallIndex,
-    /// The computer's number in the hall, from 1. A scribe has the next.
+    /// The computer's number in the hall, from 1. A scribe gets the next number.
     pub seat: u16,
 }
 
-/// Why somebody has no seat.
+/// The reason why a candidate got no seat.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reason {
-    /// The exam has no coming sitting in their districts.
+    /// The exam has no upcoming sitting in the candidate's districts.
     NoSitting,
-    /// Each sitting overlaps another exam of theirs.
+    /// Every sitting overlaps another of the candidate's exams.
     OtherExam,
-    /// They must sit at one venue, and it has no seat for them.
+    /// The candidate must sit at one particular venue, and it has no seat for them.
     BoundToVenue,
-    /// Their districts have no venue.
+    /// The candidate's districts have no venue.
     NoVenue,
-    /// No accessible hall of their districts has room.
+    /// No accessible hall in the candidate's districts has room.
     NoAccessibleSeat,
-    /// No hall of their districts has room.
+    /// No hall in the candidate's districts has room.
     Full,
-    /// In a draw of several exams: this one has a seat for them, but no venue has seats for all their papers.
+    /// In a joint draw of several exams, this exam has a seat for the candidate, but no venue has seats for all their
+    /// exams.
     NotTogether,
 }
 
-/// The result of a draw. Both lists are in the order of the numbers.
+/// The result of a draw. Both lists are sorted by candidate number.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Allotment {
-    /// Those who got a seat.
     pub seated: Vec<Seated>,
-    /// Those who got none, each with the reason.
     pub unseated: Vec<(CandidateId, Reason)>,
 }
 
@@ -142,13 +138,14 @@ enum Bond {
     To(Elsewhere),
 }
 
-/// How many of a hall's computers may be given. The spare ones have the highest numbers, and are never all.
+/// Returns how many of a hall's computers may be assigned. The spare ones have the highest numbers, and at least one
+/// computer is always usable.
 pub fn usable(seats: u16, spare_percent: u8) -> u16 {
     let spare = (u32::from(seats) * u32::from(spare_percent)).div_ceil(100);
     seats.saturating_sub(spare as u16).max(seats.min(1))
 }
 
-/// Gives each applicant a seat, or the reason why there is none. The order of the applicants does not matter.
+/// Assigns each applicant a seat, or reports why there is none. The order of the applicants does not matter.
 pub fn draw(request: &Request) -> Allotment {
     let key = blake3::Hasher::new_derive_key("pariksha 2026-12 allotment v1")
         .update(&request.seed.to_be_bytes())
@@ -181,7 +178,7 @@ pub fn draw(request: &Request) -> Allotment {
     allotment
 }
 
-/// Gives things an order that only the seed decides.
+/// A keyed hash that puts candidates and seats into a pseudo-random order, determined by the seed.
 #[derive(Debug, Clone, Copy)]
 struct Lot([u8; 32]);
 
@@ -197,7 +194,7 @@ impl Lot {
 }
 
 impl Applicant {
-    /// Those with fewer allowed seats come first.
+    /// Returns the applicant's priority class, as a sort key. Applicants with fewer allowed seats come first.
     fn class(&self, shifts: &[Shift]) -> [bool; 4] {
         let is_bound = self.venue.is_some()
             || shifts
@@ -211,7 +208,8 @@ impl Applicant {
         ]
     }
 
-    /// The districts of one round: each preference, and last those of the venues that they are bound to.
+    /// Returns the districts to try in `round`, or `None` if no choices are left. The rounds go through the
+    /// preferences, and then the districts of the venues that the applicant is bound to.
     fn choice(&self, round: usize, request: &Request) -> Option<Range<DistrictId>> {
         let bound = self
             .other_papers
@@ -229,8 +227,8 @@ impl Applicant {
         Some(district..DistrictId(district.0 + 1))
     }
 
-    /// Whether the halls that they may get are accessible, the preferred kind first. Accessible halls are kept for those who need them,
-    /// for as long as others have room.
+    /// Returns the kinds of hall that the applicant may get, preferred kind first. `true` means accessible. Accessible
+    /// halls are kept for those who need them while other halls have room.
     fn hall_kinds(&self) -> &'static [bool] {
         match (self.needs_access, self.extra_permille) {
             (true, _) => &[true],
@@ -257,7 +255,8 @@ impl Applicant {
         }
     }
 
-    /// Whether it is their sitting, if they have one, in a district that they asked for or are bound to.
+    /// Returns whether the applicant may be seated in `shift`. It must be in a district that they chose or are bound
+    /// to, and be their assigned sitting if they have one.
     fn may_get(&self, shift: &Shift, venues: &[Venue]) -> bool {
         let is_wanted = match self.bond(shift) {
             Bond::To(Elsewhere::Listed(index)) => venues[index].district == shift.district,
@@ -302,7 +301,7 @@ impl Applicant {
 }
 
 impl Reason {
-    /// What is wrong and what helps, in English.
+    /// Returns an English explanation of the reason, with advice on what to do.
     pub fn explain(self) -> &'static str {
         match self {
             Self::NoSitting => {

@@ -10,69 +10,71 @@ use serde::{Deserialize, Serialize};
 
 use crate::fold;
 
-/// The most papers of one draw.
+/// The maximum number of papers in one draw.
 pub const PAPERS_MAX: usize = 200;
-/// The most sealed papers that one draw takes its questions from.
+/// The maximum number of sealed papers from which one draw takes its questions.
 pub const SOURCES_MAX: usize = 200;
-/// The most rows of a blueprint.
+/// The maximum number of rows in a blueprint.
 pub const ROWS_MAX: usize = 200;
-/// The most questions in all papers of one draw.
+/// The maximum total number of questions in all papers of one draw.
 pub const DEALT_MAX: usize = 20_000;
-/// A column with more values than this describes single questions, and divides nothing.
+/// The maximum number of values that a kind of tag may have to be used for grouping. With more, it describes individual
+/// questions rather than groups.
 const UNITS_MAX: usize = 100;
-/// The kinds of tag by which a teacher's bank is divided. The first that a file has counts.
+/// The kinds of tag by which a bank can be divided into units. The first one that the bank uses is chosen.
 const DIVIDING: [&str; 3] = ["unit", "topic", "section"];
 
 /// A question's tags, each as its kind and its value, such as `unit` and `Unit 2`.
 pub type Tags = BTreeSet<(String, String)>;
 
-/// What a draw makes.
+/// The specification of the papers that a draw makes.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Blueprint {
-    /// What candidates see each paper called.
+    /// The title that candidates see on each paper.
     pub title: String,
     /// How many papers are drawn, reserves included.
     pub papers: u16,
-    /// Sections come in the order of their first rows.
+    /// The kinds of question in each paper. Sections appear in the order of their first rows.
     pub rows: Vec<BlueprintRow>,
     /// The marks that a wrong answer costs. Without it, each question keeps its own penalty.
     #[serde(default)]
     pub penalty: Option<String>,
-    /// Whether questions that were drawn or sat before may fill up what the unused ones leave short.
+    /// Whether questions that were drawn or sat before may be used when there are too few unused ones.
     #[serde(default)]
     pub reuse: bool,
 }
 
-/// So many questions of one kind.
+/// A number of questions of one kind.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct BlueprintRow {
-    /// The section in which they stand; may be empty.
+    /// The section in which the questions appear. It may be empty.
     #[serde(default)]
     pub section: String,
-    /// A question must have all of these, whatever the capitals. `unit:Rivers` names the kind too, and `unit:` means that it has no unit.
+    /// The tags that a question must all have, ignoring case. `unit:Rivers` also names the kind of tag, and `unit:`
+    /// matches questions without a unit.
     #[serde(default)]
     pub tags: Vec<String>,
-    /// What each is worth. It may be left out if all questions with the tags are worth the same.
+    /// The marks that each question is worth. It may be left out if all questions with these tags are worth the same.
     #[serde(default)]
     pub marks: Option<String>,
-    /// The elective for which they are. Questions of another elective are never taken.
+    /// The elective that the questions are for. Questions of another elective are never taken.
     #[serde(default)]
     pub elective: Option<String>,
-    /// How many each paper gets.
+    /// The number of these questions in each paper.
     pub questions: u16,
 }
 
 impl Blueprint {
-    /// How many questions each paper has.
+    /// Returns the number of questions in each paper.
     pub fn questions(&self) -> usize {
         self.rows.iter().map(|row| usize::from(row.questions)).sum()
     }
 }
 
 impl BlueprintRow {
-    /// Whether a question has all tags of this row.
+    /// Returns whether a question with the tags `own` has all the tags of this row.
     pub fn matches(&self, own: &Tags) -> bool {
         self.tags.iter().all(|wanted| {
             let is_it = |(kind, value): &(String, String)| {
@@ -88,7 +90,7 @@ impl BlueprintRow {
         })
     }
 
-    /// Its tags as people read them.
+    /// Formats the row's tags for display.
     pub fn label(&self) -> String {
         let each = self.tags.iter().map(|tag| {
             match tag.split_once(':').filter(|(kind, _)| DIVIDING.contains(kind)) {
@@ -117,8 +119,8 @@ impl fmt::Display for BlueprintRow {
     }
 }
 
-/// Divides questions by unit, marks and elective, for "so many from each". Each question comes with those two, and each row has the
-/// number that the bank holds.
+/// Groups questions by unit, marks and elective, so that a setter can choose a number from each group. Each input is a
+/// question's tags, marks and elective. Each returned row's `questions` is the number that the bank has.
 pub fn units<'a>(
     questions: impl Iterator<Item = (&'a Tags, &'a str, Option<&'a str>)> + Clone,
 ) -> Vec<BlueprintRow> {
@@ -140,7 +142,7 @@ pub fn units<'a>(
                 .map(|kind| format!("{kind}:")),
         );
         let unit = *first_places.entry(fold(&tags.join("\t"))).or_insert(place);
-        // Numbered units come in the order of their numbers, and others as in the file.
+        // Sort numbered units by their number, and others in the order of the file.
         let number = tags
             .concat()
             .split(|one: char| !one.is_ascii_digit())

@@ -1,4 +1,4 @@
-//! Who the board is, and how candidates reach it. The board enters this once, and portals and admit cards show it.
+//! The board's name and contact details. The board enters them once, and portals and admit cards show them.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,8 @@ use crate::portal::text_refusal;
 /// The codes of the languages of the portal's page.
 pub const LANGUAGES: [&str; 4] = ["mr", "hi", "en", "ur"];
 
-/// The longest privacy notice in one language. Each admit card prints it whole, and each visitor of a portal loads it.
+/// The maximum length of a privacy notice in one language. Every admit card prints it in full, and every visitor of a
+/// portal downloads it.
 pub const PRIVACY_CHARS_MAX: usize = 1_000;
 
 const TELEPHONE_BYTES_MAX: usize = 60;
@@ -19,7 +20,7 @@ const EMAIL_BYTES_MAX: usize = 80;
 /// The board's name and contact. The state stores this struct, so it cannot gain fields.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BoardDetails {
-    /// Heads the portals, and is the default for new exams. Empty until the board has entered it.
+    /// The name that heads the portals and is the default for new exams. It is empty until the board has entered it.
     pub name: String,
     /// How candidates reach the board.
     pub contact: Contact,
@@ -32,12 +33,13 @@ pub struct Contact {
     pub telephone: String,
     /// One e-mail address.
     pub email: String,
-    /// The privacy notice as plain text, by the code of a language.
+    /// The privacy notice as plain text, by language code.
     pub privacy: BTreeMap<String, String>,
 }
 
 impl BoardDetails {
-    /// Names what the board has not entered, such as `telephone and privacy notice`. `None` if nothing is missing.
+    /// Lists the details that the board has not entered, such as `telephone and privacy notice`. Returns `None` if
+    /// nothing is missing.
     pub fn missing(&self) -> Option<String> {
         let parts = [
             ("name", self.name.is_empty()),
@@ -59,7 +61,8 @@ impl BoardDetails {
 }
 
 impl Contact {
-    /// Says why this cannot be stored. The portal's page makes `tel:` and `mailto:` links of whatever passes.
+    /// Returns why these details cannot be stored, or `None` if they are valid. The portal's page turns valid values
+    /// into `tel:` and `mailto:` links.
     pub fn refusal(&self) -> Option<String> {
         if !self.telephone.is_empty() && !is_telephone(&self.telephone) {
             return Some(format!(
@@ -84,7 +87,7 @@ impl Contact {
     }
 }
 
-/// Says why the portal cannot show a text that has this code of a language.
+/// Returns an error message if the portal does not support the language `code`.
 pub fn language_refusal(code: &str) -> Option<String> {
     (!LANGUAGES.contains(&code)).then(|| {
         format!(
@@ -95,7 +98,8 @@ pub fn language_refusal(code: &str) -> Option<String> {
     })
 }
 
-/// A helpline may have as few as three digits, and E.164 allows 15.
+/// Returns whether `text` is a comma-separated list of telephone numbers. A helpline may have as few as three digits,
+/// and E.164 allows 15.
 fn is_telephone(text: &str) -> bool {
     let is_number = |number: &str| {
         let signs = number.strip_prefix('+').unwrap_or(number).bytes();

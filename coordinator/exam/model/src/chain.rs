@@ -1,5 +1,5 @@
-//! The rule by which each edition of an exam continues the one before it. The verifiers of a closing's folder and of a publication
-//! both apply it, and each words the faults for its own reader.
+//! Checks that each edition of an exam continues the previous one. The verifiers of a closing's folder and of a
+//! publication both use this, and each words the faults for its own reader.
 
 use std::collections::BTreeSet;
 
@@ -17,21 +17,21 @@ pub struct Chain<'a> {
     closed: BTreeSet<SittingId>,
 }
 
-/// Why an edition does not belong at its place in a [`Chain`].
+/// The reasons why an edition does not fit its position in a [`Chain`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChainFault {
     /// Another key signed the edition.
     OtherKey,
     /// The right key signed the edition, but for another exam.
     OtherExam,
-    /// The edition lacks the next number, or does not name the root before it.
+    /// The edition does not have the next number, or does not name the previous edition's root.
     NotNext,
     /// The edition closes a sitting that was closed already.
     ClosedAgain(SittingId),
 }
 
 impl<'a> Chain<'a> {
-    /// An empty chain for an exam's short name and the board's verifier key.
+    /// Creates an empty chain for an exam's short name and the board's verifier key.
     pub fn new(exam: &'a str, key: &'a str) -> Self {
         Self {
             exam,
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
     use crate::edition::{ClosedSitting, Edition, FORMAT, Heads, Manifest};
 
-    /// Edition `number`, which closes the sitting of the same number.
+    /// Builds edition `number`, which closes the sitting with the same number.
     fn closing(number: u8) -> Proof {
         let sitting = SittingId(number.into());
         let closed = ClosedSitting {

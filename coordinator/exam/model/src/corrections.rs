@@ -1,15 +1,17 @@
-//! What officers have corrected by hand. An application site does not hear of that, and its next export must not undo it.
+//! Tracks the fields that officers have corrected by hand. The application website does not learn of these corrections,
+//! and importing its next export must not undo them.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{Patch, Registration};
 
-/// The corrected fields of one registration. Seats are not among them, because a list that has seats is the board's own.
+/// The manually corrected fields of one registration. Seats are not tracked, because a list that contains seats comes
+/// from the board itself.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Corrections {
-    /// What the lists had said.
+    /// The values that the imported lists had before the correction.
     listed: Patch,
-    /// What was put in its place.
+    /// The values that replaced them.
     corrected: Patch,
 }
 
@@ -62,13 +64,14 @@ fn values(one: &Registration) -> Patch {
 }
 
 impl Corrections {
-    /// Remembers which fields a correction by hand changed, so that an older list does not undo it.
+    /// Records which fields a manual correction changed, so that an older list does not undo it.
     pub fn note(&mut self, before: &Registration, after: &Registration) {
         let (before, after) = (values(before), values(after));
         macro_rules! note {
             ($($field:ident),+) => {$(
                 if before.$field != after.$field {
-                    // After a second correction, the list still says what it said before the first.
+                    // After a second correction, keep the listed value from before the first, because that is what the
+                    // list still contains.
                     if self.corrected.$field != before.$field {
                         self.listed.$field = before.$field;
                     }
@@ -79,7 +82,8 @@ impl Corrections {
         each_field!(note);
     }
 
-    /// Takes out of a list's patch what only repeats the value before a correction, and says whether there was any. A new value stays in.
+    /// Removes the fields from an imported `patch` that only repeat the value from before a correction, and returns
+    /// whether it removed any. A new value is kept.
     pub fn protect(&self, held: &Registration, patch: &mut Patch) -> bool {
         let (held, given) = (values(held), patch.clone());
         macro_rules! protect {
@@ -90,7 +94,7 @@ impl Corrections {
             )+};
         }
         each_field!(protect);
-        // A seat is of no use without its district.
+        // If the patch assigns a venue, keep its district too, because a seat is useless without it.
         if patch.venue.as_ref().is_some_and(|venue| !venue.is_empty()) {
             patch.preferences.clone_from(&given.preferences);
         }

@@ -4,25 +4,27 @@ use std::cmp::Reverse;
 
 use protocol::hash::Hash;
 
-/// So many shuffles are tried as they fall. The later ones spare the questions that other rows need, and place passages first.
+/// The number of attempts that use a plain shuffle. Later attempts save the questions that other rows need, and place
+/// passages first.
 const PLAIN_TRIES: u8 = 4;
 const TRIES: u8 = 12;
 
 /// One question, or all questions of one passage.
 #[derive(Debug, Clone)]
 pub struct Group {
-    /// The number of its questions.
+    /// The number of questions in the group.
     pub size: usize,
-    /// The places of the rows that it fits.
+    /// The indices of the blueprint rows that the group fits.
     pub rows: Vec<usize>,
-    /// A used group is dealt only when the others have run out.
+    /// Whether the group was used before. A used group is dealt only when the others have run out.
     pub is_used: bool,
 }
 
-/// For each paper and each row, the places of its groups.
+/// The indices of the dealt groups, by paper and then by row.
 pub type Hands = Vec<Vec<Vec<usize>>>;
 
-/// Gives each of so many papers `counts[row]` questions of each row, and no group twice. Otherwise it says how many each row lacks.
+/// Deals `counts[row]` questions of each row to each of `papers` papers, using no group twice. On failure, returns how
+/// many questions each row lacks.
 pub fn deal(groups: &[Group], counts: &[usize], papers: usize, seed: &[u8]) -> Result<Hands, Vec<usize>> {
     let mut least: Vec<usize> = counts.iter().map(|count| count * papers).collect();
     for attempt in 0..TRIES {
@@ -44,7 +46,7 @@ pub fn deal(groups: &[Group], counts: &[usize], papers: usize, seed: &[u8]) -> R
     Err(least)
 }
 
-/// How many questions fit a row. Some of them may fit other rows too.
+/// Counts the questions that fit `row`. Some of them may fit other rows too.
 fn available(groups: &[Group], row: usize) -> usize {
     groups
         .iter()

@@ -1,20 +1,21 @@
-//! One entry in the board's list of the debarred.
+//! An entry in the board's list of debarred people.
 
 use protocol::ids::CandidateId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Somebody whom the board has barred from its exams. It needs a number, an application or a name. Unknown texts are empty.
+/// A person whom the board has barred from its exams. An entry needs a number, an application or a name. Unknown text
+/// fields are empty.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Debarment {
     /// Their candidate number. Null for somebody who was never registered here.
     pub number: Option<CandidateId>,
-    /// The application site's number, in capitals.
+    /// The application number from the application website, in capitals.
     pub application: String,
-    /// Their name, which recognises them under another number if the date of birth is known too.
+    /// Their name. Together with the date of birth, it identifies them under another number.
     pub name: String,
-    /// Year, month and day, such as `1980-01-31`.
+    /// The date of birth, such as `1980-01-31`.
     pub date_of_birth: String,
     /// The mother's name, by which an officer can tell namesakes apart.
     pub mothers_name: String,
@@ -25,7 +26,7 @@ pub struct Debarment {
 }
 
 impl Debarment {
-    /// Whether it was over before this day, which is written like `2032-01-01`.
+    /// Returns whether the debarment ended before `day`, which is written like `2032-01-01`.
     pub fn has_ended(&self, day: &str) -> bool {
         !self.until.is_empty() && self.until.as_str() < day
     }

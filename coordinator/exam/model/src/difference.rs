@@ -1,5 +1,5 @@
-//! What changed in an exam after anybody could begin it. The state records each [`Difference`], both officers read them before the
-//! closing, and the closing signs a [`Summary`] of their list.
+//! Differences: the changes made to an exam after anybody could begin it. The state records each [`Difference`], both
+//! officers read them before the closing, and the closing signs a [`Summary`] of their list.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -11,13 +11,12 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The names of the fields that rules depend on. They are stored and signed, so they never change.
+/// The field names that rules depend on. They are stored and signed, so they must never change.
 pub mod field {
-    /// The candidate's name.
     pub const NAME: &str = "name";
     /// Whether the candidate is registered and not removed.
     pub const IN_EXAM: &str = "in the exam";
-    /// The candidate's access code, or a hall's one-time code. Its values never tell the code.
+    /// The candidate's access code, or a hall's one-time code. The recorded values never reveal the code.
     pub const ACCESS_CODE: &str = "access code";
     /// The sitting that the registration names.
     pub const SITTING: &str = "sitting";
@@ -29,12 +28,12 @@ pub mod field {
     pub const ATTEMPT: &str = "attempt";
     /// The photo by which the hall recognises the candidate.
     pub const PHOTO: &str = "photo";
-    /// Stands beside a change of the personal details of somebody whom an order names.
+    /// A marker that accompanies a change to the personal details of a candidate who is named in an order.
     pub const ORDER: &str = "named in an earlier order";
 }
 
-/// The fields of a candidate whose values the signed list shows. The auditor's set must not tell who somebody is,
-/// but its sheets have the category, disability and date of birth anyway.
+/// The candidate fields whose values appear in the signed list. The auditor's files must not identify anybody, but
+/// their sheets contain the category, disability and date of birth anyway.
 const DISCLOSED: [&str; 18] = [
     field::PHOTO,
     field::ORDER,
@@ -64,15 +63,15 @@ pub struct Difference {
     pub at: Instant,
     /// The caller as the audit log names them, or the invigilator and the node.
     pub by: String,
-    /// Whether a second officer approved it, or a node reported it.
+    /// Whether the change was made by one person, approved by two officers, or reported by a node.
     pub origin: Origin,
-    /// `None` for a change to a sitting or to the exam.
+    /// The candidate concerned, or `None` for a change to a sitting or to the exam.
     pub candidate: Option<CandidateId>,
     /// The sitting whose plan or whose attempt changed.
     pub sitting: Option<SittingId>,
     /// The names of the districts or venues that a change to a sitting is limited to.
     pub places: Vec<String>,
-    /// At least one field.
+    /// The changed fields. Never empty.
     pub changes: Vec<FieldChange>,
 }
 
@@ -85,7 +84,7 @@ pub enum Origin {
     Alone = 0,
     /// Two officers approved the command.
     Officers = 1,
-    /// A node recorded it.
+    /// A node recorded the change.
     Hall = 2,
 }
 
@@ -93,7 +92,7 @@ pub enum Origin {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FieldChange {
-    /// Such as `name`, `seat` or `access code`.
+    /// The field's name, such as `name`, `seat` or `access code`.
     pub field: String,
     /// The value before the change; empty for none.
     pub old: String,
@@ -101,11 +100,11 @@ pub struct FieldChange {
     pub new: String,
 }
 
-/// How much attention a change needs, the most first.
+/// How closely a change should be checked, from most to least.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Attention {
-    /// The candidate had begun.
+    /// The change was made after the candidate had begun.
     AfterStart,
     /// The candidate may have begun, because their exam centre has not delivered.
     StartUnknown,
@@ -113,36 +112,34 @@ pub enum Attention {
     NewIdentity,
     /// A sitting or the exam itself changed.
     Exam,
-    /// A hall gave time, or corrected a seat or a medium.
+    /// A hall granted time, or corrected a seat or a medium.
     Hall,
-    /// The candidate began later, or never.
+    /// The candidate began after the change, or not at all.
     Routine,
 }
 
-/// What is known of a candidate's first start in the sittings of one closing.
+/// What is known about when a candidate first began any of the sittings of one closing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FirstStart {
-    /// They began at this time.
     At(Instant),
-    /// The log that would have their start has not arrived.
+    /// The log that would contain the candidate's start has not arrived.
     Unknown,
-    /// They did not begin.
     Never,
 }
 
-/// What a closing's manifest says of its differences. It names no candidate.
+/// The summary of a closing's differences that its manifest contains. It names no candidate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Summary {
-    /// How many differences the list has.
+    /// The number of differences in the list.
     pub count: u64,
-    /// How many of them change each field.
+    /// The number of differences that change each field.
     pub fields: BTreeMap<String, u64>,
     /// The SHA-256 of the list's lines, each ended by LF.
     pub hash: Hash,
 }
 
-/// Why a file is not a closing's list of differences.
+/// The reasons why a file is not a closing's list of differences.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ListError {
     /// The line with this number, counted from 1, is not a difference.
@@ -154,12 +151,13 @@ pub enum ListError {
 }
 
 impl Difference {
-    /// Whether this field is among its changes.
+    /// Returns whether `field` is among the changes.
     pub fn has(&self, field: &str) -> bool {
         self.changes.iter().any(|one| one.field == field)
     }
 
-    /// Computed and never stored, because a start can reach the centre days after the change.
+    /// Classifies the difference, given the candidate's first start. The result is never stored, because a start can
+    /// reach the centre days after the change.
     pub fn attention(&self, start: FirstStart) -> Attention {
         let gives_access = self.has(field::ACCESS_CODE) || self.has(field::IN_EXAM) || self.has(field::PHOTO);
         let is_another = gives_access || self.has(field::NAME);
@@ -175,7 +173,7 @@ impl Difference {
         }
     }
 
-    /// What changed, such as `candidate 7` or `sitting 1 in Pune`.
+    /// Describes what was changed, such as `candidate 7` or `sitting 1 in Pune`.
     pub fn subject(&self) -> String {
         match (self.candidate, self.sitting) {
             (Some(candidate), _) => format!("candidate {candidate}"),
@@ -185,7 +183,8 @@ impl Difference {
         }
     }
 
-    /// The title under which it is grouped. Amounts of time are part of it, so that one large grant stands apart from many small ones.
+    /// Returns the title under which the difference is grouped. It includes amounts of time, so that one large grant is
+    /// not hidden among many small ones.
     pub fn group_title(&self) -> String {
         if self.has(field::IN_EXAM) {
             return "added, removed or restored".into();
@@ -208,7 +207,7 @@ impl Difference {
 }
 
 impl FieldChange {
-    /// The fields whose values differ, in the order of `after`. A missing field counts as empty.
+    /// Returns the fields whose values differ, in the order of `after`. A missing field counts as empty.
     pub fn between(before: &[(&str, String)], after: &[(&str, String)]) -> Vec<Self> {
         let value = |all: &[(&str, String)], field: &str| {
             let found = all.iter().find(|(name, _)| *name == field);
@@ -223,7 +222,7 @@ impl FieldChange {
         all.filter(|one| one.old != one.new).collect()
     }
 
-    /// Several changes on one line.
+    /// Formats several changes on one line.
     pub fn joined(all: &[Self]) -> String {
         all.iter().map(Self::to_string).collect::<Vec<_>>().join("; ")
     }
@@ -242,7 +241,7 @@ impl fmt::Display for FieldChange {
 }
 
 impl Attention {
-    /// Whether reports may group such changes. All others are listed one by one, and never cut off.
+    /// Returns whether reports may group changes of this kind. All others are listed individually, and never truncated.
     pub fn is_grouped(self) -> bool {
         matches!(self, Self::Hall | Self::Routine)
     }
@@ -261,7 +260,8 @@ impl fmt::Display for Attention {
     }
 }
 
-/// The list that a closing signs. Its first line is a salt, so that the hash in the observer's file lets nobody guess a short list.
+/// Encodes the list that a closing signs. Its first line is a salt, so that nobody can guess a short list from the hash
+/// in the observer's file.
 pub fn write_list(salt: Hash, all: impl IntoIterator<Item = Difference>) -> Vec<u8> {
     let mut list = format!("{{\"salt\":\"{salt}\"}}\n").into_bytes();
     for one in all {
@@ -271,7 +271,7 @@ pub fn write_list(salt: Hash, all: impl IntoIterator<Item = Difference>) -> Vec<
     list
 }
 
-/// Parses what [`write_list`] wrote, also after a program has changed its line ends.
+/// Parses the output of [`write_list`], even if another program has changed its line endings.
 pub fn read_list(list: &[u8]) -> Result<(Summary, Vec<Difference>), ListError> {
     let list = list.strip_prefix("\u{feff}".as_bytes()).unwrap_or(list);
     let lines = list.split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii_end);
@@ -293,14 +293,14 @@ pub fn read_list(list: &[u8]) -> Result<(Summary, Vec<Difference>), ListError> {
 }
 
 impl Summary {
-    /// The differences in a list, if it is the list that this summary was made from.
+    /// Parses `list`, and returns its differences if it is the list that this summary was made from.
     pub fn check(&self, list: &[u8]) -> Result<Vec<Difference>, ListError> {
         let (found, all) = read_list(list)?;
         (found == *self).then_some(all).ok_or(ListError::Altered)
     }
 }
 
-/// Such as `3 (name 2, seat 1)`.
+/// Formats as, for example, `3 (name 2, seat 1)`.
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let fields = self

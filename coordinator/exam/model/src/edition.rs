@@ -1,5 +1,6 @@
-//! The numbered editions of an exam's answer sheets. The first is its closing, with a sheet for everybody. Each later one is an exception or
-//! the closing of a resit, and holds only the sheets that it replaces. None is ever changed.
+//! The numbered editions of an exam's answer sheets. The first is the exam's closing, with a sheet for everybody. Each
+//! later one is an exception or the closing of a resit, and contains only the sheets that it replaces. An edition is
+//! never changed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,55 +15,55 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The newest version of the manifest and of the sheets under it. Format 2 adds [`Manifest::undelivered`] and each attempt's place.
+/// The latest format version of the manifest and its sheets. Format 2 adds [`Manifest::undelivered`] and the place at
+/// which each attempt was sat.
 pub const FORMAT: u16 = 2;
 
-/// What two officers approved.
+/// A closing or an exception, as two officers approved it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Edition {
-    /// From 1 within its exam.
+    /// The edition's number within its exam, from 1.
     pub number: u32,
     /// When the second officer approved it.
     pub at: Instant,
-    /// The officers, or `ops`.
+    /// The approving officers, or `ops` for the operators' token.
     pub by: String,
-    /// The sittings that it closes; none for an exception.
+    /// The sittings that the edition closes. Empty for an exception.
     pub sittings: BTreeSet<SittingId>,
     /// `None` for a closing.
     pub exception: Option<Exception>,
-    /// How far the logs count by it.
+    /// The log positions up to which records count for this edition.
     pub heads: Heads,
-    /// How many entries the audit log had before the second approval.
+    /// The number of entries in the audit log before the second approval.
     pub audit_entries: u64,
-    /// The hash of the last of them.
+    /// The hash of the last of those audit entries.
     pub audit_hash: Hash,
 }
 
 /// A change to the sheets of a closed exam.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exception {
-    /// What is admitted.
     pub scope: Scope,
-    /// In the first officer's words.
+    /// The reason, as the first officer wrote it.
     pub reason: String,
 }
 
-/// What an exception admits.
+/// The records or changes that an exception admits.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Scope {
-    /// What a district's nodes recorded until the closing, and delivered after it.
+    /// The records that a district's nodes made before the closing, but delivered after it.
     Logs(DistrictId) = 0,
-    /// All that is recorded of these candidates, also after the closing: a reopened attempt.
+    /// All records of these candidates, even those made after the closing, as for a reopened attempt.
     Attempts(BTreeSet<CandidateId>) = 1,
-    /// The same, with the answers that they saved after the end.
+    /// Like `Attempts`, and the answers that these candidates saved after the end also count.
     LateAnswers(BTreeSet<CandidateId>) = 2,
-    /// Another name, category or the like for these candidates.
+    /// A change of name, category or similar details for these candidates.
     Details(BTreeSet<CandidateId>) = 3,
 }
 
-/// The ends of logs. A log that is not named ends before its first record.
+/// The last record that counts in each log. A log that is missing counts as empty.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<Head>", into = "Vec<Head>")]
 pub struct Heads(pub BTreeMap<LogId, Watermark>);
@@ -74,36 +75,35 @@ struct Head {
     hash: Hash,
 }
 
-/// Leaf 0 of an edition's tree. It names nobody but officers, because it leaves the board.
+/// Leaf 0 of an edition's Merkle tree. It is given to people outside the board, so it names nobody except officers.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
-    /// From 1 to [`FORMAT`].
+    /// The format version, from 1 to [`FORMAT`].
     pub format: u16,
     /// The exam's short name.
     pub exam: String,
-    /// The exam's title.
     pub title: String,
-    /// The board's name.
     pub board: String,
-    /// What was approved.
     pub edition: Edition,
-    /// The root of the edition before this one.
+    /// The root hash of the previous edition, or `None` for the first.
     pub previous: Option<Hash>,
-    /// How many sheets follow.
+    /// The number of sheets in this edition.
     pub sheets: u32,
-    /// All sittings that are closed so far.
+    /// All sittings that this or an earlier edition closed.
     pub sittings: BTreeMap<SittingId, ClosedSitting>,
     /// The names of the districts.
     pub districts: BTreeMap<DistrictId, String>,
     /// The board's public key, as a C2SP verifier key.
     pub key: String,
-    /// The sites that had not delivered one of those sittings when the edition was approved. Format 1 does not say.
+    /// The sites that had not delivered a closed sitting when the edition was approved. Always empty in format 1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub undelivered: Vec<UndeliveredSite>,
-    /// The candidates whose sheets an exception writes [outside its scope](Scope::is_outside). Format 1 does not say.
+    /// The candidates whose sheets an exception writes [outside its scope](Scope::is_outside). Always empty in
+    /// format 1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outside_scope: Vec<CandidateId>,
-    /// What changed in the exam before this closing, or in the records that this exception admits. `None` if nothing did, and in format 1.
+    /// A summary of what changed in the exam before this closing, or in the records that this exception admits. `None`
+    /// if nothing changed, and in format 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub differences: Option<crate::difference::Summary>,
 }
@@ -112,13 +112,12 @@ pub struct Manifest {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct UndeliveredSite {
-    /// An original sitting, which stands for its reserves too.
+    /// An original sitting. The entry covers its reserves too.
     pub sitting: SittingId,
-    /// The manifest has its name.
+    /// The district's id. Its name is in the manifest.
     pub district: DistrictId,
     /// The venue's name. It is empty for the district's own nodes.
     pub venue: String,
-    /// Why the answers may be missing.
     pub state: Undelivered,
 }
 
@@ -127,39 +126,39 @@ pub struct UndeliveredSite {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Undelivered {
-    /// A node of it has not confirmed that it has delivered everything.
+    /// One of the site's nodes has not confirmed that it has delivered everything.
     Waiting = 0,
-    /// Two officers have stopped waiting for it.
+    /// Two officers have decided to stop waiting for the site.
     WrittenOff {
-        /// In the first officer's words.
+        /// The reason, as the first officer wrote it.
         reason: String,
-        /// The officers, or `ops`.
+        /// The approving officers, or `ops` for the operators' token.
         by: String,
-        /// When the second approved.
+        /// When the second officer approved the write-off.
         at: Instant,
     } = 1,
-    /// Its attempts came after the closing, and no exception has admitted them. Only a publication says this.
+    /// The site's attempts arrived after the closing, and no exception has admitted them. Only publications use this
+    /// variant.
     NotAdmitted = 2,
 }
 
 /// A sitting in a [`Manifest`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClosedSitting {
-    /// What people call it.
     pub title: String,
-    /// Such as `1v1`.
+    /// The paper and its version, such as `1v1`.
     pub paper: String,
-    /// BLAKE3 of the sealed paper.
+    /// The BLAKE3 hash of the sealed paper.
     pub sealed: Hash,
-    /// The newest version of its answer key.
+    /// The latest version of the paper's answer key.
     pub key_version: KeyVersion,
-    /// The salted hash of that version, so that a publication cannot begin from another key.
+    /// The salted hash of that key version, so that a publication cannot start from a different key.
     pub key_hash: Hash,
-    /// How many of this edition's sheets have an attempt in it.
+    /// The number of this edition's sheets that have an attempt in the sitting.
     pub attempts: u32,
 }
 
-/// Which records count in one closed sitting: its closing, and the exceptions after it.
+/// Decides which log records count in one closed sitting, from its closing and the later exceptions.
 #[derive(Debug, Clone)]
 pub struct Basis {
     closing: Edition,
@@ -167,7 +166,7 @@ pub struct Basis {
 }
 
 impl Scope {
-    /// Its name in a manifest.
+    /// Returns the scope's name as it appears in a manifest.
     pub fn kind(&self) -> &'static str {
         match self {
             Self::Logs(_) => "logs",
@@ -177,13 +176,14 @@ impl Scope {
         }
     }
 
-    /// Whether a district's logs write the sheet of somebody who is not registered in that district. That can be honest: somebody who was
-    /// moved has records in two districts. `registered` is the district on the replaced sheet, or `None` if there was no sheet.
+    /// Returns whether this scope admits a district's logs and the candidate is not registered in that district. That
+    /// can be legitimate, because a candidate who was moved has records in two districts. `registered` is the district
+    /// on the replaced sheet, or `None` if there was no sheet.
     pub fn is_outside(&self, registered: Option<DistrictId>) -> bool {
         matches!(self, Self::Logs(district) if registered != Some(*district))
     }
 
-    /// Whom it names. `None` for a district's logs.
+    /// Returns the candidates that the scope names, or `None` for a district's logs.
     pub fn candidates(&self) -> Option<&BTreeSet<CandidateId>> {
         match self {
             Self::Logs(_) => None,
@@ -193,14 +193,14 @@ impl Scope {
 }
 
 impl UndeliveredSite {
-    /// Whether both are about one site in one sitting, for whatever reasons.
+    /// Returns whether both refer to the same site and sitting, regardless of their `state`.
     pub fn is_same_site(&self, other: &Self) -> bool {
         (self.sitting, self.district, &self.venue) == (other.sitting, other.district, &other.venue)
     }
 }
 
 impl Heads {
-    /// The last record of a log that counts.
+    /// Returns the sequence number of the last record of `log` that counts, or 0 if none does.
     pub fn of(&self, log: &LogId) -> Sequence {
         self.0.get(log).map_or(Sequence(0), |head| head.sequence)
     }
@@ -227,7 +227,7 @@ impl TryFrom<Vec<Head>> for Heads {
 }
 
 impl Basis {
-    /// `None` unless one of the editions closes the sitting.
+    /// Returns `None` unless one of `editions` closes the sitting. They must be in order.
     pub fn new<'a>(sitting: SittingId, editions: impl IntoIterator<Item = &'a Edition>) -> Option<Self> {
         let mut editions = editions.into_iter();
         Some(Self {
@@ -236,12 +236,12 @@ impl Basis {
         })
     }
 
-    /// The edition that closed the sitting.
+    /// Returns the edition that closed the sitting.
     pub fn closing(&self) -> &Edition {
         &self.closing
     }
 
-    /// For each log, the last record that any edition admits.
+    /// Returns, for each log, the last record that any edition admits.
     pub fn ends(&self) -> BTreeMap<LogId, Sequence> {
         let mut ends = BTreeMap::<LogId, Sequence>::new();
         for (log, head) in self
@@ -256,12 +256,12 @@ impl Basis {
         ends
     }
 
-    /// Whether a record of the sitting counts.
+    /// Returns whether a record of the sitting counts.
     pub fn admits(&self, log: &LogId, sequence: Sequence, record: &Record) -> bool {
         self.admits_at((log, sequence), record.attempt.candidate, record.when.at)
     }
 
-    /// Whether a candidate's record with this position and time counts.
+    /// Returns whether a candidate's record with this log position and time counts.
     pub fn admits_at(
         &self,
         (log, sequence): (&LogId, Sequence),
@@ -272,7 +272,7 @@ impl Basis {
             || self.scopes().any(|(scope, heads)| {
                 sequence <= heads.of(log)
                     && match scope {
-                        // Later ones may be from somebody who has read the key.
+                        // Records made after the closing may come from somebody who has read the answer key.
                         Scope::Logs(_) => at <= self.closing.at,
                         Scope::Attempts(named) | Scope::LateAnswers(named) => named.contains(&candidate),
                         Scope::Details(_) => false,
@@ -280,7 +280,7 @@ impl Basis {
             })
     }
 
-    /// Whether a candidate's late answers count.
+    /// Returns the policy for a candidate's late answers. They count only if an exception has admitted them.
     pub fn policy(&self, candidate: CandidateId) -> LatePolicy {
         let is_named = |(scope, _): (&Scope, _)| matches!(scope, Scope::LateAnswers(named) if named.contains(&candidate));
         if self.scopes().any(is_named) {

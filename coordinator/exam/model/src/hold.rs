@@ -1,4 +1,4 @@
-//! What the board can do to a candidate's result.
+//! Orders by which the board withholds, disqualifies or reinstates a candidate's result.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,20 +10,22 @@ use protocol::ids::CandidateId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The kind of an order. Each takes two officers and a reason.
+/// The kind of an order. Each order needs two officers and a reason.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Hold {
-    /// Their result is not declared yet. They keep their place in the ranking. It does not end a disqualification.
+    /// The candidate's result is not declared yet, and they keep their place in the ranking. This does not end a
+    /// disqualification.
     Withhold = 0,
-    /// They get no result, and count in nobody's rank or percentile.
+    /// The candidate gets no result, and does not count towards anybody's rank or percentile.
     Disqualify = 1,
-    /// Ends either, and also a removal from the exam before its closing.
+    /// Ends a withholding or a disqualification, and also a removal from the exam before its closing.
     Reinstate = 2,
 }
 
-/// The order that stands for each candidate. Results, cases and warnings all ask this type, each with its own reference `T` to an order.
+/// The order that is in force for each candidate. Results, cases and warnings all use this type, each with its own way
+/// `T` of referring to an order.
 #[derive(Debug, Clone)]
 pub struct StandingOrders<T>(BTreeMap<CandidateId, (Hold, T)>);
 
@@ -34,7 +36,8 @@ impl<T> Default for StandingOrders<T> {
 }
 
 impl<T: Copy> StandingOrders<T> {
-    /// Whether a new order of this kind would stand for the candidate. The newest order does, but a withholding ends no disqualification.
+    /// Returns whether a new order of this `kind` would take effect for the candidate. The newest order wins, except
+    /// that a withholding does not end a disqualification.
     pub fn would_stand(&self, kind: Hold, candidate: CandidateId) -> bool {
         match kind {
             Hold::Withhold => self.kind(candidate) != Some(Hold::Disqualify),
@@ -42,7 +45,7 @@ impl<T: Copy> StandingOrders<T> {
         }
     }
 
-    /// Adds an order that is newer than all before it.
+    /// Adds an order, which must be newer than all that were added before.
     pub fn add(&mut self, kind: Hold, candidates: &BTreeSet<CandidateId>, order: T) {
         for id in candidates {
             if self.would_stand(kind, *id) {
@@ -51,18 +54,18 @@ impl<T: Copy> StandingOrders<T> {
         }
     }
 
-    /// The order that stands, or `None` if no order names the candidate.
+    /// Returns the order in force, or `None` if no order names the candidate.
     pub fn get(&self, candidate: CandidateId) -> Option<T> {
         self.0.get(&candidate).map(|(_, order)| *order)
     }
 
-    /// The kind of the order that stands.
+    /// Returns the kind of the order in force.
     pub fn kind(&self, candidate: CandidateId) -> Option<Hold> {
         self.0.get(&candidate).map(|(kind, _)| *kind)
     }
 }
 
-/// As a noun: `the withholding of 20 results`.
+/// Formats the kind as a noun, for phrases such as `the withholding of 20 results`.
 impl fmt::Display for Hold {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

@@ -1,8 +1,10 @@
-//! The values that exams are made of, and their rules: a [`Registration`] and the [`Patch`] that changes it, a [`Venue`], the [`Meaning`]
-//! of a word in a list, the lot that gives seats ([`allot`]), and the answer [`sheet`]s of a closed exam in their signed [`edition`]s.
+//! The data model of exams, and its rules: a [`Registration`] and the [`Patch`] that changes it, a [`Venue`], the
+//! [`Meaning`] of a word in a list, the draw of seats ([`allot`]), and the answer [`sheet`]s of a closed exam in their
+//! signed [`edition`]s.
 //!
-//! Pure: no clock, no I/O, and no randomness but a seed. The state machine stores these types and the ops API sends them, so once they are
-//! released, their fields and the order of those stay.
+//! The crate is pure: it has no clock, no I/O, and no randomness other than a given seed. The state machine stores
+//! these types and the ops API sends them, so after a release their fields, and the order of the fields, must not
+//! change.
 
 pub mod allot;
 pub mod blueprint;

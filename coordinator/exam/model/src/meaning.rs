@@ -1,60 +1,61 @@
-//! What the board has said that a word in its lists means, so that nobody is asked twice.
+//! The meanings that the board has given to words in its imported lists, remembered so that nobody is asked twice.
 
 use numbered::numbered;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The kind of column that a word stands in.
+/// The kind of column in which a word appears.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Topic {
-    /// It means a district's name, or nothing for no district.
+    /// The meaning is a district's name, or empty for no district.
     District = 0,
-    /// It means the code of a language, or nothing for no medium.
+    /// The meaning is a language code, or empty for no medium.
     Medium = 1,
-    /// For one exam, it means `yes` if such rows applied for that exam, and otherwise `no`.
+    /// The meaning is `yes` if rows with this word applied for the given exam, and otherwise `no`.
     Exam = 2,
-    /// For one exam, it means electives with commas between them, or nothing for none.
+    /// The meaning is a comma-separated list of the given exam's electives, or empty for none.
     Electives = 3,
-    /// It means a category as the board spells it.
+    /// The meaning is a category, as the board spells it.
     Category = 4,
-    /// It means a gender as the board spells it.
+    /// The meaning is a gender, as the board spells it.
     Gender = 5,
-    /// It means `yes` for a disability, or `no`.
+    /// The meaning is `yes` for a disability, or `no`.
     Disability = 6,
-    /// It means needs with commas between them, or `none`.
+    /// The meaning is a comma-separated list of needs, or `none`.
     Needs = 7,
-    /// In any other column of yes or no, it means one of the two.
+    /// The meaning is `yes` or `no`, for any other yes-or-no column.
     YesNo = 8,
-    /// For one exam, it means a sitting's number or title, or nothing for no sitting.
+    /// The meaning is the number or title of one of the given exam's sittings, or empty for no sitting.
     Sitting = 9,
 }
 
 impl Topic {
-    /// The command level from which a meaning of this topic can be stored.
+    /// Returns the command level from which a meaning of this topic can be stored.
     pub fn level(self) -> u16 {
         if self > Self::Electives { 10 } else { 9 }
     }
 }
 
-/// One word, and what it stands for.
+/// A word in an imported list, and what it means.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Meaning {
-    /// Says what `means` holds.
+    /// The kind of column, which determines the form of `means`.
     pub topic: Topic,
-    /// The name of the exam that it holds for. Empty if it holds for all, as districts and mediums do.
+    /// The name of the exam that the meaning applies to. It is empty if the meaning applies to all exams, as for
+    /// districts and mediums.
     #[serde(default)]
     pub exam: String,
-    /// As the list has it. Case and spaces do not count.
+    /// The word as it appears in the list. Case and spacing are ignored.
     pub value: String,
-    /// In the centre's own terms.
+    /// The value that the word stands for, in the main server's own terms.
     pub means: String,
 }
 
-/// The form in which words and names are compared: ASCII letters in lower case, and single spaces. Stored keys are made from it, so it
-/// must not depend on a version of Unicode.
+/// Normalises a word or name for comparison: ASCII letters in lower case, and single spaces. Stored keys are derived
+/// from the result, so it must not depend on the Unicode version.
 pub fn fold(text: &str) -> String {
     let mut folded = String::with_capacity(text.len());
     for word in text.split_ascii_whitespace() {

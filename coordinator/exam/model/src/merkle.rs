@@ -5,7 +5,7 @@
 
 use protocol::hash::Hash;
 
-/// Computes a root from the leaves' hashes, with memory for one hash a level.
+/// Computes a root from the leaves' hashes, keeping at most one hash per level in memory.
 #[derive(Debug, Default)]
 pub struct RootHasher {
     /// The height and root of each complete subtree, from left to right.
@@ -15,7 +15,7 @@ pub struct RootHasher {
 /// One step of an inclusion proof.
 #[derive(Debug, Clone, Copy)]
 pub struct Sibling {
-    /// The hash's place in the layout, from 0.
+    /// The sibling's zero-based index in the layout of hashes.
     pub place: u64,
     is_left: bool,
 }
@@ -30,7 +30,7 @@ impl RootHasher {
         self.subtrees.push((height, right));
     }
 
-    /// The root, or `None` if no leaf was added.
+    /// Returns the root, or `None` if no leaf was added.
     pub fn finish(self) -> Option<Hash> {
         let hashes = self.subtrees.into_iter().rev().map(|(_, hash)| hash);
         hashes.reduce(|right, left| node_hash(left, right))
@@ -75,7 +75,8 @@ pub(crate) fn hashes(leaves: &[Vec<u8>]) -> Vec<Hash> {
     all
 }
 
-/// The root that an inclusion proof leads to. `None` if the tree has no such leaf, or the path has the wrong length.
+/// Returns the root that an inclusion proof leads to, or `None` if the tree has no such leaf or the path has the wrong
+/// length.
 pub(crate) fn proved_root(leaf: &[u8], size: u32, index: u64, path: &[Hash]) -> Option<Hash> {
     let steps = siblings(size.into(), index);
     if index >= u64::from(size) || steps.len() != path.len() {
@@ -111,7 +112,7 @@ mod tests {
         (0..size).map(|leaf| vec![leaf]).collect()
     }
 
-    /// The recursive definition of RFC 6962.
+    /// Computes a root by the recursive definition in RFC 6962.
     fn defined_root(leaves: &[Vec<u8>]) -> Hash {
         if let [leaf] = leaves {
             return Hash::sha256(&[&[0], leaf.as_slice()].concat());

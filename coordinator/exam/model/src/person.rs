@@ -6,7 +6,7 @@ use std::{borrow::Cow, collections::HashMap};
 
 use crate::Registration;
 
-/// Words that one list writes before a name and another leaves out.
+/// Titles, which are ignored because one list writes them before a name and another leaves them out.
 const TITLES: [&str; 12] = [
     "mr",
     "mrs",
@@ -26,16 +26,17 @@ const TITLES: [&str; 12] = [
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct PersonKey(u64);
 
-/// What tells whether two applications for one exam are one person's.
+/// The data that decides whether two applications for one exam are from the same person.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Likeness {
     key: PersonKey,
-    /// The hash of the mother's given name, which is her first word that the applicant's name lacks.
+    /// The hash of the mother's given name, taken to be the first word of her name that is not in the applicant's name.
     mother: Option<u64>,
 }
 
 impl PersonKey {
-    /// Returns `None` without a name or a date of birth. For ASCII it allocates nothing, because every write of a registration calls it.
+    /// Returns `None` if the name or the date of birth is empty. It does not allocate for ASCII names, because every
+    /// write of a registration calls it.
     pub fn new(name: &str, date_of_birth: &str) -> Option<Self> {
         let born = (!date_of_birth.is_empty()).then(|| hash(date_of_birth))?;
         Some(Self(words(&comparable(name)).reduce(u64::wrapping_add)? ^ born))
@@ -46,14 +47,14 @@ impl PersonKey {
         Self::new(&one.name, &one.details.date_of_birth)
     }
 
-    /// Returns half of the hash, for an index whose hits are compared again.
+    /// Returns 32 bits of the hash, for an index whose hits are verified afterwards.
     pub fn short(self) -> u32 {
         (self.0 >> 32) as u32
     }
 }
 
 impl Likeness {
-    /// Returns `None` without a name or a date of birth. The mother's name may be empty.
+    /// Returns `None` if the name or the date of birth is empty. The mother's name may be empty.
     pub fn new(name: &str, date_of_birth: &str, mothers_name: &str) -> Option<Self> {
         let (own, mothers) = (comparable(name), comparable(mothers_name));
         Some(Self {
@@ -62,12 +63,11 @@ impl Likeness {
         })
     }
 
-    /// Returns the likeness of a registration.
     pub fn of(one: &Registration) -> Option<Self> {
         Self::new(&one.name, &one.details.date_of_birth, &one.details.mothers_name)
     }
 
-    /// Whether both have the same [`PersonKey`], and do not name two different mothers.
+    /// Returns whether both have the same [`PersonKey`] and do not name different mothers.
     pub fn matches(self, other: Self) -> bool {
         self.key == other.key
             && self
@@ -76,7 +76,8 @@ impl Likeness {
                 .is_none_or(|(own, theirs)| own == theirs)
     }
 
-    /// Finds the applicants who match another, in linear time. Each group keeps the given order, and the groups are sorted.
+    /// Groups the applicants who match at least one other, in linear time. Each group keeps the input order, and the
+    /// groups are sorted.
     pub fn groups<T: Ord>(all: Vec<(Self, T)>) -> Vec<Vec<T>> {
         let mut seen = HashMap::<PersonKey, (u32, bool)>::with_capacity(all.len());
         for (one, _) in &all {
@@ -87,7 +88,7 @@ impl Likeness {
         let mut groups = HashMap::<Self, Vec<T>>::new();
         for (mut one, applicant) in all {
             if let (2.., lacks_mother) = seen[&one.key] {
-                // Somebody without a mother's name matches all their namesakes.
+                // An applicant without a mother's name matches all their namesakes, so the mothers are then ignored.
                 one.mother.take_if(|_| lacks_mother);
                 groups.entry(one).or_default().push(applicant);
             }
@@ -98,7 +99,7 @@ impl Likeness {
     }
 }
 
-/// Names that look the same are the same, by the rule that typed answers get.
+/// Normalises a name by the rule for typed answers, so that names which look the same compare equal.
 fn comparable(name: &str) -> Cow<'_, str> {
     if name.is_ascii() {
         name.into()
@@ -113,7 +114,8 @@ fn words(name: &str) -> impl Iterator<Item = u64> {
         .map(hash)
 }
 
-/// Hashes with FNV-1a and then mixes the bits, because words' hashes are added. Apostrophes do not count.
+/// Hashes a word with FNV-1a, ignoring case and apostrophes. The bits are then mixed, because the hashes of a name's
+/// words are added together.
 fn hash(word: &str) -> u64 {
     let letters = word.chars().filter(|letter| !matches!(letter, '\'' | '`'));
     let sum = letters

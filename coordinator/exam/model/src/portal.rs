@@ -1,6 +1,8 @@
-//! What passes between the board and the candidates through the portal: times, notices, objections and the answers to them.
+//! The messages that pass between the board and the candidates through the portal: times, notices, objections and the
+//! answers to them.
 //!
-//! The portal and the state machine check an [`Objection`] by the same function, so the centre takes whatever a portal has acknowledged.
+//! The portal and the state machine validate an [`Objection`] with the same function, so the centre accepts whatever a
+//! portal has acknowledged.
 
 use std::collections::BTreeMap;
 
@@ -15,33 +17,33 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Of an objection, an answer, and a notice in one language.
+/// The maximum length of an objection's text, an answer, or a notice in one language.
 pub const TEXT_CHARS_MAX: usize = 2_000;
 
-/// Of one file of evidence.
+/// The maximum size of one evidence file.
 pub const EVIDENCE_BYTES_MAX: usize = 2 << 20;
 
-/// Of the canonical text of the answer that an objection proposes.
+/// The maximum size of the canonical text of the answer that an objection proposes.
 pub const PROPOSED_BYTES_MAX: usize = 1_000;
 
-/// Of a paper's name and a medium's code.
+/// The maximum size of a paper's name or a medium's code.
 const NAME_BYTES_MAX: usize = 64;
 
 /// When the portals show a publication.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Timing {
-    /// From then on it is shown, for ever.
+    /// The time from which the publication is shown, with no end.
     pub live_at: Instant,
-    /// The closing time for objections. `None` if it takes none.
+    /// The deadline for objections, or `None` if the publication accepts none.
     pub objections_until: Option<Instant>,
 }
 
-/// The board's words to everybody.
+/// A public notice from the board.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Notice {
-    /// When it was posted, which is also its id.
+    /// When the notice was posted. This is also its id.
     pub at: Instant,
-    /// Plain text by the code of a language.
+    /// The plain text, by language code.
     pub text: BTreeMap<String, String>,
 }
 
@@ -50,39 +52,39 @@ pub struct Notice {
 pub struct Objection {
     /// The number of the publication that is objected to.
     pub publication: u32,
-    /// `None` for an objection to the result, or to having no answers in a provisional key.
+    /// The question objected to. `None` for an objection to the result, or to a provisional key that shows no answers
+    /// for the candidate.
     pub question: Option<Question>,
-    /// Of the candidate's sheet.
+    /// The medium on the candidate's answer sheet.
     pub medium: String,
-    /// What is wrong.
     pub ground: Ground,
-    /// The answer that they hold to be right, or say that they gave, with the paper's own ids of options.
+    /// The answer that the candidate believes is right, or says that they gave. Options have the paper's own ids.
     pub proposed: Option<Response>,
-    /// In their own words.
+    /// The objection in the candidate's own words.
     pub text: String,
-    /// The file itself stays on the portal.
+    /// A reference to an attached file. The file's contents are stored separately.
     pub evidence: Option<Evidence>,
-    /// When the portal stored this version. Of two versions, the later counts.
+    /// When the portal stored this version. The later of two versions counts.
     pub at: Instant,
-    /// A withdrawn one is kept, so that an older copy cannot bring it back.
+    /// Whether the candidate withdrew the objection. It is still stored, so that an older copy cannot bring it back.
     pub is_withdrawn: bool,
 }
 
-/// A question, whatever number it had on a candidate's screen.
+/// Identifies a question of a paper, regardless of the number that it had on a candidate's screen.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Question {
-    /// Such as `1v1`.
+    /// The paper and its version, such as `1v1`.
     pub paper: String,
-    /// Its number in that paper.
+    /// The question's number in that paper.
     pub item: ItemNo,
 }
 
-/// What a candidate says is wrong.
+/// The ground for an objection.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Ground {
-    /// None of the others. It fits a question and a result.
+    /// None of the other grounds. It can be used for both a question and a result.
     Other = 0,
     /// Another answer is right.
     WrongKey = 1,
@@ -92,7 +94,7 @@ pub enum Ground {
     NoneRight = 3,
     /// The question is unclear, or has a mistake.
     Unclear = 4,
-    /// The question differs in their medium.
+    /// The question is different in the candidate's medium.
     Translation = 5,
     /// The syllabus does not cover the question.
     OutOfSyllabus = 6,
@@ -100,62 +102,63 @@ pub enum Ground {
     Marks = 7,
     /// The result has a wrong name, category or the like.
     Details = 8,
-    /// The result should not be absent, withheld or the like.
+    /// The result's status, such as absent or withheld, is wrong.
     Status = 9,
-    /// The sheet has another answer to this question than the candidate gave.
+    /// The answer sheet shows a different answer to this question than the candidate gave.
     NotMyAnswer = 10,
 }
 
 /// A file that a candidate attached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Evidence {
-    /// A keyed hash of its content.
+    /// A keyed hash of the file's content.
     pub id: Hash,
-    /// By its first bytes. Nothing else of it is ever read.
+    /// The file's type, detected from its first bytes. The rest of the file is never parsed.
     pub kind: EvidenceKind,
-    /// Its length.
+    /// The file's size in bytes.
     pub bytes: u32,
 }
 
-/// The files that count as evidence.
+/// The file types that are accepted as evidence.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum EvidenceKind {
-    /// A document.
+    /// A PDF document.
     Pdf = 0,
-    /// A photo.
+    /// A JPEG image, such as a photo.
     Jpeg = 1,
-    /// A screenshot.
+    /// A PNG image, such as a screenshot.
     Png = 2,
 }
 
-/// The board's one answer to all objections to a question.
+/// The board's single answer to all objections to one question.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct QuestionAnswer {
-    /// Each who objected reads it. Options were shuffled, so it names them by their words.
+    /// The text that every objecting candidate reads. Options were shuffled, so it should refer to them by their
+    /// wording.
     pub text: String,
-    /// What the key's correction is to do. Null rejects the objections.
+    /// The change to make to the answer key. Null rejects the objections.
     #[serde(default)]
     pub remedy: Option<KeyRemedy>,
-    /// The codes of the only mediums that the remedy is for. Empty for all.
+    /// The codes of the mediums to which the remedy is limited. Empty means all mediums.
     #[serde(default)]
     pub mediums: Vec<String>,
 }
 
-/// One row of a key correction.
+/// A change to one question's answer key, equivalent to one row of a key correction file.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum KeyRemedy {
-    /// This is right instead, written as in the correction's column `key`.
+    /// This answer is right instead. It is written as in the `key` column of a key correction.
     Key(String) = 0,
-    /// This is right too, written as in the column `also`.
+    /// This answer is also right. It is written as in the `also` column of a key correction.
     Also(String) = 1,
     /// The question counts for nobody.
     Drop = 2,
-    /// Everybody gets its marks.
+    /// Everybody gets the question's marks.
     Bonus = 3,
     /// The question counts for nobody, and its marks are spread over the rest of its section.
     Spread = 4,
@@ -164,12 +167,12 @@ pub enum KeyRemedy {
 }
 
 impl QuestionAnswer {
-    /// Whether its remedy is one that version 0.5 cannot read.
+    /// Returns whether the remedy is one that version 0.5 cannot read.
     pub fn has_newer_remedy(&self) -> bool {
         matches!(self.remedy, Some(KeyRemedy::Spread | KeyRemedy::Attempted))
     }
 
-    /// The answer in a form that portals of every version read. A portal shows only its text.
+    /// Returns the answer with a remedy that portals of every version can read. A portal shows only the answer's text.
     #[must_use]
     pub fn for_portals(&self) -> Self {
         let remedy = self.remedy.clone().map(|remedy| match remedy {
@@ -188,18 +191,19 @@ impl QuestionAnswer {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ResultAnswer {
-    /// The candidate reads it.
+    /// The text that the candidate reads.
     pub text: String,
-    /// It changes no result by itself. That takes two officers.
+    /// Whether the objection is accepted. Accepting it changes no result by itself: that needs two officers.
     pub is_accepted: bool,
 }
 
-/// What somebody typed, without the spaces around it and without a browser's carriage returns.
+/// Trims typed text, and converts a browser's line endings to `\n`.
 pub fn plain_text(typed: &str) -> String {
     typed.trim().replace("\r\n", "\n").replace('\r', "\n")
 }
 
-/// Why a text cannot be stored. It may have line ends and tabs.
+/// Returns why a text cannot be stored, or `None` if it is valid. Newlines and tabs are the only control characters
+/// allowed.
 pub fn text_refusal(text: &str) -> Option<String> {
     if text.chars().count() > TEXT_CHARS_MAX {
         return Some(format!(
@@ -212,7 +216,8 @@ pub fn text_refusal(text: &str) -> Option<String> {
 }
 
 impl Timing {
-    /// With the closing time that holds in fact: a publication takes no objections once a later one is live.
+    /// Returns the timing with its effective deadline. A publication accepts no more objections once the next one goes
+    /// live, at `next_live_at`.
     #[must_use]
     pub fn ended_by(self, next_live_at: Option<Instant>) -> Self {
         let end = |until: Instant| next_live_at.map_or(until, |next| until.min(next));
@@ -224,7 +229,8 @@ impl Timing {
 }
 
 impl Objection {
-    /// A candidate has one objection for each of these. Their result counts as item 0.
+    /// Returns the objection's key: its publication and item. A candidate has at most one objection for each key. An
+    /// objection to the result counts as item 0.
     pub fn place(&self) -> (u32, ItemNo) {
         (
             self.publication,
@@ -232,19 +238,21 @@ impl Objection {
         )
     }
 
-    /// Whether it concerns this candidate alone. Officers then answer the candidate, and the answer to a question's key does not apply.
+    /// Returns whether the objection concerns only this candidate. Officers then answer the candidate individually, and
+    /// the common answer about the question's key does not apply.
     pub fn is_personal(&self) -> bool {
         self.question.is_none() || self.ground == Ground::NotMyAnswer
     }
 
-    /// The number on the candidate's slip, such as `K7QD-M2XA`. It stays when they change the objection.
+    /// Returns the reference on the candidate's slip, such as `K7QD-M2XA`. It does not change when they edit the
+    /// objection.
     pub fn slip(&self, exam: &str, candidate: CandidateId) -> String {
         let (publication, item) = self.place();
         let hash = Hash::blake3(format!("slip {exam} {candidate} {publication} {item}").as_bytes());
         access_code(std::array::from_fn(|place| hash.0[place]))[..9].to_owned()
     }
 
-    /// Why it cannot be stored. The text never quotes it.
+    /// Returns why the objection cannot be stored, or `None` if it is valid. The message never quotes the objection.
     pub fn refusal(&self) -> Option<String> {
         let is_about_result = matches!(self.ground, Ground::Marks | Ground::Details | Ground::Status);
         let is_sound = match &self.question {
@@ -266,7 +274,7 @@ impl Objection {
 }
 
 impl EvidenceKind {
-    /// `None` for a file of any other kind.
+    /// Detects a file's type from its first bytes. Returns `None` for any unsupported type.
     pub fn of(file: &[u8]) -> Option<Self> {
         // Some scanners put a few bytes before a PDF's header, and readers accept that.
         let is_pdf = file[..file.len().min(1024)]
@@ -279,7 +287,7 @@ impl EvidenceKind {
         }
     }
 
-    /// For the name of a download.
+    /// Returns the file name extension for a download.
     pub fn extension(self) -> &'static str {
         match self {
             Self::Pdf => "pdf",
@@ -290,7 +298,7 @@ impl EvidenceKind {
 }
 
 impl QuestionAnswer {
-    /// What it means for somebody of this medium.
+    /// Returns the answer as it applies to a candidate of this `medium`.
     pub fn for_medium(&self, medium: &str) -> ResultAnswer {
         let is_meant = self.mediums.is_empty() || self.mediums.iter().any(|one| one == medium);
         ResultAnswer {

@@ -1,4 +1,5 @@
-//! One person in one exam. It holds all that is known of them there, so that no other exam's list can change it.
+//! A registration: one person in one exam. It has its own copy of all their details, so that another exam's list cannot
+//! change them.
 
 use std::collections::BTreeSet;
 
@@ -11,93 +12,95 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The least extra time that a disability gives: 20 minutes an hour.
+/// The minimum extra time for a candidate with a disability: 20 minutes an hour.
 pub const DISABILITY_PERMILLE: u16 = 334;
 
-/// One person in one exam. Their number and access code are the same in all exams, and are kept apart.
+/// One person in one exam. Their candidate number and access code are the same in all exams, and are stored separately.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Registration {
-    /// The application site's number, in capitals; may be empty.
+    /// The application number from the application website, in capitals. It may be empty.
     pub application: String,
-    /// As this exam's list has it.
+    /// The name as it appears in this exam's list.
     pub name: String,
-    /// A roll number other than the application number; usually empty.
+    /// A roll number that differs from the application number. It is usually empty.
     pub roll: String,
-    /// The districts that they asked for, the first choice first. Without any, every district will do.
+    /// The districts that the candidate asked for, first choice first. If it is empty, any district will do.
     pub preferences: Vec<DistrictId>,
-    /// Where they sit: their first preference, until they get a seat elsewhere.
+    /// The district in which the candidate sits. It is their first preference, unless they got a seat elsewhere.
     pub district: Option<DistrictId>,
-    /// `None` stands for the exam's only sitting in their district.
+    /// The assigned sitting. `None` means the exam's only sitting in the candidate's district.
     pub sitting: Option<SittingId>,
-    /// The default, while they have none.
+    /// The assigned seat, or `Seat::default()` while there is none.
     pub seat: Seat,
-    /// Their medium and electives.
+    /// The candidate's medium and electives.
     pub choices: Choices,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
-    /// The accommodations that they get, such as a scribe. Extra time is not among them.
+    /// The candidate's accommodations, such as a scribe. Extra time is in `extra_permille` instead.
     pub needs: Needs,
-    /// What never leaves the centre.
+    /// Personal details, which are never sent to nodes.
     pub details: Details,
 }
 
-/// What a result or a certificate may depend on. Each text is empty if it is not known.
+/// The personal details that a result or a certificate may depend on. A text is empty if it is not known.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Details {
-    /// In the board's own words, such as `OBC`.
+    /// The candidate's category in the board's own words, such as `OBC`.
     pub category: String,
-    /// Whether they have a disability, whatever time they get for it.
+    /// Whether the candidate has a disability, regardless of the extra time that they get.
     pub disability: bool,
-    /// In the board's own words.
+    /// The candidate's gender, in the board's own words.
     pub gender: String,
-    /// Year, month and day, such as `1980-01-31`.
+    /// The date of birth, such as `1980-01-31`.
     pub date_of_birth: String,
-    /// As the list has it.
+    /// The mother's name, as it appears in the list.
     pub mothers_name: String,
 }
 
-/// A change to a registration, or a new one. What is null stays as it is, and an empty text clears its field.
+/// A change to a registration, or a new registration. A null field stays as it is, and an empty text clears its field.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Patch {
-    /// The application site's number. It finds the person, in this exam and in others.
+    /// The application number from the application website. It identifies the person, in this exam and in others.
     pub application: Option<String>,
-    /// Somebody who is in no exam yet needs one.
+    /// The candidate's name. It is required for somebody who is in no exam yet.
     pub name: Option<String>,
-    /// Without one, the application number is shown as the roll number.
+    /// The roll number. Without one, the application number is shown instead.
     pub roll: Option<String>,
-    /// The first choice first. Other preferences than before move the candidate to the first, without their seat.
+    /// The preferred districts, first choice first. Changing them moves the candidate to the new first choice, where
+    /// they have no seat yet.
     pub preferences: Option<Vec<DistrictId>>,
-    /// One of the exam's sittings, or 0 for none of their own.
+    /// One of the exam's sittings, or 0 to clear the assignment.
     pub sitting: Option<SittingId>,
-    /// A seat in a venue is in the first of the `preferences`, if those are given too.
+    /// The venue's name. If `preferences` is given too, the venue is in the first of those districts.
     pub venue: Option<String>,
     /// The room in the venue.
     pub hall: Option<String>,
-    /// Its number or label.
+    /// The seat's number or label.
     pub seat: Option<String>,
     /// The code of a language, such as `mr`.
     pub medium: Option<String>,
-    /// As the paper names them.
+    /// The candidate's electives, as the paper names them.
     pub electives: Option<Electives>,
     /// Extra time in thousandths of the duration.
     pub extra_permille: Option<u16>,
-    /// The accommodations that they get, such as a scribe. Extra time is not among them.
+    /// The candidate's accommodations, such as a scribe. Extra time is not among them.
     pub needs: Option<Needs>,
-    /// Any word of the board's.
+    /// The candidate's category, in the board's own words.
     pub category: Option<String>,
-    /// Without `extra_permille`, a new disability gives at least 20 minutes an hour, and its end takes just those back.
+    /// Whether the candidate has a disability. Unless `extra_permille` is given, setting this grants at least 20
+    /// minutes an hour, and clearing it removes the extra time if it is exactly that.
     pub disability: Option<bool>,
-    /// Any word of the board's.
+    /// The candidate's gender, in the board's own words.
     pub gender: Option<String>,
-    /// Year, month and day, such as `1980-01-31`.
+    /// The date of birth, such as `1980-01-31`.
     pub date_of_birth: Option<String>,
     /// The mother's name, which the board prints on certificates.
     pub mothers_name: Option<String>,
 }
 
 impl Patch {
-    /// Takes somebody's sitting and seat back.
+    /// Returns a patch that clears a candidate's sitting and seat.
     pub fn unseat() -> Self {
         Self {
             sitting: Some(SittingId(0)),
@@ -108,7 +111,7 @@ impl Patch {
         }
     }
 
-    /// What becomes of a registration. Applying it again changes nothing more.
+    /// Returns `held` with the patch applied. Applying a patch is idempotent.
     pub fn apply(&self, held: &Registration) -> Registration {
         let mut new = held.clone();
         if let Some(preferences) = &self.preferences {
@@ -151,11 +154,11 @@ impl Patch {
         new
     }
 
-    /// The same list again leaves a candidate where the lot has put them.
+    /// Applies new `preferences`. Importing the same list again leaves a candidate where the draw seated them.
     fn place(&self, preferences: &[DistrictId], new: &mut Registration) {
         let first = preferences.first().copied();
         let names_venue = first.is_some() && self.venue.as_ref().is_some_and(|venue| !venue.is_empty());
-        // An exported list has the district of the seat, which says nothing new about preferences.
+        // An exported list shows the seat's district, which is not a change of preferences.
         if names_venue && new.district == first && preferences.len() == 1 {
             return;
         }
@@ -167,7 +170,7 @@ impl Patch {
 }
 
 impl Registration {
-    /// The roll number that pages and results show.
+    /// Returns the roll number that pages and results show, which defaults to the application number.
     pub fn shown_roll(&self) -> &str {
         if self.roll.is_empty() {
             &self.application
@@ -176,20 +179,20 @@ impl Registration {
         }
     }
 
-    /// A venue or a hall alone is no seat.
+    /// Returns whether the candidate has a seat. A venue or a hall alone does not count.
     pub fn is_seated(&self) -> bool {
         !self.seat.label.is_empty()
     }
 
-    /// Whether it needs a seat or a time that `held` did not. Only then is it checked for clashes: one that a late start has made must not
-    /// keep the same list from being imported again.
+    /// Returns whether this registration needs a seat or a time that `held` did not. Only then is it checked for
+    /// clashes, so that a clash caused by a late start does not prevent importing the same list again.
     pub fn may_clash_unlike(&self, held: &Self) -> bool {
         (self.district, self.sitting, &self.seat) != (held.district, held.sitting, &held.seat)
             || self.extra_permille > held.extra_permille
     }
 
-    /// Whether this cannot be the person who had that name and date of birth. Names are spelt in many ways and change by marriage, so
-    /// only plain contradictions count.
+    /// Returns whether this cannot be the person with that `name` and `date_of_birth`. Names are spelt in many ways and
+    /// change on marriage, so only clear contradictions count.
     pub fn contradicts(&self, name: &str, date_of_birth: &str) -> bool {
         let (own, other) = (words(&self.name), words(name));
         match (self.details.date_of_birth.as_str(), date_of_birth) {
@@ -198,14 +201,15 @@ impl Registration {
         }
     }
 
-    /// Whether that name and date of birth are plainly this person's: the same words in any order, or the same date. Records on the
-    /// portal go with a number, so it takes this much to keep the number of a closed exam.
+    /// Returns whether `name` and `date_of_birth` clearly belong to this person: the same words in any order, or the
+    /// same date. Records on the portal are tied to the candidate number, so this much is required to keep a number
+    /// from a closed exam.
     pub fn confirms(&self, name: &str, date_of_birth: &str) -> bool {
         words(&self.name) == words(name)
             || (!date_of_birth.is_empty() && self.details.date_of_birth == date_of_birth)
     }
 
-    /// Each field as text, for previews and the audit log. `district_name` words a district.
+    /// Returns each field's name and value as text, for previews and the audit log. `district_name` formats a district.
     pub fn fields(&self, district_name: impl Fn(DistrictId) -> String) -> [(&'static str, String); 18] {
         let preferences: Vec<String> = self.preferences.iter().copied().map(&district_name).collect();
         let details = self.details.clone();

@@ -1,6 +1,7 @@
-//! An answer sheet: all that one registration's result can depend on, without a name.
+//! An answer sheet: everything that one registration's result can depend on, without the candidate's name.
 //!
-//! A sheet is stored, hashed and exported as one line of JSON, and is never encoded again. `docs/reference/closing.md` has the format.
+//! A sheet is stored, hashed and exported as one line of JSON, and is never re-encoded. `docs/reference/closing.md`
+//! describes the format.
 
 use std::collections::BTreeMap;
 
@@ -19,64 +20,65 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Patch, Registration};
 
-/// Options up to 35 take one character.
+/// The base in which `choices` encodes options, so that ids up to 35 take one character.
 const RADIX: u32 = 36;
 const NO_CHOICE: char = '-';
 
-/// One registration in a closed exam.
+/// The answer sheet of one registration in a closed exam.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sheet {
     /// The number on the admit card.
     pub candidate: CandidateId,
-    /// Keeps others from guessing this sheet by its hash in a proof.
+    /// Prevents others from guessing this sheet's contents from its hash in a proof.
     pub salt: Hash,
-    /// [`Identity::hash`].
+    /// The result of [`Identity::hash`], which binds the sheet to the candidate's name.
     pub name_hash: Hash,
-    /// The manifest has its name; 0 for none.
+    /// The candidate's district, or 0 for none. Its name is in the manifest.
     pub district: DistrictId,
-    /// The sitting that they were to attend, if they had one.
+    /// The sitting that the candidate was assigned to, if any.
     pub sitting: Option<SittingId>,
     /// The registered venue, hall and seat, each empty if there was none. An attempt may have been sat elsewhere.
     pub seat: [String; 3],
-    /// In the board's own words.
+    /// The candidate's category, in the board's own words.
     pub category: String,
-    /// Whether they have a disability.
     pub disability: bool,
-    /// Such as `1980-01-31`, or empty.
+    /// The date of birth, such as `1980-01-31`, or empty.
     pub date_of_birth: String,
-    /// The code of a language.
+    /// The language code of the candidate's medium.
     pub medium: String,
-    /// Whether they had been taken out of the exam, or were never in it.
+    /// Whether the candidate had been removed from the exam, or was never registered in it.
     pub removed: bool,
-    /// By sitting. An absentee has none, and a resit adds one.
+    /// The candidate's attempts, sorted by sitting. An absentee has none, and a resit adds one.
     pub attempts: Vec<SheetAttempt>,
 }
 
-/// What somebody gave in one sitting.
+/// A candidate's answers in one sitting.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SheetAttempt {
-    /// The manifest has its paper.
+    /// The sitting. Its paper is named in the manifest.
     pub sitting: SittingId,
-    /// Those that the attempt began with.
+    /// The electives that the attempt began with.
     pub electives: Electives,
-    /// The start, and the deadline with all extra time. `None` if the log with the start had not arrived.
+    /// The start time, and the deadline including all extra time. `None` if the log with the start had not arrived.
     pub time: Option<[Instant; 2]>,
-    /// `None` if it was not handed in.
+    /// The hand-in, or `None` if the attempt was not handed in.
     pub receipt: Option<SheetReceipt>,
     /// One character for each item from 1 on: the chosen option in base 36, or `-`.
     pub choices: String,
-    /// Every other answer. Several, where devices disagree; `None` is a cleared one.
+    /// All answers that `choices` cannot encode. An item has several if devices disagree, and `None` is a cleared
+    /// answer.
     pub other: BTreeMap<ItemNo, Vec<Option<Response>>>,
-    /// Whether it was opened again after a hand-in.
+    /// Whether the attempt was reopened after a hand-in.
     pub reopened: bool,
-    /// Whether answers count that were saved after the end.
+    /// Whether answers that were saved after the end count.
     pub counts_late: bool,
-    /// How many items have a late answer that differs from the one in time.
+    /// The number of items with a late answer that differs from the one saved in time.
     pub late_items: u16,
-    /// From the start to the last answer. `None` where trouble may have distorted it: see [`working_seconds`].
+    /// The time from the start to the last answer. `None` if a disturbance may have distorted it: see
+    /// [`working_seconds`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub working_seconds: Option<u32>,
-    /// Where it was sat. Format 1 has only the sheet's own district and seat.
+    /// Where the attempt was sat. `None` in format 1, which has only the sheet's own district and seat.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<SheetPlace>,
 }
@@ -84,16 +86,16 @@ pub struct SheetAttempt {
 /// Where an attempt was sat.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SheetPlace {
-    /// The manifest has its name.
+    /// The district's id. Its name is in the manifest.
     pub district: DistrictId,
     /// Venue, hall and seat, each empty if there was none.
     pub seat: [String; 3],
 }
 
-/// The hand-in that stands, as the candidate's receipt names it.
+/// The hand-in that is in force, as it appears on the candidate's receipt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SheetReceipt {
-    /// When a node recorded it.
+    /// When a node recorded the hand-in.
     pub at: Instant,
     /// Whether a person or the deadline ended the attempt.
     pub by: SubmittedBy,
@@ -101,35 +103,36 @@ pub struct SheetReceipt {
     pub digest: Hash,
 }
 
-/// Who a sheet belongs to. The board keeps these lines apart from the sheets.
+/// The identity of a sheet's candidate. The board keeps these lines separate from the sheets.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity {
     /// The number on the admit card.
     pub candidate: CandidateId,
-    /// Keeps a reader of the sheets from trying names.
+    /// Prevents a reader of the sheets from finding a name by hashing guesses.
     pub salt: Hash,
-    /// As the exam's list had it.
+    /// The name as it appeared in the exam's list.
     pub name: String,
-    /// The application site's number.
+    /// The application number from the application website.
     pub application: String,
-    /// A roll number other than that.
+    /// A roll number that differs from the application number, if any.
     pub roll: String,
-    /// In the board's own words.
+    /// The candidate's gender, in the board's own words.
     pub gender: String,
-    /// As their certificate prints it.
+    /// The mother's name, as it is printed on the certificate.
     pub mothers_name: String,
 }
 
 /// The two salts of one registration.
 #[derive(Debug, Clone, Copy)]
 pub struct Salts {
-    /// Stands in the sheet.
+    /// The salt that is stored in the [`Sheet`].
     pub sheet: Hash,
-    /// Stands only beside the name.
+    /// The salt that is stored only in the [`Identity`].
     pub name: Hash,
 }
 
-/// Whether a change leaves alone all that says who somebody is, and which rules apply to them.
+/// Returns whether two registrations agree in everything that identifies the person or decides which rules apply to
+/// them.
 pub fn is_same_person(one: &Registration, other: &Registration) -> bool {
     (
         &one.name,
@@ -147,7 +150,7 @@ pub fn is_same_person(one: &Registration, other: &Registration) -> bool {
 }
 
 impl Identity {
-    /// SHA-256 over the salt in hexadecimal and the five texts, each as a netstring.
+    /// Returns the SHA-256 of the salt in hexadecimal and the five texts, each encoded as a netstring.
     pub fn hash(&self) -> Hash {
         let salt = self.salt.to_string();
         let texts = [
@@ -168,7 +171,8 @@ impl Identity {
 }
 
 impl Sheet {
-    /// The sheet of a registration, still without attempts and not removed.
+    /// Creates the sheet and the identity of a registration. The sheet has no attempts yet, and is not marked as
+    /// removed.
     pub fn new(candidate: CandidateId, one: &Registration, salts: Salts) -> (Self, Identity) {
         let identity = Identity {
             candidate,
@@ -196,7 +200,8 @@ impl Sheet {
         (sheet, identity)
     }
 
-    /// Makes a registration name the person of this sheet. It leaves their seat and time alone.
+    /// Returns a patch that gives a registration this sheet's personal details. It leaves the seat alone, and sets the
+    /// extra time to `extra_permille`.
     pub fn patch(&self, identity: &Identity, extra_permille: u16) -> Patch {
         Patch {
             name: Some(identity.name.clone()),
@@ -213,7 +218,8 @@ impl Sheet {
         }
     }
 
-    /// Takes the seat and the medium from a hall's entries. An attempt has the electives that it began with.
+    /// Applies a hall's corrections to the seat and the medium. Electives are not corrected here, because each attempt
+    /// records those that it began with.
     pub fn correct(&mut self, entries: &[(EntryId, FullEntry)]) {
         let [centre, name, label] = std::mem::take(&mut self.seat);
         let (hall, mut chosen) = (Hall { centre, name }, Choices::default());
@@ -222,12 +228,12 @@ impl Sheet {
         (self.seat, self.medium) = ([hall.centre, hall.name, label], chosen.medium);
     }
 
-    /// Their attempt in one sitting.
     pub fn attempt(&self, sitting: SittingId) -> Option<&SheetAttempt> {
         self.attempts.iter().find(|one| one.sitting == sitting)
     }
 
-    /// Gives each attempt of format 1 the place that the sheet implies, so that a later seat does not move it.
+    /// Gives each attempt without a place, as in format 1, the sheet's district and seat, so that a later change of
+    /// seat does not move it.
     pub fn fix_places(&mut self) {
         for attempt in &mut self.attempts {
             attempt.place.get_or_insert_with(|| SheetPlace {
@@ -237,7 +243,7 @@ impl Sheet {
         }
     }
 
-    /// Replaces or removes their attempt in one sitting.
+    /// Replaces the attempt in `sitting`, or removes it if `attempt` is `None`.
     pub fn set_attempt(&mut self, sitting: SittingId, attempt: Option<SheetAttempt>) {
         self.attempts.retain(|one| one.sitting != sitting);
         self.attempts.extend(attempt);
@@ -246,7 +252,7 @@ impl Sheet {
 }
 
 impl SheetPlace {
-    /// A seat after the hall's entries, which may have moved the candidate.
+    /// Builds the place from `seat` and the hall's `entries`, which may have moved the candidate.
     pub fn new(district: DistrictId, seat: Seat, entries: &[(EntryId, FullEntry)]) -> Self {
         let (Seat { hall, label }, _) = hall::corrected(seat, Choices::default(), entries);
         Self {
@@ -257,7 +263,7 @@ impl SheetPlace {
 }
 
 impl SheetAttempt {
-    /// What counts of an attempt. `None` for somebody who only signed in.
+    /// Extracts what counts of a merged attempt under `policy`. Returns `None` for a candidate who only signed in.
     pub fn new(sitting: SittingId, attempt: &MergedAttempt, policy: LatePolicy) -> Option<Self> {
         if attempt.started.is_none() && attempt.items.is_empty() {
             return None;
@@ -292,7 +298,8 @@ impl SheetAttempt {
         Some(new)
     }
 
-    /// Items must come in ascending order.
+    /// Stores an item's answer in `choices` if it can be encoded there, and otherwise in `other`. Items must be added
+    /// in ascending order.
     fn put(&mut self, item: ItemNo, register: Option<&Register>) {
         let place = usize::from(item.0);
         match register.map_or(&[][..], |register| &register.versions) {
@@ -319,7 +326,7 @@ impl SheetAttempt {
         }
     }
 
-    /// Each answered item with its answers: one, unless devices disagree.
+    /// Returns each answered item with its answers. There is exactly one answer unless devices disagree.
     pub fn answers(&self) -> BTreeMap<ItemNo, Vec<Option<Response>>> {
         let chosen = (1..u16::MAX)
             .zip(self.choices.chars())
@@ -330,7 +337,7 @@ impl SheetAttempt {
         chosen.chain(self.other.clone()).collect()
     }
 
-    /// The responses that count, by item. It leaves out cleared items, and items on which devices disagree.
+    /// Returns the responses that count, sorted by item. It omits cleared items, and items on which devices disagree.
     pub fn responses(&self) -> Vec<(ItemNo, Response)> {
         let mut all = Vec::with_capacity(self.choices.len() + self.other.len());
         for (item, digit) in (1..u16::MAX).map(ItemNo).zip(self.choices.chars()) {
@@ -349,12 +356,13 @@ impl SheetAttempt {
         all
     }
 
-    /// Whether devices disagree on any item.
+    /// Returns whether devices disagree on any item.
     pub fn is_disputed(&self) -> bool {
         self.other.values().any(|answers| answers.len() > 1)
     }
 
-    /// As scoring takes it, with the same answers under either policy. A sheet has no devices, and no time of each answer: that is 0.
+    /// Converts the attempt to the form that scoring takes, with the same answers under either late policy. A sheet
+    /// records neither devices nor the times of answers, so device tags are made up and times are 0.
     pub fn merged(&self, paper: PaperRef) -> MergedAttempt {
         let state = |answers: Vec<Option<Response>>| {
             let version = |(device, response)| Version {
@@ -403,7 +411,8 @@ impl SheetAttempt {
     }
 }
 
-/// Only of an attempt that ran undisturbed: on one device, with no time added, never paused or reopened, and with no late answer.
+/// Returns the seconds from an attempt's start to its last answer. Returns `None` unless it ran undisturbed: on one
+/// device, with no time added, never paused or reopened, and with no late answer.
 pub fn working_seconds(attempt: &MergedAttempt) -> Option<u32> {
     let is_disturbed = attempt.epochs.len() > 1
         || attempt.extensions.values().any(|extra_ms| *extra_ms > 0)

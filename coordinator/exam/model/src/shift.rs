@@ -1,4 +1,4 @@
-//! When somebody needs their seat.
+//! The periods during which candidates need their seats.
 
 use protocol::{
     ids::{DistrictId, SittingId},
@@ -7,32 +7,32 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// One of an exam's sittings in one district, after the board's changes.
+/// The times of one of an exam's sittings in one district, with the board's changes applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shift {
-    /// Never a reserve or a resit.
+    /// An original sitting, never a reserve or a resit.
     pub sitting: SittingId,
-    /// The district that these times hold in.
+    /// The district to which these times apply.
     pub district: DistrictId,
-    /// From when an attempt may begin.
+    /// The earliest time at which an attempt may begin.
     pub opens: Instant,
-    /// The latest deadline of somebody without extra time.
+    /// The latest deadline of a candidate without extra time.
     pub ends: Instant,
-    /// What extra time is a share of.
+    /// The exam's duration, from which extra time is computed.
     pub duration_ms: u32,
 }
 
-/// The time in which one candidate may be sitting.
+/// The period during which one candidate may be sitting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Stay {
     /// When the sitting opens.
     pub from: Instant,
-    /// Their latest deadline, with their extra time.
+    /// The candidate's latest deadline, including their extra time.
     pub until: Instant,
 }
 
 impl Shift {
-    /// The stay of somebody with so much extra time.
+    /// Returns the stay of a candidate with `extra_permille` extra time.
     pub fn stay(&self, extra_permille: u16) -> Stay {
         let extra_ms = i64::from(self.duration_ms) * i64::from(extra_permille) / 1000;
         Stay {
@@ -43,7 +43,7 @@ impl Shift {
 }
 
 impl Stay {
-    /// One may begin at the instant that the other ends.
+    /// Returns whether two stays overlap. One may begin at the instant at which the other ends.
     pub fn overlaps(self, other: Self) -> bool {
         self.from < other.until && other.from < self.until
     }

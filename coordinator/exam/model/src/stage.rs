@@ -11,28 +11,28 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stage {
-    /// The key and the sheets, so that candidates can object. It has no results.
+    /// The answer key and the answer sheets, published so that candidates can object. It contains no results.
     Provisional = 0,
     /// A result that may still change.
     Interim = 1,
-    /// The result. An exam has one.
+    /// The final result. An exam has only one.
     Final = 2,
-    /// Replaces the final result, or the correction before it.
+    /// A revised result, which replaces the final result or the previous revision.
     Correction = 3,
 }
 
 impl Stage {
-    /// Whether it gives each candidate a status.
+    /// Returns whether a publication of this stage gives each candidate a status.
     pub fn has_results(self) -> bool {
         self != Self::Provisional
     }
 
-    /// Whether those who qualify in it get a certificate.
+    /// Returns whether this is a final or revised result, whose qualifying candidates get a certificate.
     pub fn is_final(self) -> bool {
         matches!(self, Self::Final | Self::Correction)
     }
 
-    /// Why it cannot come after publications of these stages.
+    /// Returns why this stage cannot follow publications of the `earlier` stages, or `None` if it can.
     pub fn refusal(self, mut earlier: impl Iterator<Item = Self>) -> Option<&'static str> {
         match (self, earlier.any(|one| one == Self::Final)) {
             (Self::Interim | Self::Final, true) => {

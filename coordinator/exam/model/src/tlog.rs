@@ -1,5 +1,5 @@
-//! The C2SP formats in which roots leave the board: a `tlog-checkpoint` in a signed note, and the `tlog-proof` of one leaf. Closings and
-//! publications both use them. What the leaves mean is their business.
+//! The C2SP formats in which the board publishes Merkle roots: a `tlog-checkpoint` in a signed note, and the
+//! `tlog-proof` of one leaf. Closings and publications both use them, and each defines what its leaves mean.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -12,16 +12,16 @@ use crate::merkle;
 
 const HEADER: &str = "c2sp.org/tlog-proof@v1";
 const BOARD_KEY_NAME: &str = "pariksha";
-/// A signed note's number for Ed25519.
+/// The signed note format's algorithm identifier for Ed25519.
 const ED25519: u8 = 1;
 
-/// Why a proof file or a key cannot be used.
+/// The reasons why a proof file or a key cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TlogError {
-    /// It is of another kind, or damaged.
+    /// The input is of another kind, or is damaged.
     #[error("{0}")]
     Malformed(String),
-    /// A key that was asked for has not signed it.
+    /// The signature of a required key is missing or wrong.
     #[error("the signature is wrong: the file was altered")]
     Signature,
 }
@@ -36,42 +36,40 @@ pub struct Tree {
     hashes: Vec<Hash>,
 }
 
-/// What is signed of a tree.
+/// The signed description of a tree.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Checkpoint {
     /// Names the tree, such as `pariksha/tet-1/sheets/1`.
     pub origin: String,
-    /// How many leaves it has.
+    /// The number of leaves.
     pub size: u64,
-    /// The hash over all of them.
     pub root: Hash,
 }
 
-/// A `tlog-proof` as it was read. Nothing in it is checked yet.
+/// A parsed `tlog-proof`. Nothing in it has been verified yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProofFile {
-    /// What the reader needs to make the leaf.
+    /// The data from which a verifier rebuilds the leaf.
     pub extra: Vec<u8>,
-    /// The leaf's place, from 0.
+    /// The leaf's zero-based index.
     pub index: u64,
-    /// The leaf's sibling first.
+    /// The inclusion proof, starting with the leaf's sibling.
     pub path: Vec<Hash>,
     /// The checkpoint with its signatures.
     pub note: String,
 }
 
 impl BoardKey {
-    /// From 32 secret bytes.
     pub fn new(secret: [u8; 32]) -> Self {
         Self(SigningKey::from_bytes(&secret))
     }
 
-    /// As a C2SP verifier key, which manifests have.
+    /// Returns the public key as a C2SP verifier key, the form that manifests contain.
     pub fn public(&self) -> String {
         signed_note::new_ed25519_verifier_key(BOARD_KEY_NAME, &self.0.verifying_key())
     }
 
-    /// The signed note. The same checkpoint always gives the same one.
+    /// Signs a checkpoint, and returns the signed note. Signing is deterministic.
     pub fn sign(&self, checkpoint: &Checkpoint) -> Result<String, TlogError> {
         let Checkpoint { origin, size, root } = checkpoint;
         let text = format!("{origin}\n{size}\n{}\n", STANDARD.encode(root.0));
@@ -94,22 +92,20 @@ impl Signer for BoardKey {
 }
 
 impl Tree {
-    /// All leaves, in their order.
     pub fn leaves(&self) -> &[Vec<u8>] {
         &self.leaves
     }
 
-    /// All hashes, in the layout that [`merkle`] describes.
+    /// Returns all hashes, in the layout that [`merkle`] describes.
     pub fn hashes(&self) -> &[Hash] {
         &self.hashes
     }
 
-    /// The hash over all leaves.
     pub fn root(&self) -> Hash {
         self.hashes.last().copied().unwrap_or_else(|| Hash::sha256(b""))
     }
 
-    /// The tree's size and root, under a name.
+    /// Returns a checkpoint with the tree's size and root, named `origin`.
     pub fn checkpoint(&self, origin: String) -> Checkpoint {
         Checkpoint {
             origin,
@@ -118,7 +114,7 @@ impl Tree {
         }
     }
 
-    /// The inclusion proof of a leaf. Panics if the tree has no such leaf.
+    /// Returns the inclusion proof of a leaf. Panics if the tree has no such leaf.
     pub fn path(&self, index: usize) -> Vec<Hash> {
         assert!(index < self.leaves.len(), "the tree has no leaf {index}");
         let steps = merkle::siblings(self.leaves.len() as u64, index as u64);
@@ -149,7 +145,7 @@ impl Checkpoint {
         })
     }
 
-    /// Whether the path shows that the tree has this leaf at this place.
+    /// Returns whether `path` proves that the tree has `leaf` at `index`.
     pub fn includes(&self, leaf: &[u8], index: u64, path: &[Hash]) -> bool {
         u32::try_from(self.size)
             .is_ok_and(|size| merkle::proved_root(leaf, size, index, path) == Some(self.root))
@@ -157,7 +153,7 @@ impl Checkpoint {
 }
 
 impl ProofFile {
-    /// Also reads a file after a program has changed its line ends.
+    /// Parses a proof file, even if another program has changed its line endings.
     pub fn parse(file: &str) -> Result<Self, TlogError> {
         let file = file.trim_start_matches('\u{feff}').replace("\r\n", "\n");
         let (head, note) = file
@@ -179,7 +175,7 @@ impl ProofFile {
         })
     }
 
-    /// Its checkpoint, if this verifier key has signed it.
+    /// Returns the file's checkpoint if the verifier key `key` has signed it.
     pub fn signed_by(&self, key: &str) -> Result<Checkpoint, TlogError> {
         if signers(&self.note, &[key])?.is_empty() {
             return Err(TlogError::Signature);
@@ -210,11 +206,11 @@ impl fmt::Display for ProofFile {
     }
 }
 
-/// Those of these verifier keys that have signed a note, each once. A wrong signature under one of them is an error.
+/// Returns those of the verifier `keys` that have signed `note`. A wrong signature under any of them is an error.
 pub fn signers<'a>(note: &str, keys: &[&'a str]) -> Result<BTreeSet<&'a str>, TlogError> {
     let note = Note::from_bytes(note.as_bytes()).map_err(malformed)?;
     let mut found = BTreeSet::new();
-    // One at a time, because the library is content with any one of a list.
+    // Verify with one key at a time, because the library accepts a note as soon as any key of a list has signed it.
     for key in keys {
         let verifier = StandardVerifier::new(key.trim())
             .map_err(|_| malformed(format!("`{}` is not a public key", key.escape_debug())))?;
@@ -228,7 +224,7 @@ pub fn signers<'a>(note: &str, keys: &[&'a str]) -> Result<BTreeSet<&'a str>, Tl
     Ok(found)
 }
 
-/// An observer's private key and public key, as C2SP writes them, from 32 secret bytes.
+/// Derives an observer's private and public key, in C2SP's text form, from 32 secret bytes.
 pub fn new_key(name: &str, secret: [u8; 32]) -> Result<(String, String), TlogError> {
     if !signed_note::is_key_name_valid(name) || name.contains(char::is_control) || name == BOARD_KEY_NAME {
         return Err(malformed(

@@ -1,7 +1,8 @@
-//! Signs an edition, and checks one without the centre.
+//! Signs an edition, and verifies one without access to the centre.
 //!
-//! An edition is an RFC 6962 tree whose leaves are its manifest and its sheets, each as its line of JSON. The root is a C2SP
-//! `tlog-checkpoint` in a signed note. The observer's file is a C2SP `tlog-proof` of leaf 0, with the manifest as its `extra`.
+//! An edition is an RFC 6962 tree whose leaves are its manifest and its sheets, each as its line of JSON. The root is a
+//! C2SP `tlog-checkpoint` in a signed note. The observer's file is a C2SP `tlog-proof` of leaf 0, with the manifest as
+//! its `extra`.
 
 use protocol::hash::Hash;
 
@@ -10,13 +11,13 @@ use crate::{
     tlog::{BoardKey, ProofFile, TlogError, Tree},
 };
 
-/// Why an edition is not what its board signed.
+/// The reasons why an edition fails verification.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TreeError {
     /// The file is of another kind, or damaged.
     #[error("this is not the proof of a closing: {0}")]
     Malformed(String),
-    /// A later version wrote it.
+    /// The edition has a format that only a later version can read.
     #[error("the closing has format {0}, which this version cannot read; use a newer one")]
     Format(u16),
     /// The root is not signed by the key in the manifest.
@@ -25,24 +26,25 @@ pub enum TreeError {
     /// The manifest is not leaf 0 of the signed tree.
     #[error("the manifest is not the one that was signed: the file was altered")]
     Manifest,
-    /// The sheets are not the other leaves.
+    /// The sheets do not match the remaining leaves of the signed tree.
     #[error("these {found} sheets are not the {signed} that were signed: one was changed, added or left out")]
     Sheets {
-        /// How many were given.
+        /// The number of sheets that were supplied.
         found: u64,
-        /// How many the root covers.
+        /// The number of sheets that the root covers.
         signed: u64,
     },
 }
 
-/// An observer's file whose signature and manifest were checked against each other. Whose key that is, the reader must know.
+/// An observer's file whose signature and manifest were verified against each other. The caller must still check that
+/// the manifest's key is the board's.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Proof {
     /// Leaf 0, parsed.
     pub manifest: Manifest,
-    /// The same as it is hashed.
+    /// Leaf 0 as the exact bytes that are hashed.
     pub manifest_line: Vec<u8>,
-    /// Of the whole edition.
+    /// The root hash of the whole edition.
     pub root: Hash,
 }
 
@@ -55,7 +57,8 @@ impl From<TlogError> for TreeError {
     }
 }
 
-/// The observer's file of an edition. The sheets' lines have no line ends, and come in the order of their numbers.
+/// Signs an edition, and returns its observer's file. `sheets` are the sheets' JSON lines without line endings, in
+/// order of candidate number.
 pub fn sign(
     manifest: &Manifest,
     sheets: impl IntoIterator<Item = Vec<u8>>,
@@ -73,7 +76,7 @@ pub fn sign(
 }
 
 impl Proof {
-    /// Reads an observer's file, also after a program has changed its line ends.
+    /// Parses and verifies an observer's file, even if another program has changed its line endings.
     pub fn verify(file: &str) -> Result<Self, TreeError> {
         let file = ProofFile::parse(file)?;
         let manifest = parse_manifest(&file.extra)?;
@@ -89,7 +92,7 @@ impl Proof {
         })
     }
 
-    /// Whether these are the lines of the edition's sheets: all of them, unchanged and in their order.
+    /// Checks that `lines` are exactly the edition's sheets: complete, unchanged and in order.
     pub fn check_sheets(&self, lines: impl IntoIterator<Item = Vec<u8>>) -> Result<(), TreeError> {
         let tree: Tree = [self.manifest_line.clone()].into_iter().chain(lines).collect();
         if tree.root() == self.root {

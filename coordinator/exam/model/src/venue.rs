@@ -1,4 +1,4 @@
-//! An exam centre and its halls.
+//! A venue (exam centre) and its halls.
 
 use protocol::{
     hall::Hall,
@@ -14,13 +14,13 @@ use crate::fold;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Venue {
-    /// The district that it lies in, whose nodes serve it unless it has its own.
+    /// The venue's district. The district's exam servers serve the venue unless it has its own.
     pub district: DistrictId,
-    /// As cards and hall sheets print it.
+    /// The venue's name, as it is printed on admit cards and hall sheets.
     pub name: String,
-    /// The postal address for the cards; may be empty.
+    /// The postal address for admit cards. It may be empty.
     pub address: String,
-    /// In the order in which they are filled.
+    /// The venue's halls, in the order in which they are filled.
     pub halls: Vec<VenueHall>,
 }
 
@@ -28,23 +28,24 @@ pub struct Venue {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct VenueHall {
-    /// Unique in its venue. A venue's only hall needs none.
+    /// The hall's name, which is unique within its venue. A venue's only hall needs no name.
     pub name: String,
-    /// Its computers, spare ones included. They are numbered from 1.
+    /// The number of computers, including spare ones. They are numbered from 1.
     pub seats: u16,
-    /// Whether it suits candidates with a disability.
+    /// Whether the hall suits candidates with a disability.
     pub accessible: bool,
 }
 
 impl Venue {
-    /// Stands for a venue's name in stored keys: never change it.
+    /// Hashes a venue's name for use in stored keys. The algorithm must never change.
     pub fn key(name: &str) -> u64 {
         let mut first = [0; 8];
         first.copy_from_slice(&blake3::hash(fold(name).as_bytes()).as_bytes()[..8]);
         u64::from_be_bytes(first)
     }
 
-    /// The site of the venue with this name, whether or not it has its own nodes. The district's own, for an empty name.
+    /// Returns the site of the venue called `name`, whether or not it has its own nodes. An empty name yields the
+    /// district's own site.
     pub fn site_named(district: DistrictId, name: &str) -> Site {
         Site {
             district,
@@ -52,18 +53,18 @@ impl Venue {
         }
     }
 
-    /// The site that it is once it has its own nodes.
+    /// Returns the venue's site, whether or not it has its own nodes.
     pub fn site(&self) -> Site {
         Self::site_named(self.district, &self.name)
     }
 
-    /// The hall of this name, whatever its case.
+    /// Finds a hall by name, ignoring case and spacing.
     pub fn hall(&self, name: &str) -> Option<&VenueHall> {
         let name = fold(name);
         self.halls.iter().find(|hall| fold(&hall.name) == name)
     }
 
-    /// One of its halls as seats name it.
+    /// Returns the [`Hall`] value by which seats refer to one of this venue's halls.
     pub fn named(&self, hall: &VenueHall) -> Hall {
         Hall {
             centre: self.name.clone(),
@@ -71,7 +72,7 @@ impl Venue {
         }
     }
 
-    /// The computers of all its halls.
+    /// Returns the total number of computers in all halls.
     pub fn seats(&self) -> u32 {
         self.halls.iter().map(|hall| u32::from(hall.seats)).sum()
     }

@@ -1,4 +1,4 @@
-//! Who sits in which hall, and the halls' entries as the board reads them.
+//! Reads the halls' entries for the board, and applies their corrections to candidates' seats and choices.
 
 use std::{borrow::Cow, collections::BTreeMap};
 
@@ -11,7 +11,7 @@ use protocol::{
 };
 use state::State;
 
-/// What the halls corrected in one sitting.
+/// The corrections that halls made at the door in one sitting.
 pub(crate) struct Corrections {
     original: SittingId,
     /// Each candidate's entries, the oldest first.
@@ -27,7 +27,7 @@ impl Corrections {
         Self { original, entries }
     }
 
-    /// Everybody of whom a hall has corrected something.
+    /// Iterates over the candidates who have a correction.
     pub(crate) fn candidates(&self) -> impl Iterator<Item = CandidateId> {
         self.entries.keys().copied()
     }
@@ -40,13 +40,13 @@ impl Corrections {
         self.entries.get(&id).into_iter().flatten().map(shown).collect()
     }
 
-    /// Their seat in this district and their choices, as they hold in the sitting.
+    /// Returns a candidate's seat in `district` and their choices, with the corrections applied.
     pub(crate) fn apply(&self, state: &State, id: CandidateId, district: DistrictId) -> (Seat, Choices) {
         let (seat, chosen) = self.registered(state, id, district);
         hall::corrected(seat, chosen, self.entries.get(&id).map_or(&[], Vec::as_slice))
     }
 
-    /// How that differs from their registration, such as `medium ur instead of mr`.
+    /// Describes how the corrections differ from the registration, such as `medium ur instead of mr`.
     pub(crate) fn changes(&self, state: &State, id: CandidateId, district: DistrictId) -> Vec<String> {
         if !self.has(id) {
             return Vec::new();
@@ -89,7 +89,7 @@ impl Corrections {
     }
 }
 
-/// A candidate's attempts in a sitting and, if that is a reserve, in its original.
+/// Returns a candidate's attempts in a sitting and, if that is a reserve, in its original.
 fn attempts(
     state: &State,
     sitting: SittingId,
@@ -104,7 +104,7 @@ fn attempts(
     sittings.filter_map(move |sitting| state.progress(AttemptKey { sitting, candidate }))
 }
 
-/// Their entries there with whole texts, the oldest first.
+/// Returns the hall's entries about a candidate in a sitting, with their full texts, oldest first.
 pub(crate) fn entries(state: &State, sitting: SittingId, candidate: CandidateId) -> Vec<HallEntry> {
     let all = attempts(state, sitting, candidate).flat_map(|attempt| FullEntry::all_in(&attempt.incidents));
     let mut all: Vec<_> = all.collect();
@@ -112,7 +112,7 @@ pub(crate) fn entries(state: &State, sitting: SittingId, candidate: CandidateId)
     all.iter().map(shown).collect()
 }
 
-/// For how long in all their computer was silent there.
+/// Returns the total time for which the candidate's computer was silent during a sitting.
 pub(crate) fn silent_ms(state: &State, sitting: SittingId, candidate: CandidateId) -> i64 {
     let mut all: Vec<_> = attempts(state, sitting, candidate)
         .flat_map(|attempt| Entry::all_of(&attempt))
@@ -128,7 +128,7 @@ fn shown((id, entry): &(EntryId, FullEntry)) -> HallEntry {
     }
 }
 
-/// An incident ends with the reference on the candidate's slip.
+/// Describes a hall's entry. An incident's text ends with the reference that is printed on the candidate's slip.
 pub(crate) fn describe(id: EntryId, entry: &FullEntry) -> String {
     if matches!(entry.deed, Deed::Incident { .. }) {
         format!("{entry} (reference {id})")
@@ -146,7 +146,7 @@ pub(crate) fn door(case: DoorCase) -> Door {
     }
 }
 
-/// Whether only the hall has written to it, as it does for somebody who is absent.
+/// Returns whether an attempt consists only of the hall's entries, as it does for a candidate who is marked absent.
 pub(crate) fn has_only_entries(attempt: &MergedAttempt) -> bool {
     attempt.started.is_none()
         && !attempt.incidents.is_empty()

@@ -1,14 +1,16 @@
-//! A label is a sitting's full title, with its number if another sitting would read alike. A reserve reads like its original.
+//! Labels for sittings. A label is a sitting's full title, followed by its number if another sitting has the same
+//! title. A reserve uses its original's number.
 
 use std::collections::{BTreeSet, HashMap};
 
 use protocol::{ids::SittingId, sitting::Sitting};
 use state::State;
 
-/// Labels some sittings with one walk over the exams.
+/// Computes the labels of several sittings with a single pass over the exams.
 pub(super) struct Labels<'a> {
     state: &'a State,
-    /// The only original with these titles of exam and sitting, or `None` if there are several.
+    /// For each pair of exam title and sitting title, the only original sitting that has it, or `None` if there are
+    /// several.
     owners: HashMap<(Option<&'a str>, &'a str), Option<SittingId>>,
 }
 
@@ -44,7 +46,7 @@ impl<'a> Labels<'a> {
     }
 }
 
-/// A sitting's title after that of its exam.
+/// Returns a sitting's title, prefixed with its exam's title if it has an exam.
 pub(crate) fn full_title(state: &State, sitting: &Sitting) -> String {
     exam_title(state, sitting).map_or_else(
         || sitting.title.clone(),

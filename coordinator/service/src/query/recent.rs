@@ -1,4 +1,5 @@
-//! Says what lists, pickers and the overview show unless all years are asked for: whatever is open, and the newest of the rest.
+//! Decides what lists, pickers and the overview show unless all years are requested: everything that is still open, and
+//! the newest of the rest.
 
 use protocol::{
     exam::ExamId,
@@ -8,9 +9,9 @@ use protocol::{
 };
 use state::State;
 
-/// So many sittings are shown even if they are over.
+/// The number of newest sittings that are shown even if they are over.
 const NEWEST: u32 = 200;
-/// A sitting is shown for this long after its end, however many were planned since.
+/// How long a sitting is shown after its end, however many were planned since.
 const SHOWN_FOR_MS: i64 = 12 * 3_600_000;
 
 pub(crate) struct Recent<'a> {
@@ -28,7 +29,7 @@ impl<'a> Recent<'a> {
         }
     }
 
-    /// A reserve goes with its original.
+    /// Returns whether a sitting is recent. A reserve is recent if its original is.
     pub(crate) fn has_sitting(&self, sitting: &Sitting) -> bool {
         let state = self.state;
         let original = state.original_of(sitting.id).unwrap_or(sitting);

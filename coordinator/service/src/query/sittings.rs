@@ -1,4 +1,4 @@
-//! Sittings in the shapes of the ops API.
+//! Converts sittings to the ops API's types.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +14,11 @@ use state::{State, Terms};
 
 use super::district_name;
 
-/// Sittings that closed before that are not counted any more, unless a site has yet to deliver them.
+/// How long after its close a sitting is still counted in the status. It stays longer while a site has not delivered
+/// it.
 const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
 
-/// The sittings that have not closed, or closed lately.
+/// Returns the sittings that have not closed, or closed within `COUNTED_FOR_MS`.
 pub(crate) fn counted_sittings(state: &State, now: Instant) -> impl Iterator<Item = &Sitting> {
     state
         .sittings()
@@ -28,7 +29,7 @@ pub(crate) fn is_counted(state: &State, sitting: &Sitting, now: Instant) -> bool
     now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS)
 }
 
-/// These sittings in the districts that `sees` accepts, as if they had no others.
+/// Returns rows for the `wanted` sittings, restricted to the districts for which `sees` returns true.
 pub(crate) fn sittings<'a>(
     state: &State,
     wanted: impl IntoIterator<Item = &'a Sitting>,
@@ -46,12 +47,12 @@ pub(crate) fn sittings<'a>(
     rows.collect()
 }
 
-/// One sitting, or a plan for one, in all its districts.
+/// Returns the row of one sitting, or of a plan for one, covering all its districts.
 pub(crate) fn sitting(state: &State, sitting: &Sitting) -> Option<SittingRow> {
     sittings(state, [sitting], |_| true).pop()
 }
 
-/// Those that the centre has lost, or lost a change of, as their nodes hold them.
+/// Returns the sittings that the centre has lost, or has lost a change of, as their nodes store them.
 pub(crate) fn lost_sittings(state: &State) -> Vec<SittingRow> {
     let rows = state.lost_sittings().filter_map(|sitting| {
         let sites = state

@@ -1,4 +1,4 @@
-//! Which seats are free while a draw goes on.
+//! Tracks which seats are free during a draw.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -15,21 +15,22 @@ pub(super) struct Halls<'a> {
     lot: Lot,
     /// For each shift, the halls that may still have room: the ordinary ones, and the accessible ones.
     open: Vec<[BTreeSet<HallIndex>; 2]>,
-    /// How many this draw has seated in each shift.
+    /// The number of candidates that this draw has seated in each shift.
     seated: Vec<u32>,
     /// By shift and hall, the seats that may still be free, in the order of the lot.
     free: HashMap<(usize, HallIndex), Vec<u16>>,
-    /// When each usable seat of a hall is in use. Seat 1 comes first.
+    /// For each hall, the periods in which each usable seat is occupied. Index 0 is seat 1.
     stays: HashMap<HallIndex, Vec<Vec<Stay>>>,
 }
 
-/// A free seat. The least offer is the best: a hall that is open anyway fills evenly in all sittings, so that those are alike.
+/// A free seat. The smallest offer is the best: the earliest hall, and then the emptiest shift, so that an open hall
+/// fills evenly in all sittings and the sittings stay comparable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Offer {
     pub(super) hall: HallIndex,
-    /// How many this draw has seated in the shift.
+    /// The number of candidates that this draw has seated in the shift.
     seated: u32,
-    /// An index of [`Request::shifts`].
+    /// An index into [`Request::shifts`].
     pub(super) shift: usize,
     seat: u16,
 }
@@ -66,7 +67,8 @@ impl<'a> Halls<'a> {
         halls
     }
 
-    /// A seat outside the usable numbers takes the highest free one, so that as many computers stay spare.
+    /// Marks the already assigned seats as occupied. A seat outside the usable numbers occupies the highest free one
+    /// instead, so that the same number of computers stays spare.
     fn take_given(&mut self, taken: &[Taken]) {
         let mut unnumbered = Vec::new();
         for one in taken {
@@ -90,7 +92,7 @@ impl<'a> Halls<'a> {
         }
     }
 
-    /// Gives a candidate the first seat that they may have in these districts.
+    /// Assigns a candidate the first allowed seat in `districts`.
     pub(super) fn seat(&mut self, one: &Applicant, districts: &Range<DistrictId>) -> Option<Seated> {
         let request = self.request;
         let shifts: Vec<usize> = (0..request.shifts.len())
@@ -110,7 +112,7 @@ impl<'a> Halls<'a> {
         })
     }
 
-    /// The first seat that suits a candidate in one shift, at the venue with the index `from` or a later one.
+    /// Returns the first seat that suits a candidate in one shift, at the venue with index `from` or a later one.
     pub(super) fn first_free(
         &mut self,
         one: &Applicant,
@@ -171,7 +173,7 @@ impl<'a> Halls<'a> {
             .rev()
             .copied()
             .filter(|seat| fits(*seat, stay) && (!one.has_scribe || fits(seat + 1, stay)));
-        // Pairs that begin at odd seats leave no single seat between them.
+        // Prefer odd seats for a candidate with a scribe, so that no single seats are left between such pairs.
         let aligned = allowed.clone().find(|seat| !one.has_scribe || seat % 2 == 1);
         aligned.or_else(|| allowed.next())
     }

@@ -1,6 +1,8 @@
-//! One lot for the exams of a day. It seats people, not registrations: somebody gets all their papers at one venue, or no seat.
+//! A joint draw for the exams of one day. It seats people rather than registrations: a person gets seats for all their
+//! exams at one venue, or none at all.
 //!
-//! The order and the rounds are those of a single exam's draw. Afterwards [`room`] makes room for those whose districts were full.
+//! The order and the rounds are the same as in a single exam's draw. Afterwards [`room`] makes room for people whose
+//! districts were full.
 
 mod room;
 
@@ -15,9 +17,9 @@ use super::{
 
 /// One of a person's registrations.
 struct Paper<'a> {
-    /// The index of its request.
+    /// The index of the exam's request.
     exam: usize,
-    /// The exam's place by name. Unlike the index, it does not depend on the order of the requests.
+    /// The exam's rank when sorted by name. Unlike `exam`, it does not depend on the order of the requests.
     rank: usize,
     applicant: &'a Applicant,
 }
@@ -25,23 +27,24 @@ struct Paper<'a> {
 struct Person<'a> {
     id: CandidateId,
     papers: Vec<Paper<'a>>,
-    /// The districts of each round.
+    /// The districts to try in each round.
     choices: Vec<Range<DistrictId>>,
-    /// The most urgent [`Applicant::class`] of their papers.
+    /// The highest-priority [`Applicant::class`] among the person's papers.
     class: [bool; 4],
-    /// A seat for each paper, or none at all.
+    /// A seat for each paper, or empty if the person is not seated.
     seats: Vec<Seated>,
 }
 
 struct Day<'a> {
-    /// Has the shifts of all exams, and no applicants.
+    /// A request with the shifts of all exams, and no applicants.
     merged: &'a Request,
     /// For each exam, the indices of its shifts in `merged`.
     shifts: Vec<Range<usize>>,
     halls: Halls<'a>,
 }
 
-/// Returns an allotment for each request. All must have the same seed, spare share, venues and taken seats. Their order does not matter.
+/// Draws several exams together, and returns an allotment for each request. All requests must have the same seed, spare
+/// percentage, venues and taken seats. Their order does not matter.
 pub fn draw_together(requests: &[Request]) -> Vec<Allotment> {
     let Some(first) = requests.first() else {
         return Vec::new();
@@ -107,7 +110,8 @@ pub fn draw_together(requests: &[Request]) -> Vec<Allotment> {
 impl<'a> Person<'a> {
     fn new(id: CandidateId, papers: Vec<Paper<'a>>, requests: &[Request]) -> Self {
         let class_of = |paper: &Paper<'_>| paper.applicant.class(&requests[paper.exam].shifts);
-        // Where the registrations differ, the first with preferences decides, as if its exam were drawn first.
+        // If the registrations differ, one that is bound to a venue decides, or else the first with preferences, as if
+        // its exam were drawn first.
         let leading = papers
             .iter()
             .min_by_key(|paper| (class_of(paper)[0], paper.applicant.preferences.is_empty()));
@@ -121,7 +125,7 @@ impl<'a> Person<'a> {
     }
 }
 
-/// The districts of each round. A venue that somebody has on another day adds none.
+/// Returns the districts to try in each round. A venue that the applicant has on another day adds no round.
 fn choices(one: &Applicant, request: &Request) -> Vec<Range<DistrictId>> {
     let is_wanted = |districts: &Range<DistrictId>| {
         let mut there = request
@@ -139,7 +143,7 @@ fn choices(one: &Applicant, request: &Request) -> Vec<Range<DistrictId>> {
 }
 
 impl Day<'_> {
-    /// Everybody's first choice comes before anybody's second.
+    /// Seats `people` in rounds, so that everybody's first choice comes before anybody's second.
     fn seat_in_rounds(&mut self, people: &mut [Person<'_>]) {
         let rounds = people.iter().map(|one| one.choices.len()).max().unwrap_or(0);
         for round in 0..rounds {
@@ -161,7 +165,8 @@ impl Day<'_> {
         )
     }
 
-    /// A free seat for each paper at the first venue that has them. It tries the preferred kind of hall alone before both kinds.
+    /// Finds a free seat for each paper, at the first venue that has seats for all. It tries only the preferred kind of
+    /// hall at first, and then both kinds.
     fn find(&mut self, papers: &[Paper<'_>], districts: &Range<DistrictId>) -> Option<Vec<Offer>> {
         [1, 2].into_iter().find_map(|kinds| {
             let mut venue = 0;
@@ -183,7 +188,8 @@ impl Day<'_> {
         })
     }
 
-    /// The first free seat from this venue on, in each sitting and kind of hall. The best comes first.
+    /// Returns the first free seat in each sitting and kind of hall, starting at the index `venue`. The best offer
+    /// comes first.
     fn offers(
         &mut self,
         paper: &Paper<'_>,
@@ -208,7 +214,8 @@ impl Day<'_> {
         offers.into_iter().map(|(.., offer)| offer).collect()
     }
 
-    /// Picks one offer for each paper. It tries every offer of the first paper, and gives each other paper the first that fits.
+    /// Picks one offer for each paper so that their times do not overlap. It tries every offer of the first paper, and
+    /// greedily gives each other paper the first that fits.
     fn without_overlap(&self, papers: &[Paper<'_>], offers: &[Vec<Offer>]) -> Option<Vec<Offer>> {
         let stay = |paper: &Paper<'_>, offer: &Offer| {
             self.merged.shifts[offer.shift].stay(paper.applicant.extra_permille)

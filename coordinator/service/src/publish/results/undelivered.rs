@@ -1,4 +1,5 @@
-//! The sites whose answers may be missing from an exam's sheets now, and the candidates whose results that may change. Everything blocks.
+//! Finds the sites whose answers may be missing from an exam's sheets, and the candidates whose results could change as
+//! a consequence. Everything here blocks the thread.
 
 use std::{
     cmp::Ordering,
@@ -20,17 +21,18 @@ use state::{
 use super::sheets::{Sheets, Unadmitted};
 use crate::{Service, ServiceError, query::CANDIDATES_AT_ONCE};
 
-/// What may be missing of one original sitting.
+/// The answers that may be missing from one original sitting.
 #[derive(Default)]
 struct Missing {
     sites: BTreeSet<Site>,
-    /// Those who may have sat at a site that has not delivered.
+    /// The candidates who may have sat at a site that has not delivered.
     awaited: RoaringBitmap,
-    /// Those whose answers have arrived, and are not on their sheet.
+    /// The candidates whose answers have arrived but are not on their sheet.
     unadmitted: RoaringBitmap,
 }
 
-/// Fills in `undelivered`, `not_received` and `incomplete`. The sittings' facts must be there.
+/// Fills in `undelivered`, `not_received` and `incomplete` in `decisions`. `decisions.sittings` must already be filled
+/// in.
 pub(super) fn add(service: &Service, sheets: &Sheets, decisions: &mut Decisions) -> Result<(), ServiceError> {
     let originals: Vec<Sitting> = service.centre.read(|state| {
         let closed = state
@@ -86,7 +88,8 @@ fn list_sites(
     missing
 }
 
-/// Names a candidate whose missing answers in this sitting would count if they were on the sheet.
+/// Adds a candidate to `not_received` or `incomplete`, if answers that may be missing from this sitting would count for
+/// them.
 fn name_if_concerned(
     state: &State,
     (original, missing): (SittingId, &Missing),
@@ -114,7 +117,8 @@ fn name_if_concerned(
     decisions.incomplete.extend(is_incomplete.then_some(id));
 }
 
-/// Only the sittings of which something has arrived after the closing are read.
+/// Returns the attempts with answers that arrived after the closing and are not on the sheets. It reads only the
+/// sittings for which late records were reported.
 fn unadmitted(service: &Service, sheets: &Sheets) -> Result<Arc<Unadmitted>, ServiceError> {
     let (sittings, arrivals): (BTreeSet<_>, Vec<_>) = service.centre.read(|state| {
         let late = state.irregularities().filter(|one| {
@@ -165,7 +169,7 @@ fn unadmitted_in(
     {
         let (merged, site) = loaded.read(|state, attempts| (attempts.get(id), state.site_of_node(node)));
         let recorded = merged.and_then(|merged| SheetAttempt::new(sitting, &merged, basis.policy(id)));
-        // A second node's log may only repeat what the sheet has.
+        // Compare the answers, because a second node's log may merely repeat what the sheet already has.
         if recorded.as_ref().map(SheetAttempt::answers)
             != sheets
                 .sheet(service, id)?

@@ -1,4 +1,4 @@
-//! One result of an exam, with the sheets and inputs that it follows from. Making one blocks.
+//! A computed result of an exam, together with the sheets and inputs that produced it. Computing one blocks the thread.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -17,7 +17,7 @@ pub(super) struct View {
 }
 
 impl View {
-    /// What a publication declared, or what would be declared now.
+    /// Computes the result that `publication` declared, or the current result if it is `None`.
     pub(super) fn of(
         service: &Service,
         exam: ExamId,
@@ -56,19 +56,19 @@ impl View {
         })
     }
 
-    /// The result after a change to the inputs.
+    /// Recomputes the result with `change` applied to the inputs.
     pub(super) fn with(&self, change: impl FnOnce(&mut Inputs)) -> Result<Self, ServiceError> {
         let mut inputs = self.inputs.clone();
         change(&mut inputs);
         Self::new(self.sheets.clone(), inputs)
     }
 
-    /// The result in figures, with all that blocks it.
+    /// Returns the result's statistics, and everything that blocks its publication.
     pub(super) fn summary(&self, service: &Service) -> Result<Summary, ServiceError> {
         let districts = &self.sheets.manifest().districts;
         let mut summary = Summary::new(&self.sheets.table, &self.results, &self.inputs, districts);
         summary.differing_keys = differing_keys::find(service, &self.inputs, &self.results.papers)?;
-        // Until the upgrade is finished, the rules cannot decide.
+        // Until the upgrade is finished, the rules cannot keep a differing key, so it is only a warning.
         let (kept, can_decide) = (
             self.inputs.current_rules().keep_keys,
             service.centre.read(state::State::has_shifts),
@@ -85,7 +85,7 @@ impl View {
         Ok(summary)
     }
 
-    /// Those who qualify in the exam's latest final or revised result.
+    /// Returns the candidates who qualified in the exam's latest final or revised result.
     pub(super) fn certified(service: &Service, exam: ExamId) -> Result<BTreeSet<CandidateId>, ServiceError> {
         let Some(last) = stored::last_final(service, exam) else {
             return Ok(BTreeSet::new());
@@ -101,7 +101,7 @@ impl View {
             .map(|(entry, _)| entry.candidate)
     }
 
-    /// The line of the list at this place of the table.
+    /// Returns the result line for the table's entry at index `place`.
     pub(super) fn line(&self, place: usize) -> ExamResult {
         let (entry, name, row) = (
             &self.sheets.table.entries()[place],
@@ -146,7 +146,7 @@ impl View {
         }
     }
 
-    /// The orders that name somebody, the oldest first.
+    /// Iterates over the orders that name a candidate, oldest first.
     pub(super) fn orders_of(&self, id: CandidateId) -> impl DoubleEndedIterator<Item = &Order> {
         self.inputs
             .decisions

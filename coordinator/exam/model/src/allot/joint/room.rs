@@ -1,8 +1,9 @@
 //! Makes room for people whose districts are all full, by moving others to another district that they asked for.
 //!
-//! This is the augmenting path of bipartite matching, over districts. People with the same [`Demand`] can take over each other's seats,
-//! so only the last of a chain needs free ones. Nobody who has a seat ends without one, and those last in the lot move first.
-//! Only a draw of several exams does this. The draw of a single exam moves nobody to make room.
+//! This is the augmenting path method of bipartite matching, over districts. People with the same [`Demand`] can take
+//! over each other's seats, so only one person in a chain needs free seats. Nobody who has a seat loses it without
+//! getting another, and those last in the lot are moved first. Only a joint draw does this: a single exam's draw moves
+//! nobody.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -13,7 +14,7 @@ use protocol::{
 
 use super::{Day, Paper, Person};
 
-/// All that decides whether a seat suits a paper, apart from its district.
+/// Everything that decides whether a seat suits a paper, apart from its district.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Demand {
     exam_rank: usize,
@@ -27,13 +28,15 @@ struct Demand {
 /// People with the same demands, in the order of the lot.
 struct Group<'p, 'a> {
     people: Vec<&'p mut Person<'a>>,
-    /// By the district that they sit in and another that they asked for, the indices of those who could move.
+    /// The indices of the people who could move, by their current district and then by another district that they asked
+    /// for.
     movers: BTreeMap<DistrictId, BTreeMap<DistrictId, BTreeSet<usize>>>,
     /// The districts from which no chain leads to a free seat.
     exhausted: BTreeSet<DistrictId>,
 }
 
-/// `people` are of one class, in the order of the lot, and have had all their rounds.
+/// Moves seated people to make room for unseated ones. `people` must be of one class, in the order of the lot, and have
+/// had all their rounds.
 pub(super) fn make(day: &mut Day<'_>, people: &mut [Person<'_>]) {
     let mut groups = BTreeMap::<Vec<Demand>, Vec<_>>::new();
     for one in people {
@@ -92,7 +95,7 @@ impl Group<'_, '_> {
         Some(day.merged.venues[self.people[index].seats.first()?.hall.venue].district)
     }
 
-    /// Enters somebody in `movers`.
+    /// Adds the person at `index` to `movers`, if they are seated.
     fn list(&mut self, day: &Day<'_>, index: usize) {
         let Some(own) = self.district(day, index) else {
             return;
@@ -107,7 +110,8 @@ impl Group<'_, '_> {
         }
     }
 
-    /// Searches breadth first for the shortest chain. It begins with somebody for whom seats are free, and ends with `waiting`.
+    /// Finds the shortest chain of moves that seats `waiting`, by breadth-first search. The chain starts with a person
+    /// for whom seats are free elsewhere, and ends with `waiting`.
     fn chain(&mut self, day: &mut Day<'_>, waiting: usize) -> Option<Vec<usize>> {
         let wanted = self.people[waiting].choices.iter().map(|choice| choice.start);
         let mut queue: VecDeque<_> = wanted
@@ -135,7 +139,7 @@ impl Group<'_, '_> {
         None
     }
 
-    /// Gives the first of a chain free seats, and each of the others the seats of the one before.
+    /// Applies a chain: the first person gets free seats, and each of the others takes the previous person's old seats.
     fn shift(&mut self, day: &mut Day<'_>, chain: &[usize]) {
         let first = &self.people[chain[0]];
         let Some(mut seats) = first

@@ -1,8 +1,9 @@
-//! The district node: serves the exam, keeps the answer log, ships frames, follows the feed.
+//! The node, an exam server: it serves the exam, keeps the answer log, ships frames to the centre and follows the feed.
 //!
-//! The way of a request: [`http`] parses it, [`attempts`] decides by pure rules, [`log`] makes the records durable here
-//! and at a peer, and only then it is acknowledged. Nothing on that way waits for the WAN; what goes over it (frames up,
-//! the feed down) runs beside it. [`app`] builds all parts in order, owns their handles and stops them in order.
+//! For a request that changes an attempt, [`http`] parses it, [`attempts`] decides by pure rules, and [`log`] syncs the
+//! records to this disk and waits briefly for a peer's copy. Only then is the request acknowledged. No step waits for
+//! the WAN: frames go up to the centre and the feed comes down in background tasks. [`app`] builds all components in
+//! order, owns their handles and stops them in order.
 //!
 //! | module | what it is for |
 //! |---|---|
@@ -12,7 +13,7 @@
 //! | [`peers`] | replication, gossip and drills within the district |
 //! | [`uplink`], [`ship`], [`feed`] | the connection to the centre, the frames that go up, the documents that come down |
 //! | [`clock`], [`identity`] | district time; joining, keys and certificates |
-//! | [`service`] | the invigilator's operations, free of any transport |
+//! | [`service`] | the invigilator's operations, independent of any transport |
 //! | [`admin`], [`cli`] | the operator port with status and metrics, and the commands that call it |
 
 pub mod admin;

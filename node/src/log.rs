@@ -1,7 +1,8 @@
-//! The answer log: one committer thread that owns it, a handle for everybody else, and how it is opened.
+//! The answer log: the committer thread that owns it, the [`Log`] handle for all other code, and the procedure that
+//! opens it.
 //!
-//! Attempts append records and wait until they are durable; replication and shipping read frames. Nothing here knows
-//! what a record means: whoever wants to know passes a hook to [`open`], which sees every committed frame once.
+//! Attempts append records and wait until they are durable. Replication and shipping read frames. This module does not
+//! interpret records: a caller that needs them passes a hook to [`open`], which sees every committed frame once.
 
 mod acknowledger;
 mod batcher;
@@ -32,35 +33,36 @@ pub use open::{Fold, Opened, Opening, open};
 pub(crate) use request::REQUEST_BYTES_MAX;
 pub use request::{AppendError, Committed, Durability, Pacing, Turn};
 
-/// Sees frames once they are on this disk: those of the own log once and in order, on the committer's thread, so quick work only;
-/// copied ones perhaps again.
+/// A hook that is called with each frame once it is on this disk. For this node's own log it is called once per frame,
+/// in order, on the committer's thread, so it must be quick. For a copied log it may see a frame more than once.
 pub type OnFrame = Arc<dyn Fn(&Frame) + Send + Sync>;
 
 /// The `[answer_log]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// Requests that may wait for the committer; one more is answered with 503.
+    /// The maximum number of append requests that wait for the committer. A further request gets a 503.
     pub queue_requests_max: usize,
-    /// While many candidates answer, commits are this far apart, so that they share syncs. In milliseconds; 0 for never.
+    /// The interval between commits while many candidates are answering, so that more answers share each fsync. In
+    /// milliseconds, and 0 turns pacing off.
     pub commit_interval_ms: u8,
-    /// How long an acknowledgement waits for a live peer's copy before it is given from this disk alone, in
-    /// milliseconds.
+    /// How long an acknowledgement waits for a live peer to store its copy, in milliseconds. After that it is sent with
+    /// the durability of this disk alone.
     pub peer_wait_ms: u64,
-    /// Below this many free bytes on the disk new answers are refused with 507, so that the client uses another node.
+    /// The free disk space below which new answers are refused with 507, so that the client uses another node.
     pub free_bytes_min: u64,
-    /// Bytes of ballast: a file that is given back when the disk is all but full, so that accepted answers and a restart
-    /// find room. A disk gives at most a 64th of itself; 0 for none.
+    /// The size of the ballast file, which is given up when the disk is nearly full so that accepted answers and a
+    /// restart still have room. It is capped at a 64th of the disk, and 0 turns it off.
     pub ballast_bytes: u64,
-    /// Whether a log whose files were copied (a restored backup, a cloned directory) is not continued. Only tests that
-    /// imitate the image of a whole disk, where it cannot be seen, turn it off.
+    /// Whether to detect that a log's files were copied (a restored backup, a cloned directory), in which case the log
+    /// is not continued. Only tests turn it off, to imitate a whole-disk image, in which a copy cannot be detected.
     pub place_checked: bool,
-    /// Frames that a slow peer stream may lag behind before it must read them from the log.
+    /// The number of frames by which a slow peer's stream may lag before it must read them back from the log.
     pub frames_behind_max: usize,
 }
 
 impl Settings {
-    /// What is kept back on the disk that holds the log.
+    /// Returns the disk space that is reserved on the log's disk.
     pub fn reserve(&self) -> Reserve {
         Reserve {
             high_water: self.free_bytes_min,

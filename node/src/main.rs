@@ -1,4 +1,4 @@
-//! `pariksha-node`: the district node's program.
+//! `pariksha-node`: the exam server's executable.
 
 use std::process::ExitCode;
 

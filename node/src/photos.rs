@@ -1,6 +1,7 @@
-//! Photos of candidates on this node's disk: who signs in sees at once, as does the invigilator, whose exam it is. District IT
-//! brings them (`pariksha-node photos import`); they never cross the wide-area network, and the centre has none. The page
-//! asks for a candidate's own by [`crate::http`]. Whoever reads this disk can see them: the directory is its user's alone.
+//! Candidates' photos on this node's disk. They show the candidate and the invigilator at once whose exam it is.
+//! District IT imports them (`pariksha-node photos import`). They never cross the WAN, and the centre has none. The
+//! exam page fetches a candidate's own photo through [`crate::http`]. They are not encrypted, but only the node's user
+//! may read their directory.
 
 use std::{
     fs::{self, DirBuilder, File},
@@ -11,43 +12,39 @@ use std::{
 
 use protocol::ids::CandidateId;
 
-/// A photo at most. Boards ask candidates for 20 to 50 KB; nothing larger is worth its time on a LAN.
+/// The maximum size of a photo. Boards ask candidates for 20 to 50 KB, and a much larger file would only cost time on
+/// the LAN.
 pub const PHOTO_BYTES_MAX: usize = 200 * 1024;
 
-/// The directory of photos, a file for each candidate, named by their number.
+/// The directory of photos, with one file for each candidate, named by their number.
 #[derive(Debug, Clone)]
 pub struct Photos(PathBuf);
 
-/// What browsers show and boards have.
+/// The accepted image formats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Format {
-    /// Served as `image/jpeg`.
     Jpeg,
-    /// Served as `image/png`.
     Png,
-    /// Served as `image/webp`.
     Webp,
 }
 
-/// A photo as it was brought.
+/// An imported photo, with its bytes unchanged.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Photo {
-    /// The file's bytes.
     pub bytes: Vec<u8>,
-    /// What they are.
     pub format: Format,
 }
 
-/// Why a file is not kept as a photo.
+/// The reason why a file is not accepted as a photo.
 #[derive(Debug, thiserror::Error)]
 pub enum PhotoError {
-    /// It is too large.
+    /// The file exceeds [`PHOTO_BYTES_MAX`].
     #[error("it has more than {} KB; make it smaller", PHOTO_BYTES_MAX / 1024)]
     TooLarge,
-    /// It is something else, whatever its name says.
+    /// The file's contents are not in an accepted format, whatever its name.
     #[error("it is no JPEG, PNG or WebP picture")]
     NoPhoto,
-    /// Nobody here needs it, so it is not kept.
+    /// The candidate is not on this node's lists, so the photo is not stored.
     #[error(
         "candidate {0} is not registered at this exam server; if the registration has not come yet, import the photo afterwards"
     )]
@@ -60,7 +57,7 @@ pub enum PhotoError {
 // === impl Format ===
 
 impl Format {
-    /// By the first bytes, whatever a file is called.
+    /// Detects the format from the first bytes.
     fn of(bytes: &[u8]) -> Option<Self> {
         match bytes {
             [0xff, 0xd8, 0xff, ..] => Some(Self::Jpeg),
@@ -70,7 +67,6 @@ impl Format {
         }
     }
 
-    /// For the header `Content-Type`.
     pub fn content_type(self) -> &'static str {
         match self {
             Self::Jpeg => "image/jpeg",
@@ -83,7 +79,7 @@ impl Format {
 // === impl Photo ===
 
 impl Photo {
-    /// Reads a file that may be anything.
+    /// Reads and validates a file, without reading much beyond the size limit.
     pub fn read(path: &Path) -> Result<Self, PhotoError> {
         let mut bytes = Vec::new();
         File::open(path)?
@@ -92,7 +88,7 @@ impl Photo {
         Self::of(bytes)
     }
 
-    /// Checks the bytes of such a file.
+    /// Validates the size and format of `bytes`.
     pub fn of(bytes: Vec<u8>) -> Result<Self, PhotoError> {
         if bytes.len() > PHOTO_BYTES_MAX {
             return Err(PhotoError::TooLarge);
@@ -105,17 +101,16 @@ impl Photo {
 // === impl Photos ===
 
 impl Photos {
-    /// Those in a directory, which need not be there.
+    /// Creates the handle for `directory`, which need not exist yet.
     pub fn at(directory: PathBuf) -> Self {
         Self(directory)
     }
 
-    /// Whether there is one of this candidate.
     pub fn has(&self, candidate: CandidateId) -> bool {
         self.path(candidate).is_file()
     }
 
-    /// The candidate's photo, if there is one. One that the disk damaged is as good as none.
+    /// Reads the candidate's photo. An unreadable or invalid file is logged and treated as missing.
     pub fn get(&self, candidate: CandidateId) -> Option<Photo> {
         match Photo::read(&self.path(candidate)) {
             Ok(photo) => Some(photo),
@@ -127,9 +122,9 @@ impl Photos {
         }
     }
 
-    /// Keeps a photo in the place of an earlier one. A running node shows it from now on. It is not waited for until it is on
-    /// the disk: what a power cut takes is imported again. It belongs to whoever the data directory belongs to, also where
-    /// root brings it, so that the node can read it.
+    /// Stores a photo, replacing any earlier one, and a running node serves it at once. There is no fsync, because a
+    /// photo lost in a power cut can be imported again. The file gets the data directory's owner, so that the node can
+    /// read it even if root imported it.
     pub fn keep(&self, candidate: CandidateId, photo: &Photo) -> io::Result<()> {
         let data = fs::metadata(self.0.parent().unwrap_or(&self.0))?;
         let (user, group) = (Some(data.uid()), Some(data.gid()));
@@ -142,7 +137,7 @@ impl Photos {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             Ok(()) | Err(_) => {}
         }
-        // A new file follows no link, whoever laid one.
+        // `create_new` does not follow a symlink that somebody may have planted here.
         let mut file = File::options().write(true).create_new(true).open(&coming)?;
         file.write_all(&photo.bytes)?;
         fchown(&file, user, group)?;

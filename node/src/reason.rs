@@ -1,8 +1,9 @@
-//! The kinds of reasons for which a node is not ready. The doctor chooses its advice by these, and not by a reason's words.
+//! The kinds of reasons for which a node is not ready. The doctor chooses its advice by the kind, and not by the
+//! reason's text.
 
 use serde::{Deserialize, Serialize};
 
-/// What a reason is about, as far as that has a remedy of its own.
+/// The kind of a reason for not being ready. Each kind has its own remedy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReasonKind {
@@ -14,11 +15,11 @@ pub enum ReasonKind {
     Peer,
     /// Nobody has confirmed the clock since the machine was off.
     Clock,
-    /// The node's own certificate ends soon, or has ended.
+    /// The node's own certificate expires soon, or has expired.
     Certificate,
-    /// The certificate for browsers has ended, and the centre renews it.
+    /// The certificate for browsers, which the centre renews, has expired.
     WebCertificate,
-    /// The reason's text says all that there is to do.
+    /// Any other reason, whose own text says what to do. Unknown kinds also parse as this.
     #[serde(other)]
     Other,
 }

@@ -1,9 +1,10 @@
-//! The invigilator's operations: unlock, extend, reopen, open a paper, enter a telephone code, import an answers file, confirm the clock, list
-//! needs, and those of the [`hall`] page.
+//! The invigilator's operations: unlock, extend, reopen, open a paper, enter a telephone code, import an answers file,
+//! confirm the clock, list needs, and the operations of the [`hall`] page.
 //!
-//! Each is a method of [`Service`] from a [`Caller`] and a request to a typed result or an [`Error`]. An adapter, such as the
-//! operator port in [`crate::admin`], authenticates the caller and turns the outcome into its own kind of reply. Nothing here
-//! knows HTTP, a terminal or the users of the machine. Only the node's status takes no caller: it holds nobody's data.
+//! Each is a method of [`Service`] that takes a [`Caller`] and a request, and returns a typed result or an [`Error`].
+//! An adapter, such as the operator port in [`crate::admin`], authenticates the caller and converts the outcome into
+//! its own kind of reply. Nothing here depends on HTTP, a terminal or the machine's users. Only the node's status needs
+//! no caller, because it contains no personal data.
 
 pub mod answers_file;
 mod caller;
@@ -60,7 +61,7 @@ use crate::{
     storage::{export::Exporter, retention::Retention},
 };
 
-/// The operations that are rate-limited, each by itself and for each hall.
+/// The rate-limited operations. Each has a separate limit for each hall.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Operation {
     OpenPaper,
@@ -77,7 +78,8 @@ pub(crate) enum Operation {
 }
 
 impl Operation {
-    /// How many calls a minute are allowed, and what the next caller is told. 120 is enough for a large room.
+    /// Returns the number of calls allowed per minute, and the message for a caller over that limit. 120 is enough for
+    /// a large room.
     pub(crate) fn limit(self) -> (usize, &'static str) {
         match self {
             Self::SignIn => (60, "too many at once; wait a minute"),
@@ -97,37 +99,30 @@ impl Operation {
     }
 }
 
-/// The parts of the node that the operations read and change.
+/// The node's components that the operations read and change.
 pub struct Deps {
-    /// The id under which the directory lists this node.
     pub node: NodeId,
-    /// What it knows from the centre.
     pub feed: Feed,
-    /// The attempts that it has heard of.
     pub attempts: Attempts,
-    /// District time, and how far it can be trusted.
     pub time: DistrictTime,
-    /// How it stands with the centre.
+    /// The shipper, which knows the state of delivery to the centre.
     pub ship: Ship,
-    /// Its logs and copies.
     pub on_disk: LogsOnDisk,
-    /// How far each peer has copied this node's log.
+    /// The replication state of the peers.
     pub peers: Peers,
-    /// Which peers gossip takes to be alive.
     pub gossip: Gossip,
-    /// What retention frees of its disk.
+    /// Reports the disk space that retention can free.
     pub retention: Retention,
-    /// Renews the node's certificates and says when they end.
+    /// Renews the node's certificates, and reports when they expire.
     pub renewal: Renewal,
-    /// The certificate that browsers trust; none where no HTTPS is served.
+    /// The certificate that browsers trust. `None` if the node serves no HTTPS.
     pub web: Option<WebCertificate>,
-    /// What the other nodes last said for the hall page.
+    /// The peers' latest presence reports, for the hall page.
     pub presence: PresenceSync,
-    /// Candidates' photos on its disk.
     pub photos: Photos,
-    /// Imports bundles; none where the node has no links.
+    /// Imports bundles. `None` if the node runs without networking.
     pub exchange: Option<Exchange>,
-    /// What makes exported logs; none when the cluster has not given its word for this node.
+    /// Exports logs. `None` if this node has no endorsement.
     pub exporter: Option<Exporter>,
 }
 
@@ -139,13 +134,13 @@ pub struct Service {
     shared: Arc<Shared>,
 }
 
-/// What the operations keep in memory.
+/// The operations' in-memory state.
 struct Shared {
     started_ms: u64,
     limiter: RateLimiter<(Option<HallId>, Operation)>,
     wrong_codes: RateLimiter<IpAddr>,
     was_not_ready: AtomicBool,
-    /// What the last checkup found; `None` before the first.
+    /// The faults that the last checkup found, or `None` before the first checkup.
     faults: Mutex<Option<Vec<String>>>,
     last_visitor: Mutex<Option<IpAddr>>,
     /// Since when this node has been waiting for an older peer, in monotonic time.
@@ -155,12 +150,12 @@ struct Shared {
     seating: tokio::sync::Mutex<()>,
     scanner: Arc<tokio::sync::Mutex<()>>,
     doctor: OnceLock<hall::Doctor>,
-    /// The last ones, with their monotonic time.
+    /// The doctor's latest findings, with the monotonic time at which they were made.
     findings: Arc<tokio::sync::Mutex<Option<(u64, upkeep::Findings)>>>,
 }
 
 impl Service {
-    /// `tasks` owns the operations that must finish even when their caller has gone.
+    /// Creates the service. `tasks` runs the operations that must finish even if their caller is cancelled.
     pub fn new(deps: Deps, tasks: Tasks) -> Self {
         Self {
             shared: Arc::new(Shared {
@@ -182,7 +177,7 @@ impl Service {
         }
     }
 
-    /// For the routes of district IT, which work on these parts themselves.
+    /// Returns the components, for the routes of district IT, which use them directly.
     pub(crate) fn deps(&self) -> &Deps {
         &self.deps
     }
@@ -229,7 +224,7 @@ impl Service {
     ) -> Option<T> {
         let (sender, receiver) = oneshot::channel();
         self.tasks.spawn_brief(name, async move {
-            // If the caller has gone, the outcome is in the log alone.
+            // If the caller has gone, only the log records the outcome.
             let _ = sender.send(work.await);
         });
         receiver.await.ok()

@@ -1,5 +1,5 @@
-//! Every error of the candidates' API in one file: its slug, its status, and words that say what to do. The form is
-//! `application/problem+json` (RFC 9457). Nothing else in the node maps an error to HTTP.
+//! The errors of the candidates' API, each with its slug, its HTTP status and a text that says what to do. They are
+//! sent as `application/problem+json` (RFC 9457). No other module maps that API's errors to HTTP.
 
 mod answer;
 mod paper;
@@ -24,29 +24,29 @@ use crate::{
     log::AppendError,
 };
 
-/// What clients are told to wait when the node has more to do than it can: somewhere between, so that they do not all
-/// come back at once.
+/// The range of the retry delay that an overloaded node sends. A random value is drawn from it, so that clients do not
+/// all retry at once.
 const BUSY_RETRY_MS: std::ops::Range<u64> = 500..2_500;
 
-/// How soon a page asks again whether the paper was released.
+/// The retry delay while the page waits for something brief, such as the paper's release.
 const RELEASE_RETRY: Duration = Duration::from_secs(3);
 
-/// How soon a page asks again whether the exam was unlocked: one that asks on stays below the starts that one may make.
+/// The retry delay while the page waits for an unlock. At this interval it stays within the rate limit for starts.
 const UNLOCK_RETRY: Duration = Duration::from_secs(6);
 
-/// A page never waits longer than this before it asks again.
+/// The maximum retry delay that is sent to a page.
 const RETRY_MAX: Duration = Duration::from_mins(1);
 
-/// What a start and a submission are both told.
+/// The slug and title that a start and a submission share when another device holds the attempt.
 const OPEN_ELSEWHERE: (&str, &str) = ("open-elsewhere", "The exam is open on another device");
 
-/// The slug by which a page knows that it has to sign in again.
+/// The slug that tells a page to sign in again.
 pub(super) const TOKEN_EXPIRED: &str = "token-expired";
 
-/// What a start is told, and whoever asks for the paper itself.
+/// The slug and title that a start and a paper download share when the paper has not arrived.
 const NO_PAPER: (&str, &str) = ("no-paper", "The paper is not here");
 
-/// An error as the client gets it.
+/// An error response of the candidates' API.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Problem {
     slug: &'static str,
@@ -78,7 +78,7 @@ impl Problem {
         self
     }
 
-    /// The same with the fields of a struct added, as a rule [`Extensions`].
+    /// Adds the fields of `more`, usually an [`Extensions`], to the response's body.
     #[must_use]
     pub fn with(mut self, more: &impl Serialize) -> Self {
         if let Ok(Value::Object(more)) = serde_json::to_value(more) {
@@ -87,12 +87,11 @@ impl Problem {
         self
     }
 
-    /// The problem's short name.
     pub fn slug(&self) -> &'static str {
         self.slug
     }
 
-    /// A request that cannot be understood.
+    /// Returns the 400 for a request that cannot be parsed or is invalid.
     pub fn bad_request(detail: impl ToString) -> Self {
         Self::new(
             "bad-request",
@@ -102,7 +101,7 @@ impl Problem {
         )
     }
 
-    /// A body over the limit.
+    /// Returns the 413 for a body of more than `bytes_max` bytes.
     pub fn too_large(bytes_max: usize) -> Self {
         let detail = format!("a request may have {bytes_max} bytes at most; send fewer responses at once");
         Self::new(
@@ -113,7 +112,7 @@ impl Problem {
         )
     }
 
-    /// A body that does not come to its end.
+    /// Returns the 408 for a body that did not arrive within the timeout.
     pub fn too_slow() -> Self {
         let detail = "the request did not arrive completely in time; send it again";
         Self::new(
@@ -124,13 +123,13 @@ impl Problem {
         )
     }
 
-    /// The request needs a token and carries none.
+    /// Returns the 401 for a request that lacks a required token.
     pub fn not_signed_in() -> Self {
         let detail = "this needs the token that sign-in gave, as \"Authorization: Bearer ...\"";
         Self::new("not-signed-in", "Not signed in", StatusCode::UNAUTHORIZED, detail)
     }
 
-    /// A token of a sign-in where one of an attempt is needed.
+    /// Returns the 401 for a sign-in token where an attempt token is required.
     pub fn needs_attempt_token() -> Self {
         let detail = "this needs the token that start gave, not the one of sign-in";
         Self::new(
@@ -141,7 +140,7 @@ impl Problem {
         )
     }
 
-    /// The feed has not come yet.
+    /// Returns the 503 for a node that has not received the feed yet.
     pub fn not_ready() -> Self {
         let detail = "this exam server has not heard from the main server yet and knows no candidates; use another exam server, or wait";
         Self::new(
@@ -153,7 +152,7 @@ impl Problem {
         .retry_after(RELEASE_RETRY)
     }
 
-    /// A start at a new node that lacks the records of this peer.
+    /// Returns the 503 for a start at a new node that has not caught up with `peer` yet.
     pub fn peer_awaited(peer: &str) -> Self {
         let detail = format!(
             "this exam server is new, and lacks the answers that {peer} has; use that exam server, or wait"
@@ -164,7 +163,7 @@ impl Problem {
         }
     }
 
-    /// An exam that somebody sits, and of which the feed has not told this node yet.
+    /// Returns the 503 for a running attempt whose sitting is not in this node's feed yet.
     pub fn no_sitting_yet(id: SittingId) -> Self {
         let detail =
             format!("this exam server has not heard of sitting {id} yet; use another exam server, or wait");
@@ -174,12 +173,12 @@ impl Problem {
         }
     }
 
-    /// More requests at once than this node takes.
+    /// Returns the 503 for a request beyond the node's concurrency limit.
     pub fn too_busy() -> Self {
         Self::from(AppendError::Busy)
     }
 
-    /// More connections than this node takes.
+    /// Returns the 503 for a connection beyond the node's connection limit.
     pub fn too_many_connections() -> Self {
         let detail =
             "more devices are connected to this exam server than it can serve; use another exam server";
@@ -192,7 +191,7 @@ impl Problem {
         .retry_after(busy_retry())
     }
 
-    /// A candidate of another district.
+    /// Returns the 403 for a candidate who is not on this node's lists.
     pub fn not_registered() -> Self {
         let detail = "this candidate is not registered here; use an exam server of the exam centre that their admit card names";
         Self::new(
@@ -203,7 +202,7 @@ impl Problem {
         )
     }
 
-    /// A sitting that does not exist for this candidate.
+    /// Returns the 404 for a sitting that does not exist or is not this candidate's.
     pub fn no_such_sitting(id: SittingId) -> Self {
         let detail = format!(
             "there is no sitting {id} for this candidate at this exam server; see GET /api/v1/sittings"
@@ -216,7 +215,7 @@ impl Problem {
         )
     }
 
-    /// A paper that is not here.
+    /// Returns the 404 for a paper that is not on this node.
     pub fn no_paper(paper: PaperRef) -> Self {
         let detail = format!(
             "paper {paper} is not at this exam server yet; try again in a moment or use another exam server"
@@ -224,7 +223,7 @@ impl Problem {
         Self::new(NO_PAPER.0, NO_PAPER.1, StatusCode::NOT_FOUND, detail).retry_after(RELEASE_RETRY)
     }
 
-    /// A start before somebody has confirmed the time.
+    /// Returns the 409 for a start while the node's time is unconfirmed.
     pub fn clock_unconfirmed() -> Self {
         let detail = "this exam server was off and does not know the time yet; use another exam server, or wait: the invigilator can \
                       confirm its clock";
@@ -237,7 +236,7 @@ impl Problem {
         .retry_after(RELEASE_RETRY)
     }
 
-    /// An attempt that this node has not heard of.
+    /// Returns the 404 for an attempt that this node does not know.
     pub fn not_started() -> Self {
         let detail = "this exam server knows nothing of that attempt yet; start it here to go on";
         Self::new(
@@ -248,20 +247,18 @@ impl Problem {
         )
     }
 
-    /// A path that does not exist.
     pub fn not_found() -> Self {
         let detail = "there is nothing at this address; the API is described by /api/openapi.json";
         Self::new("not-found", "Not found", StatusCode::NOT_FOUND, detail)
     }
 
-    /// Nobody brought a photo of this candidate.
+    /// Returns the 404 for a candidate whose photo was not imported.
     pub fn no_photo() -> Self {
         let detail =
             "this exam server has no photo of the candidate; `pariksha-node photos import` brings them";
         Self::new("no-photo", "No photo", StatusCode::NOT_FOUND, detail)
     }
 
-    /// A method that the path does not know.
     pub fn method_not_allowed() -> Self {
         let detail = "this address does not take that method; the API is described by /api/openapi.json";
         Self::new(
@@ -272,7 +269,7 @@ impl Problem {
         )
     }
 
-    /// No response of a request could be taken.
+    /// Returns the 422 for a save in which every response was refused.
     pub fn all_refused() -> Self {
         let detail = "no response of this request could be taken; see \"refused\" for the reason of each";
         Self::new(

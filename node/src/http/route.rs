@@ -1,5 +1,5 @@
-//! What a route of the candidates' API declares. Its permission is not written beside the handler but read from the handler's
-//! arguments, so the two cannot disagree and a handler without a permission does not compile.
+//! The declaration of a route of the candidates' API. Its permission is derived from the handler's argument types, so
+//! the two cannot disagree, and a handler without a permission does not compile.
 
 use axum::{
     handler::Handler,
@@ -17,15 +17,15 @@ use super::{
 /// Who may call a route.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Access {
-    /// No token is asked for.
+    /// The route needs no token.
     Anyone,
-    /// A sign-in's or an attempt's token.
+    /// The route needs a sign-in token or an attempt token.
     SignedIn,
-    /// An attempt's token.
+    /// The route needs an attempt token.
     OnAttempt,
 }
 
-/// An extractor that checks who calls.
+/// An extractor that authenticates the caller, and so determines the route's [`Access`].
 pub(super) trait Permission {
     const ACCESS: Access;
 }
@@ -46,7 +46,7 @@ impl Permission for WriteAccess {
     const ACCESS: Access = Access::OnAttempt;
 }
 
-/// A handler's arguments as axum lists them, when the one after the state is a [`Permission`].
+/// The tuple by which axum describes a handler's arguments, if the argument after the state is a [`Permission`].
 #[diagnostic::on_unimplemented(
     message = "a handler takes the state, then a `Permission`, then at most two more arguments"
 )]
@@ -66,11 +66,11 @@ impl<M: 'static, S: 'static, P: Permission + 'static, A: 'static, B: 'static> Ar
     type Permission = P;
 }
 
-/// One route: what the router, the OpenAPI document and the table of permissions are made of.
+/// One route, from which the router, the OpenAPI document and the table of permissions are generated.
 pub struct Route {
-    /// Taken from the handler's arguments.
+    /// Who may call the route, derived from the handler's arguments.
     pub access: Access,
-    /// Its part of the OpenAPI document.
+    /// The route's entry in the OpenAPI document.
     pub operation: Operation,
     pub(super) handler: MethodRouter<Backend>,
 }
@@ -92,7 +92,8 @@ impl Route {
         Self::new::<A>(id, "POST", path, on(MethodFilter::POST, handler))
     }
 
-    /// Adds the problems that come from admission, rate limits and the token, not from the handler.
+    /// Creates the route, and documents the problems that come from admission control, rate limits and token
+    /// validation.
     fn new<A: Arguments>(
         id: &'static str,
         method: &'static str,
@@ -131,7 +132,7 @@ impl Route {
         }
     }
 
-    /// What it does, for whom and when, in one line.
+    /// Sets the one-line summary: what the route does, for whom and when.
     pub(super) fn summary(mut self, summary: &str) -> Self {
         summary.clone_into(&mut self.operation.summary);
         self
@@ -142,7 +143,7 @@ impl Route {
         self
     }
 
-    /// The type of a parameter that the path names.
+    /// Documents the path parameter `name`, of type `T`.
     pub(super) fn parameter<T: JsonSchema>(mut self, name: &'static str) -> Self {
         self.operation.parameters.push(Parameter {
             name,
@@ -153,7 +154,7 @@ impl Route {
         self
     }
 
-    /// The JSON body, and the problems of reading one.
+    /// Documents `T` as the JSON request body, and the problems of reading a body.
     pub(super) fn takes<T: JsonSchema>(mut self) -> Self {
         self.operation.request = Some(Body::Json(Type::of::<T>()));
         self.problem(400, "`bad-request`: not understood.")
@@ -172,7 +173,7 @@ impl Route {
         self.response(Response::new(200, "Done.", Some(Body::Media(types))))
     }
 
-    /// It answers 304, with these headers, to a caller who has the reply already.
+    /// Documents that the route supports `If-None-Match`, and returns 304 with `headers`.
     pub(super) fn conditional(mut self, headers: &[Header]) -> Self {
         self.operation.headers.push(Header {
             name: "If-None-Match",
@@ -185,17 +186,18 @@ impl Route {
         })
     }
 
-    /// It appends to the log.
+    /// Documents that the route appends to the log, and so can fail with 507.
     pub(super) fn writes(self) -> Self {
         self.problem(507, "`disk-full`: go to another node.")
     }
 
-    /// It serves only candidates of this node's district.
+    /// Documents that the route returns 403 to candidates of other districts.
     pub(super) fn in_district(self) -> Self {
         self.problem(403, "`not-registered`: another district's candidate.")
     }
 
-    /// The slugs that come with a status, each in back quotes, and what the caller does about them.
+    /// Documents a problem response. `slugs` lists the slugs of `status` in backticks, and what the caller should do
+    /// about each.
     pub(super) fn problem(self, status: u16, slugs: &str) -> Self {
         self.response(Response::new(
             status,

@@ -1,8 +1,8 @@
-//! Which path is whose, and the way of one request: admission, the handler, and what every answer carries. Called by the
-//! connection for each request. Nothing here waits but the handlers.
+//! Routes one request: admission control, the handler, and the headers of every response. The connection calls it for
+//! each request.
 //!
-//! Saves are nine of ten requests, so [`Routes::answer`] gives them to their handler directly; everything else is found in the
-//! [`table`], whose boxed layers cost more than a save's own work.
+//! Nine of ten requests are saves, so [`Routes::answer`] passes them to their handler directly. All other requests go
+//! through the axum router in [`table`], whose boxed layers would cost more than a save's own work.
 
 use std::sync::{Arc, LazyLock};
 
@@ -35,20 +35,19 @@ use super::{
     problem::Problem,
 };
 
-/// Everything under it is the API; the page is the rest.
+/// The path prefix of the API. All other paths belong to the pages.
 const API: &str = "/api/";
 
-/// Made when it is first asked for.
+/// The OpenAPI document, which is generated on the first request for it.
 static OPENAPI: LazyLock<String> = LazyLock::new(api::document);
 
-/// What candidates' devices ask of the node, and who answers it.
+/// The dispatcher for all requests on the candidates' ports.
 pub(super) struct Routes {
     backend: Backend,
     table: Router,
 }
 
 impl Routes {
-    /// The routes over the parts of a node.
     pub(super) fn new(backend: Backend) -> Self {
         Self {
             table: table(backend.clone()),
@@ -56,7 +55,7 @@ impl Routes {
         }
     }
 
-    /// Answers one request.
+    /// Handles one request, adds the default headers and records its metrics.
     pub(super) async fn answer(&self, peer: PeerAddress, request: Request<Incoming>) -> Response {
         let began = tokio::time::Instant::now();
         let kind = kind_of(&request);
@@ -78,7 +77,7 @@ impl Routes {
         response
     }
 
-    /// The answer to a request on a connection for which there is no room.
+    /// Builds the 503 for a request on a connection that is over the connection limit.
     pub(super) fn reject(&self, request: &Request<Incoming>) -> Response {
         let mut response = other_nodes::refuse(&self.backend, Problem::too_many_connections());
         cors::mark(&mut response, cors::allowed(&self.backend, request));
@@ -93,7 +92,7 @@ impl Routes {
         let is_save = kind == Kind::Save;
         let priority = if is_save { Priority::Exam } else { Priority::Other };
         let answered = if self.is_too_large(&request) {
-            // Boxed, so that other requests do not carry the space for it.
+            // Box the future, so that it does not enlarge the future of every other request.
             Err(Box::pin(self.too_large(request)).await)
         } else {
             match self.backend.admission().enter(priority) {
@@ -109,7 +108,7 @@ impl Routes {
             }
         };
         let mut response = answered.unwrap_or_else(|problem| other_nodes::refuse(&self.backend, problem));
-        // No cache keeps a save's answer, so it need not hear what that depends on.
+        // A save's reply is never cached, so it needs no `Vary` header.
         if !is_save || origin.is_some() {
             cors::mark(&mut response, origin);
         }
@@ -120,8 +119,8 @@ impl Routes {
         request.body().size_hint().lower() > self.backend.settings().body_bytes_max as u64
     }
 
-    /// Reads what nobody wants, so that its sender hears why; it takes no place from others. Who asked whether to send it is told
-    /// at once.
+    /// Drains an oversized body, so that its sender can read the error. This uses no admission slot. A client that sent
+    /// `Expect` gets the error at once.
     async fn too_large(&self, request: Request<Incoming>) -> Problem {
         if !request.headers().contains_key(header::EXPECT) {
             drain_body(request.into_body()).await;
@@ -132,7 +131,7 @@ impl Routes {
     async fn routed(&self, peer: PeerAddress, request: Request<Incoming>) -> Response {
         let mut request = request.map(Body::new);
         request.extensions_mut().insert(peer);
-        // Boxed, so that a connection that only saves does not carry the space for it.
+        // Box the future, so that it does not enlarge the future of a connection that only saves.
         let answered = Box::pin(self.table.clone().oneshot(request));
         match answered.await {
             Ok(response) => response,
@@ -141,11 +140,11 @@ impl Routes {
     }
 }
 
-/// Every route. Saves take a shorter way to the same handler.
+/// Builds the axum router with every route. Saves are listed too, but bypass it.
 fn table(mut backend: Backend) -> Router {
     let hall = backend.take_hall().map(|service| hall::router(&backend, service));
     let files = Arc::new(Page::new(backend.settings()));
-    // Whole paths: each `nest` would clone two more boxed layers and rewrite the URI for every request.
+    // Register full paths: each `nest` would clone two more boxed layers and rewrite the URI for every request.
     let v1 = api::routes().fold(Router::new(), |router, route| {
         router.route(&format!("/api/v1{}", route.operation.path), route.handler)
     });

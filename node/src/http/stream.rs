@@ -1,5 +1,6 @@
-//! A connection's bytes while hyper serves it: notes what moves and what stands, so that a parked connection can be
-//! told from one that works, and gives back first what was read before. Called by [`super::connection`].
+//! A wrapper around a connection's stream while hyper serves it. It records write activity, so that
+//! [`super::connection`] can tell an idle connection from a busy one. It also replays the bytes that were read while
+//! the connection was parked.
 
 use std::{
     io::{self, IoSlice},
@@ -14,18 +15,18 @@ use std::{
 use axum::body::Bytes;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-/// What a connection has done lately. Only its own task touches it, so no order is asked of the memory.
+/// A connection's recent activity. Only the connection's own task accesses it, so relaxed ordering is enough.
 #[derive(Debug, Default)]
 pub(super) struct Activity {
-    /// Something was written since this was last asked: each answer is.
+    /// Whether anything, such as a response, was written since the last call of [`Self::take`].
     has_written: AtomicBool,
-    /// A written byte still waits for the client to take it.
+    /// Whether the last write is pending because the client is not reading.
     is_blocked: AtomicBool,
-    /// A request is with its handler.
+    /// Whether a handler is working on a request.
     is_answering: AtomicBool,
 }
 
-/// A stream with its activity, and what was read of it before it came here.
+/// A stream that records its [`Activity`], and first yields the bytes in `before`.
 #[derive(Debug)]
 pub(super) struct Watched<S> {
     stream: S,
@@ -36,24 +37,24 @@ pub(super) struct Watched<S> {
 // === impl Activity ===
 
 impl Activity {
-    /// Notes that a request is with its handler until this is dropped.
+    /// Marks a request as being handled until the guard is dropped.
     pub(super) fn answering(&self) -> Answering<'_> {
         self.is_answering.store(true, Ordering::Relaxed);
         Answering(self)
     }
 
-    /// Whether a request was answered, or an answer went on its way, since this was last asked; or one is worked on.
+    /// Returns whether anything was written since the last call, or a request is being handled. Resets the write flag.
     pub(super) fn take(&self) -> bool {
         self.has_written.swap(false, Ordering::Relaxed) || self.is_answering.load(Ordering::Relaxed)
     }
 
-    /// Whether an answer is not taken by the client.
+    /// Returns whether a response is stuck because the client is not reading.
     pub(super) fn is_blocked(&self) -> bool {
         self.is_blocked.load(Ordering::Relaxed)
     }
 }
 
-/// A request with its handler.
+/// A guard that marks a request as being handled.
 #[derive(Debug)]
 pub(super) struct Answering<'a>(&'a Activity);
 
@@ -66,7 +67,7 @@ impl Drop for Answering<'_> {
 // === impl Watched ===
 
 impl<S> Watched<S> {
-    /// `before` is what was read of the stream already.
+    /// Wraps `stream`. `before` is what has already been read from it.
     pub(super) fn new(stream: S, before: Bytes, activity: Arc<Activity>) -> Self {
         Self {
             stream,
@@ -75,7 +76,7 @@ impl<S> Watched<S> {
         }
     }
 
-    /// The stream, and what was read before and nobody took.
+    /// Returns the stream, and the part of `before` that has not been read.
     pub(super) fn into_parts(self) -> (S, Bytes) {
         (self.stream, self.before)
     }

@@ -1,5 +1,5 @@
-//! Asks the centre where somebody is seated whose sign-in failed here. Every well-formed code is asked about, also that of a number of this
-//! site, so that the time of a refusal does not tell which numbers there are.
+//! Asks the centre where a candidate whose sign-in failed here is seated. The question is asked for every well-formed
+//! code, even with a number of this site, so that a refusal's timing does not reveal which numbers exist.
 
 use std::{
     sync::{Mutex, PoisonError},
@@ -20,27 +20,27 @@ use tokio::{
 
 use crate::uplink::Uplink;
 
-/// The longest that a refusal waits.
+/// The timeout for the centre's answer, which bounds how long a refusal is delayed.
 const ANSWER_WITHIN: Duration = Duration::from_secs(2);
 
-/// After a question without an answer, nobody waits for the line for so long.
+/// How long no question is sent after one has timed out.
 const PAUSE: Duration = Duration::from_secs(30);
 
-/// Questions at once. The link's other streams carry answers, and must find room.
+/// The maximum number of concurrent questions, which leaves room on the link for the streams that carry answers.
 const QUESTIONS_MAX: usize = 4;
 
-/// What the centre said.
+/// The result of asking the centre where a candidate is seated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Seated {
-    /// The code is right, and another site serves them.
+    /// The code is right, and another site serves the candidate.
     Elsewhere(Whereabouts),
-    /// The code is wrong, or no sitting of theirs is ahead.
+    /// The code is wrong, or the candidate has no upcoming sitting.
     Nowhere,
-    /// It could not be asked, or did not answer in time.
+    /// The centre could not be asked, or did not answer in time.
     Unknown,
 }
 
-/// Puts the questions, within their bounds.
+/// Queries the centre for a candidate's seat, with a concurrency limit and a pause after timeouts.
 #[derive(Debug)]
 pub(super) struct SeatFinder {
     uplink: Uplink,
@@ -57,7 +57,8 @@ impl SeatFinder {
         }
     }
 
-    /// `code_hash` is the first hash of what was typed: the code itself never leaves the node.
+    /// Asks where `candidate` is seated. `code_hash` is the first-stage hash of the typed code, so the code itself
+    /// never leaves the node.
     pub(super) async fn find(&self, candidate: CandidateId, code_hash: Hash) -> Seated {
         let unanswered_at = || self.unanswered_at.lock().unwrap_or_else(PoisonError::into_inner);
         let is_paused = unanswered_at().is_some_and(|at| at.elapsed() < PAUSE);

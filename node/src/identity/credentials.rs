@@ -1,5 +1,6 @@
-//! `identity/cluster.json`: the cluster's public keys and its word for this node, as the centre gave them at the join.
-//! Nothing secret. Receipts and exported logs carry the word; a node that joined before there was one has none.
+//! `identity/cluster.json`: the cluster's public keys and its endorsement of this node, as the centre sent them when
+//! the node joined. It contains no secret. Receipts and exported logs carry the endorsement. A node that joined before
+//! endorsements existed has no such file.
 
 use std::{io, path::Path};
 
@@ -19,7 +20,7 @@ struct ClusterFile {
     endorsement: EndorsementText,
 }
 
-/// The file's text.
+/// Encodes `credentials` as the file's JSON text.
 pub fn text_of(credentials: &Credentials) -> String {
     let file = ClusterFile {
         cluster_key: credentials.cluster.to_string(),
@@ -29,7 +30,7 @@ pub fn text_of(credentials: &Credentials) -> String {
     format!("{text}\n")
 }
 
-/// Reads the file from `identity/`; `None` where there is none.
+/// Reads the file and verifies the endorsement. Returns `None` if the file does not exist.
 pub fn load(identity_directory: &Path) -> io::Result<Option<Credentials>> {
     let path = identity_directory.join(CLUSTER_FILE);
     let text = match std::fs::read_to_string(&path) {

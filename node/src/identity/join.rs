@@ -1,6 +1,6 @@
-//! Joining: the client of `wire::join`. Makes this node's keys, shows the one-time token to a coordinator whose CA the
-//! token pins, and writes the identity. Called by `pariksha-node join` once in a node's life; private keys never leave
-//! this machine.
+//! Joining: the client of `wire::join`. It generates this node's keys, presents the one-time token to a coordinator
+//! whose CA the token pins, and writes the identity. `pariksha-node join` calls it once in a node's life. Private keys
+//! never leave this machine.
 
 use std::{
     fs::{self, OpenOptions},
@@ -25,7 +25,7 @@ use tokio::time::timeout;
 
 use crate::identity::credentials;
 
-/// Below the data directory: everything that proves who this node is.
+/// The directory below the data directory that contains the node's keys and certificates.
 pub const IDENTITY_DIRECTORY: &str = "identity";
 /// The certificate chain for HTTPS, in PEM.
 pub const HTTPS_CERTIFICATE_FILE: &str = "https.crt";
@@ -36,12 +36,12 @@ pub const SIGNING_KEY_FILE: &str = "signing.key";
 /// The node's configuration, below the data directory.
 pub const CONFIGURATION_FILE: &str = "node.toml";
 
-/// What `pariksha-node join` was told.
+/// The arguments of `pariksha-node join`.
 #[derive(Debug, Clone)]
 pub struct Request {
     /// The data directory.
     pub data: PathBuf,
-    /// The token as it was handed over, alone or within an invitation.
+    /// The one-time token, either alone or within an invitation.
     pub token: String,
     /// Coordinators to try in turn, `host:port`.
     pub coordinators: Vec<String>,
@@ -53,7 +53,7 @@ pub struct Request {
     pub https_names: Vec<String>,
 }
 
-/// What this node is from now on.
+/// The node's identity in the cluster after it has joined.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Welcome {
     /// The id that the centre gave the node.
@@ -66,18 +66,18 @@ pub struct Welcome {
     pub coordinators: Vec<(CoordinatorId, String)>,
 }
 
-/// Why joining failed. Nothing was written unless it says so.
+/// The reason why joining failed. Files may have been written only after `File`, `Identity` or `BadAnswer`.
 #[derive(Debug, thiserror::Error)]
 pub enum JoinError {
-    /// Not a token.
+    /// The text cannot be parsed as a token.
     #[error(transparent)]
     Token(#[from] BadToken),
-    /// A coordinator's token.
+    /// The token is for a coordinator and not for a node.
     #[error(
         "this token is for a machine of the main server; make one for an exam server with `parikshactl node invite NAME --district D`"
     )]
     NotForANode,
-    /// The directory belongs to a node already.
+    /// The data directory already contains a node's identity.
     #[error(
         "{0} holds an exam server's identity already; start it with `run`, or join with another data directory"
     )]
@@ -91,26 +91,21 @@ pub enum JoinError {
     /// No coordinator answered.
     #[error("the main server could not be reached; check the addresses, and that UDP gets through:{0}")]
     Unreachable(String),
-    /// The coordinator said no; the token is not spent unless it says so.
+    /// The coordinator refused. The token is still usable unless the message says otherwise.
     #[error("the main server refused: {0}")]
     Refused(String),
-    /// What came back is not this node's identity.
+    /// The centre's reply is not a valid identity for this node.
     #[error("the main server's answer cannot be used: {0}")]
     BadAnswer(String),
-    /// The identity does not fit together.
+    /// The certificate, the key and the CA do not match, or cannot be saved.
     #[error(transparent)]
     Identity(#[from] IdentityError),
     /// A file could not be written.
     #[error("{path}: {source}; check the disk's space and permissions, then ask for a new token")]
-    File {
-        /// The file or directory that could not be used.
-        path: PathBuf,
-        /// What the operating system said.
-        source: io::Error,
-    },
+    File { path: PathBuf, source: io::Error },
 }
 
-/// The keys that are made on this machine and stay there.
+/// The private keys, which are generated on this machine and never leave it.
 struct Keys {
     link: PrivateKey,
     https: PrivateKey,
@@ -128,7 +123,7 @@ impl Keys {
     }
 }
 
-/// Joins and writes `identity/` and `node.toml`. `configuration` gives the text of `node.toml`.
+/// Joins the cluster, and writes `identity/` and `node.toml`. `configuration` returns the text of `node.toml`.
 pub async fn join(
     request: &Request,
     limits: &Limits,
@@ -142,7 +137,7 @@ pub async fn join(
     if directory.join(link::CERTIFICATE_FILE).exists() {
         return Err(JoinError::JoinedAlready(request.data.clone()));
     }
-    // Before the token is spent: a directory that cannot be written is found out here.
+    // Create the directory first, so that a permission problem shows before the token is used up.
     fs::create_dir_all(&directory).map_err(|source| JoinError::File {
         path: directory.clone(),
         source,
@@ -267,7 +262,7 @@ fn write_all(
         )?;
     }
     write(&data.join(CONFIGURATION_FILE), 0o644, configuration)?;
-    // Last, because its presence says that this machine has joined.
+    // Save the link certificate last, because its presence marks this machine as joined.
     Ok(identity.save(directory)?)
 }
 

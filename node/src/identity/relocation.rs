@@ -1,6 +1,7 @@
-//! This node is reached elsewhere from now on: its office moved, or its network got other numbers. The centre learns it, and through the
-//! directory the other node and the candidates' pages; the HTTPS certificate is made out for the new names. Asked for by a person
-//! (`pariksha-node move`), because nobody else knows how candidates reach this machine.
+//! Changes the addresses at which this node is reached, for example after its office moved or its network was
+//! renumbered. The centre updates the directory, from which the peers and the candidates' pages learn them, and
+//! reissues the HTTPS certificate for the new names. A person starts this with `pariksha-node move`, because nobody
+//! else knows how candidates reach this machine.
 
 use std::time::Duration;
 
@@ -10,22 +11,22 @@ use tokio::time::timeout;
 
 use crate::{disk_work::disk_work, identity::renewal::CertificateFiles, uplink::Uplink};
 
-/// How long the centre may take.
+/// The timeout for connecting to the centre and getting its answer.
 const ANSWER_MAX: Duration = Duration::from_secs(20);
 
-/// Why it did not come about.
+/// The reason why a move failed.
 #[derive(Debug, thiserror::Error)]
 pub enum MoveError {
-    /// No line, or nobody answers.
+    /// There is no connection to the centre, or it did not answer.
     #[error("the main server does not answer; give the command again when this exam server is linked to it")]
     NoCentre,
-    /// An older program.
+    /// The centre runs a version that does not support moves.
     #[error("the main server runs an earlier version, which cannot do this; update it first")]
     EarlierCentre,
-    /// It said no.
+    /// The centre refused the move.
     #[error("the main server refused: {0}")]
     Refused(String),
-    /// Certificate or key.
+    /// The move is registered, but the new HTTPS certificate could not be installed.
     #[error("the directory has the new addresses, but the HTTPS certificate stays as it was: {0}")]
     Certificate(String),
 }
@@ -42,7 +43,7 @@ impl From<Closed> for MoveError {
     }
 }
 
-/// Moves this node. Clones are the same.
+/// The handle that changes this node's addresses. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Relocator {
     uplink: Uplink,
@@ -52,12 +53,12 @@ pub struct Relocator {
 // === impl Mover ===
 
 impl Relocator {
-    /// With the way to the centre, and the certificates.
     pub fn new(uplink: Uplink, files: CertificateFiles) -> Self {
         Self { uplink, files }
     }
 
-    /// Says where this node is reached from now on, and takes its new certificate into use at once: the names of the old one lead nowhere.
+    /// Registers the new addresses at the centre, and serves the new HTTPS certificate at once, because the old one's
+    /// names no longer lead here.
     pub async fn move_to(
         &self,
         link_address: String,

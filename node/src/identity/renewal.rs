@@ -1,6 +1,7 @@
-//! This node's certificates: renewed at a coordinator once a third of their time has passed or the CA has changed, also when they have
-//! expired meanwhile. That for the link is used at once. That for HTTPS waits until nobody sits and no sitting is near: where a browser's
-//! warning was clicked away, a new certificate is a new warning, and until then no answer comes through.
+//! Renews this node's certificates at a coordinator once a third of their lifetime has passed or the CA has changed,
+//! even if they have already expired. A new link certificate is used at once. A new HTTPS certificate waits until
+//! nobody is sitting an exam and no sitting is near: in a browser whose certificate warning was dismissed, it causes a
+//! new warning, which blocks all answers until that is dismissed too.
 
 mod centre;
 mod files;
@@ -29,44 +30,46 @@ use crate::{
     uplink::{Uplink, coordinators::Coordinators},
 };
 
-/// How often it is looked whether something is due.
+/// How often the node checks whether a renewal is due.
 const POLL_EVERY: Duration = Duration::from_secs(3);
 
-/// When a renewal that failed is tried again.
+/// The backoff for retrying a failed renewal.
 const RETRY: Backoff = Backoff::new(POLL_EVERY, POLL_EVERY, Duration::from_mins(1));
 
 const DAY_MS: i64 = 24 * 3_600_000;
 
-/// Devices are checked before a sitting, and keep the certificate that they were shown then.
+/// How long before a sitting the HTTPS certificate is no longer changed. Devices are checked in these days, and
+/// remember the certificate that they saw.
 const NEAR_MS: i64 = 3 * DAY_MS;
 
-/// With less time left a moment in which nobody sits is enough.
+/// The remaining lifetime below which the HTTPS certificate is changed whenever nobody is sitting, even if a sitting is
+/// near.
 const LAST_MS: i64 = (URGENT_DAYS + 1) * DAY_MS;
 
-/// What it works with.
+/// The dependencies of certificate renewal.
 pub struct Deps {
     /// The certificates on the disk, which a renewal replaces.
     pub files: CertificateFiles,
-    /// The way to the centre; none where nobody is told.
+    /// The connection to the centre. With `None`, the certificates in use are not reported.
     pub uplink: Option<Uplink>,
-    /// Whom to ask.
+    /// The coordinators to ask for a renewal.
     pub coordinators: Coordinators,
-    /// Has the sittings.
+    /// Supplies the sittings and the announced CAs.
     pub feed: Feed,
-    /// Knows who sits.
+    /// Shows whether anybody is sitting an exam.
     pub table: AttemptTable,
     /// Decides when a renewal is due.
     pub time: DistrictTime,
 }
 
-/// Keeps the certificates good, and tells how they stand. Clones are the same.
+/// The handle to certificate renewal and its status. Clones share their state.
 #[derive(Clone)]
 pub struct Renewal {
     deps: Arc<Deps>,
     status: watch::Sender<RenewalStatus>,
 }
 
-/// Starts the tasks that do it.
+/// Starts the tasks that renew the certificates and report them to the centre.
 pub fn start(deps: Deps, tasks: &Tasks) -> Result<Renewal> {
     let renewal = Renewal::of(deps)?;
     if let Some(uplink) = renewal.deps.uplink.clone() {
@@ -79,7 +82,7 @@ pub fn start(deps: Deps, tasks: &Tasks) -> Result<Renewal> {
     Ok(renewal)
 }
 
-/// An instant as certificates have it.
+/// Converts `at` to the `SystemTime` that certificate validation uses.
 pub(crate) fn system_time(at: Instant) -> SystemTime {
     SystemTime::UNIX_EPOCH + Duration::from_millis(u64::try_from(at.0).unwrap_or(0))
 }
@@ -95,17 +98,18 @@ impl Renewal {
         })
     }
 
-    /// When the certificates in use end, and why the last renewal failed if it did.
+    /// Returns when the certificates in use expire, and why the last renewal failed, if it did.
     pub fn status(&self) -> RenewalStatus {
         self.status.borrow().clone()
     }
 
-    /// A request that somebody carries to the centre.
+    /// Builds a renewal request for somebody to carry to the centre.
     pub async fn request(&self) -> Result<RenewalRequest> {
         self.on_disk(|this| this.deps.files.request()).await
     }
 
-    /// Takes the answer that they brought back. Last year's file from the same stick does no harm.
+    /// Installs certificates that somebody carried back from the centre. Expired or older certificates, such as last
+    /// year's file on the same USB drive, are refused.
     pub async fn take_carried(&self, renewed: Renewed) -> Result<()> {
         self.on_disk(move |this| {
 let (files, now) = (&this.deps.files, system_time(this.deps.time.now()));
@@ -142,14 +146,14 @@ this.settle(None)
         }
     }
 
-    /// Renews what is due.
+    /// Renews the certificates if they are due, or if the centre refuses the link certificate.
     async fn renew(&self) -> Result<()> {
         let Some(request) = self.on_disk(Self::due).await? else {
             return self.renew_if_refused().await;
         };
         let answer = centre::ask_any(&self.deps.files.endpoint, &self.deps.coordinators, &request).await;
         self.on_disk(|this| {
-            // A file may have brought them meanwhile.
+            // Check again, because a carried file may have renewed them in the meantime.
             if this.due()?.is_some() {
                 this.deps.files.take(&answer.map_err(Error::msg)?)?;
             }
@@ -162,7 +166,8 @@ this.settle(None)
         .await
     }
 
-    /// A machine that was suspended, or restored from an old image, thinks its certificate good when the centre does not.
+    /// Renews the link certificate if the centre refuses it. A machine that was suspended, or restored from an old
+    /// image, may consider its certificate valid when the centre does not.
     async fn renew_if_refused(&self) -> Result<()> {
         if !self
             .deps
@@ -185,7 +190,7 @@ this.settle(None)
         let Deps {
             files, feed, time, ..
         } = &*self.deps;
-        // Where the time is in question, early is better than never.
+        // If the time is unconfirmed, use the latest plausible time, because renewing early is harmless.
         let latest = time
             .may_be()
             .into_iter()
@@ -194,7 +199,7 @@ this.settle(None)
         files.due(feed.catalogue().authorities.as_deref(), system_time(latest))
     }
 
-    /// Puts a renewed HTTPS certificate into service where that troubles nobody, and says how things stand.
+    /// Starts serving a renewed HTTPS certificate if that disturbs no exam, and updates the status.
     fn settle(&self, trouble: Option<String>) -> Result<()> {
         let Deps {
             files,
@@ -222,7 +227,7 @@ this.settle(None)
     }
 }
 
-/// Whether a new HTTPS certificate may be shown now; the old one is good for so long.
+/// Returns whether a new HTTPS certificate may be served now. `left_ms` is the remaining lifetime of the current one.
 fn may_change(catalogue: &Catalogue, table: &AttemptTable, now: Instant, left_ms: i64) -> bool {
     let is_near = || {
         let mut sittings = catalogue.sittings.values();

@@ -1,5 +1,6 @@
-//! The certificate that browsers trust, beside the cluster's own: from files that somebody put here, or from the centre by the feed. For the
-//! latter the node asks with a signing request; its key never leaves it.
+//! The HTTPS certificate that browsers trust, which is served in preference to the cluster's own. It comes from
+//! configured files, or from the centre through the feed. For the latter the node sends a signing request, so its key
+//! never leaves it.
 
 use std::{
     fs,
@@ -25,43 +26,44 @@ use tokio::time::sleep;
 
 use crate::{attempts::AttemptTable, clock::DistrictTime, disk_work::disk_work, feed::Feed, uplink::Uplink};
 
-/// How often files and feed are looked at.
+/// How often the files and the feed are checked for a new certificate.
 const POLL_EVERY: Duration = Duration::from_secs(2);
 
-/// How long the centre may take to note a request, and when it is asked again.
+/// The timeout for the centre to acknowledge a request, which is also the delay before a retry.
 const TELL_WITHIN: Duration = Duration::from_secs(10);
 
-/// The LAN CA renews a certificate when it is asked, so a link that lasts for months asks again so often.
+/// How often the request is repeated on one connection. The LAN CA renews a certificate only when asked, and a
+/// connection can last for months.
 const ASK_AGAIN_AFTER: Duration = Duration::from_hours(24);
 
-/// What it works with.
+/// The dependencies of [`WebCertificate`].
 pub struct Deps {
     /// The setting `http.certificate_file`.
     pub certificate_file: Option<PathBuf>,
     /// The setting `http.key_file`.
     pub key_file: Option<PathBuf>,
-    /// The key of the cluster's HTTPS certificate, which is that of the centre's too.
+    /// The path of the node's HTTPS key, which a certificate from the centre shares with the cluster's own certificate.
     pub own_key: PathBuf,
-    /// What browsers are shown.
+    /// The TLS configuration that browsers get.
     pub served: InUse,
-    /// Has the centre's certificate, and this node's name.
+    /// Supplies the certificate from the centre, and this node's host name.
     pub feed: Feed,
-    /// Knows who sits.
+    /// Shows whether anybody is sitting an exam.
     pub table: AttemptTable,
     /// Decides whether a certificate has expired.
     pub time: DistrictTime,
 }
 
-/// How it stands.
+/// The status of the certificate that browsers trust.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WebCertificateStatus {
-    /// When the certificate ends that is shown; none where there is only the cluster's.
+    /// When the served certificate expires. `None` if only the cluster's own certificate is served.
     pub ends: Option<Instant>,
-    /// Why the newest one is not used.
+    /// Why the newest certificate cannot be used, if it cannot.
     pub trouble: Option<String>,
 }
 
-/// Keeps the right certificate shown. Clones are the same.
+/// Keeps the newest usable certificate in service. Clones share their state.
 #[derive(Clone)]
 pub struct WebCertificate {
     deps: Arc<Deps>,
@@ -72,18 +74,19 @@ pub struct WebCertificate {
 struct ServedCertificate {
     status: WebCertificateStatus,
     chain: String,
-    /// When the newest certificate for this node's name ends, whether or not it is shown.
+    /// When the newest certificate for this node's name expires, whether or not it is served.
     newest_ends: Option<Instant>,
 }
 
-/// The IP address in a URL, or `None` if the URL has a name instead.
+/// Returns the IP address in `url`, or `None` if it has a host name instead.
 pub fn address_in(url: &str) -> Option<IpAddr> {
     let url = reqwest::Url::parse(url).ok()?;
     url.host_str()?.trim_matches(['[', ']']).parse().ok()
 }
 
 impl WebCertificate {
-    /// Shows what there is at once, and starts the tasks. Blocks on the disk.
+    /// Serves the available certificate at once, and starts the tasks that request and install new ones. Blocks on the
+    /// disk.
     pub fn start(deps: Deps, uplink: Uplink, tasks: &Tasks) -> Self {
         let web = Self {
             deps: Arc::new(deps),
@@ -98,8 +101,9 @@ impl WebCertificate {
                 time,
                 ..
             } = &*tended.deps;
-            // Where the halls do not trust its CA, another certificate is another warning, which stops every answer.
-            // But a node that replaces another in mid-exam is of no use until it has its first one.
+            // Do not change the certificate during an exam: in a hall that does not trust its CA, that causes a new
+            // warning, which blocks every answer. But a node that replaces another in mid-exam is useless until it has
+            // its first certificate, so for that only the attempts at this node count.
             let is_in_use = match tended.status().ends {
                 Some(_) => AttemptTable::is_any_open,
                 None => AttemptTable::is_any_open_here,
@@ -110,7 +114,6 @@ impl WebCertificate {
         web
     }
 
-    /// When the served certificate ends, and why a newer one is not used.
     pub fn status(&self) -> WebCertificateStatus {
         self.shown
             .lock()
@@ -119,7 +122,8 @@ impl WebCertificate {
             .clone()
     }
 
-    /// What to tell a person once the certificate has expired. After a restart it is not shown any more, and browsers warn of the cluster's.
+    /// Returns a message with advice if the certificate has expired. After a restart an expired certificate is no
+    /// longer served, and browsers warn about the cluster's own.
     pub fn expiry(&self) -> Option<String> {
         let shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
         let ends = shown.status.ends.or(shown.newest_ends)?;
@@ -132,7 +136,7 @@ impl WebCertificate {
         })
     }
 
-    /// Whether the centre renews the certificate. Otherwise district IT replaces its file.
+    /// Returns whether the centre renews the certificate. If not, district IT replaces its file.
     pub fn is_from_centre(&self) -> bool {
         self.deps.certificate_file.is_none()
     }
@@ -151,7 +155,7 @@ impl WebCertificate {
                 return Ok(());
             };
             let (trusted, ends) = self.usable(&newest, &key)?;
-            // After a move no browser can use the certificate for the former address, so nothing is gained by keeping it.
+            // After a move, browsers cannot use the certificate for the old address anyway, so replace it at once.
             let has_moved = !chain.is_empty()
                 && self
                     .address()
@@ -173,7 +177,7 @@ impl WebCertificate {
         status.trouble = trouble;
     }
 
-    /// The chain and its key.
+    /// Returns the newest chain and its key in PEM, from the configured files or else from the feed.
     fn newest(&self) -> Result<Option<(String, String)>> {
         let read = |path: &PathBuf| fs::read_to_string(path).with_context(|| path.display().to_string());
         let Deps {
@@ -206,7 +210,7 @@ impl WebCertificate {
         Ok((trusted, ends))
     }
 
-    /// None for a chain that cannot be read, or is for a name that this node has no more.
+    /// Returns when `chain` expires, or `None` if it cannot be parsed or is not for this node's current name.
     fn end_of(&self, chain: &str) -> Option<Instant> {
         let ends = link::validity_of(chain).ok()?.not_after.into();
         let is_own_file = self.deps.certificate_file.is_some();
@@ -214,19 +218,20 @@ impl WebCertificate {
         fits.then_some(ends)
     }
 
-    /// By which candidates reach this node, where that is a name.
+    /// Returns the host name in this node's public URL, or `None` if the URL has an IP address.
     fn name(&self) -> Option<String> {
         let catalogue = self.deps.feed.catalogue();
         web::name_in(&catalogue.node(self.deps.table.own())?.candidate_url)
     }
 
-    /// The IP address by which candidates reach this node, where it has no name.
+    /// Returns the IP address in this node's public URL, or `None` if the URL has a host name.
     fn address(&self) -> Option<String> {
         let catalogue = self.deps.feed.catalogue();
         address_in(&catalogue.node(self.deps.table.own())?.candidate_url).map(|address| address.to_string())
     }
 
-    /// Asks on each new link and for each new name or address: the centre may have been put back from a copy.
+    /// Sends a signing request for each new name or address, and again on each new connection, because the centre may
+    /// have been restored from a backup.
     async fn request_loop(self, uplink: Uplink) {
         loop {
             let connection = uplink.connection().await;
@@ -265,7 +270,8 @@ impl WebCertificate {
         stream.send_message(&Open::WebRequest(request)).await.ok()?;
         stream.finish().ok()?;
         let is_noted: bool = stream.recv_message().await.ok()??;
-        // A request for an address is never noted: the centre answers it at once, or has no CA for it.
+        // The centre never records a request for an IP address: it issues the certificate at once, or has no CA for it.
+        // So do not retry.
         Some(is_noted || is_address)
     }
 }

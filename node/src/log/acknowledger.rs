@@ -1,6 +1,6 @@
-//! The acknowledger: tells callers where their records are and how safe, a frame at a time. The committer hands it each
-//! frame that is on this disk; it waits for a peer's copy where a peer is live. One task for all callers: the committer
-//! wakes one task a frame and not one a caller, and there is one timer a frame.
+//! The acknowledger: tells callers the position and the durability of their records, one frame at a time. The committer
+//! passes it each frame that is synced to this disk, and it waits for a peer's copy if a peer is live. One task serves
+//! all callers, so each frame costs the committer one wake-up and needs one timer.
 
 use std::time::Duration;
 
@@ -12,21 +12,21 @@ use tokio::{
 
 use super::request::{Committed, Durability};
 
-/// Frames that may wait for a peer's copy: four times as many as a fast disk takes in the longest wait. At the bound the
-/// committer waits, for no longer than that.
+/// The maximum number of frames that wait for a peer's copy: four times what a fast disk commits during the peer
+/// timeout. When the queue is full the committer blocks, for at most that timeout.
 pub(super) const WRITTEN_MAX: usize = 4096;
 
-/// One caller of a frame and the sequence of its first record.
+/// A caller that waits for a frame, and the sequence of that caller's first record.
 pub(super) type Waiting = (oneshot::Sender<Committed>, Sequence);
 
-/// A frame that is on this disk.
+/// A frame that is synced to this disk and not yet acknowledged.
 pub(super) struct Written {
     pub(super) waiting: Vec<Waiting>,
     pub(super) last: Sequence,
     pub(super) since: Instant,
 }
 
-/// The task that answers appends once their frame is durable enough.
+/// The task that replies to appends once their frame is on this disk, and on a peer's if possible.
 pub(super) struct Acknowledger {
     pub(super) log: LogId,
     pub(super) written: mpsc::Receiver<Written>,
@@ -36,12 +36,12 @@ pub(super) struct Acknowledger {
 }
 
 impl Acknowledger {
-    /// Runs until the committer is gone and everybody was told.
+    /// Runs until the committer has stopped and every waiting caller has its reply.
     pub(super) async fn run(mut self) {
         while let Some(frame) = self.written.recv().await {
             let durability = self.durability_of(&frame).await;
             for (caller, first) in frame.waiting {
-                // A caller that went away is no error; its records are committed and applied all the same.
+                // A caller that has gone away is not an error. Its records are committed and applied regardless.
                 let _ = caller.send(Committed {
                     log: self.log,
                     first,
@@ -51,8 +51,8 @@ impl Acknowledger {
         }
     }
 
-    /// Waits until a peer has the frame, none is live, or the wait is over. Frames come in order, so none waits longer
-    /// for the one before it.
+    /// Waits until a peer has stored the frame, no peer is live, or `peer_wait` has passed since `frame.since`. Frames
+    /// arrive in order, so waiting for one never pushes the next past its own deadline.
     async fn durability_of(&mut self, frame: &Written) -> Durability {
         if *self.copied.borrow() >= frame.last {
             return Durability::District;

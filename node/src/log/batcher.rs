@@ -1,7 +1,9 @@
-//! The batcher: puts what waits for the committer into batches. A task of the runtime, so that it can see when nobody
-//! is about to append: it gives way to every other task that could run, and hands the batch over once none of them has
-//! added to it. A commit costs nearly the same for one record and for a hundred, so under load
-//! frames get large by themselves, and a lone answer waits for nothing. Between the two, the [`Pacer`] spaces commits out.
+//! The batcher: groups waiting appends into batches for group commit. It is an async task so that it can detect when no
+//! more appends are coming: it yields to all other runnable tasks, and hands the batch over once none of them has added
+//! to it.
+//!
+//! A commit costs nearly the same for one record as for a hundred. So under heavy load frames grow by themselves, and a
+//! lone answer does not wait. At loads in between, the [`Pacer`] spaces the commits out.
 
 #[cfg(test)]
 mod tests;
@@ -19,34 +21,35 @@ use super::{
     request::{Append, Pacing, REQUEST_BYTES_MAX, Request},
 };
 
-/// For so long a batch may grow while more is still coming.
+/// The maximum time for which a batch keeps gathering while appends continue to arrive.
 const GATHER_MAX: Duration = Duration::from_millis(2);
 
-/// For so long it waits for the callers of the batches before it, who were just answered and are about to come again. On a
-/// real disk, 64 connections and one core it makes a frame hold 57 to 62 answers instead of 35.
+/// How long a small batch waits for the callers of the previous batches, which were just acknowledged and are about to
+/// append again. With a real disk, 64 connections and one core, this raises a frame from 35 answers to between 57
+/// and 62.
 const EXPECT_MAX: Duration = Duration::from_micros(300);
 
-/// Appends that become one frame.
+/// The appends that become one frame.
 #[derive(Default)]
 pub(super) struct Batch {
     pub(super) appends: Vec<Append>,
     bytes: usize,
-    /// When an append last joined it while it was held.
+    /// When an append last joined the batch while the pacer was holding it. `None` if none did.
     joined: Option<Instant>,
 }
 
 /// The task that groups waiting appends into batches for group commit.
 pub(super) struct Batcher {
     requests: mpsc::Receiver<Request>,
-    /// The committer's word that it can take a batch.
+    /// The committer's signal that it is ready for the next batch.
     ready: mpsc::Receiver<()>,
     batches: mpsc::Sender<Batch>,
-    /// Appends in the two batches before.
+    /// The number of appends in each of the previous two batches.
     before: [usize; 2],
     pacer: Pacer,
 }
 
-/// The committer's end.
+/// The committer's end of the channel from the batcher.
 pub(super) struct Batches {
     ready: mpsc::Sender<()>,
     batches: mpsc::Receiver<Batch>,
@@ -61,7 +64,8 @@ enum After {
 // === impl Batcher ===
 
 impl Batcher {
-    /// Over the requests of all who append, and the end of it that the committer needs.
+    /// Creates the batcher for `requests`, and the end from which the committer takes batches. `interval` is the pacing
+    /// interval.
     pub(super) fn new(requests: mpsc::Receiver<Request>, interval: Duration) -> (Self, Batches) {
         let (ready_for_one, ready) = mpsc::channel(1);
         let (batches, next) = mpsc::channel(1);
@@ -79,10 +83,10 @@ impl Batcher {
         (batcher, committers)
     }
 
-    /// Runs until it is told to close or everybody who could ask is gone; the committer then sees no more batches.
+    /// Runs until it receives [`Request::Close`] or all senders are gone. The committer then gets no more batches.
     pub(super) async fn run(mut self) {
         let mut carried = None;
-        // Until the committer can take a batch, what comes waits in the bounded queue.
+        // Until the committer is ready, new requests wait in the bounded queue.
         while self.ready.recv().await.is_some() {
             let first = match carried.take() {
                 Some(append) => append,
@@ -111,7 +115,8 @@ impl Batcher {
         }
     }
 
-    /// Lets a small batch grow until the pacer's deadline. `None` if it is not held, or no longer.
+    /// Lets a small batch grow until the pacer's deadline. Returns `None` if pacing is off, or stops applying because
+    /// the batch is large enough or has an immediate append. The caller then gathers as usual.
     async fn hold(&mut self, batch: &mut Batch) -> Option<After> {
         let mut deadline = std::pin::pin!(sleep_until(self.pacer.deadline(Instant::now())?));
         while batch.appends.len() < APPENDS_ENOUGH && batch.appends.last()?.pacing == Pacing::Paced {
@@ -139,7 +144,8 @@ impl Batcher {
                 return after;
             }
             let (count, age) = (batch.appends.len(), began.elapsed());
-            // A batch of one right after one of sixty would only put the next sixty off.
+            // Wait briefly if the batch is much smaller than the previous ones: committing one append right after sixty
+            // would only delay the next sixty.
             let is_short = count < expected && age < EXPECT_MAX;
             let is_quiet = count == before && has_given_way && !is_short;
             if is_quiet || age >= GATHER_MAX {
@@ -150,14 +156,15 @@ impl Batcher {
         }
     }
 
-    /// Takes what waits, as far as it fits into one frame; says what comes after a batch that can grow no more.
+    /// Adds the queued appends that fit into the frame. Returns `None` if the queue is empty, or what follows if the
+    /// batch is full or the log closes.
     fn take_waiting(&mut self, batch: &mut Batch) -> Option<After> {
         loop {
             match self.requests.try_recv() {
                 Ok(Request::Append(append)) if batch.fits(&append) => batch.add(append),
                 Ok(Request::Append(append)) => return Some(After::Carry(append)),
                 Ok(Request::Close) => return Some(After::Close),
-                // Disconnected is noticed by the next receive.
+                // A disconnected channel is noticed by the next `recv`.
                 Err(_) => return None,
             }
         }
@@ -167,7 +174,7 @@ impl Batcher {
 // === impl Batches ===
 
 impl Batches {
-    /// Waits for the next batch; `None` when there will be no more. Blocks.
+    /// Signals readiness and blocks until the next batch. Returns `None` when the batcher has stopped.
     pub(super) fn next(&mut self) -> Option<Batch> {
         self.ready.blocking_send(()).ok()?;
         self.batches.blocking_recv()
@@ -177,7 +184,7 @@ impl Batches {
 // === impl Batch ===
 
 impl Batch {
-    /// Whether all its records still fit: a request's records stay together.
+    /// Returns whether all of `append`'s records fit into the frame. One append is never split across frames.
     fn fits(&self, append: &Append) -> bool {
         self.bytes + append.bytes() <= REQUEST_BYTES_MAX
     }

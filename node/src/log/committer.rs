@@ -1,8 +1,12 @@
-//! The committer: the one thread that owns the frame log. It takes a batch from the batcher, makes one frame of it,
-//! hands the frame to the peers, commits it, shows it to the hook, and only then has the waiters told.
+//! The committer: the one thread that owns the frame log. For each batch, in this order, it:
+//! 1. builds one frame;
+//! 2. broadcasts the frame to the peers' streams, so that they copy it in parallel;
+//! 3. writes and fsyncs the frame;
+//! 4. passes the frame to the hook, which applies it, and publishes the new head;
+//! 5. releases the attempts' turns, and passes the callers to the acknowledger.
 //!
-//! A failed commit ends the thread with an error, and with it the process: it is never tried again, because after a
-//! failed fsync nobody knows what the disk holds. Nothing here may wait for a network.
+//! A failed commit ends the thread with an error, which ends the process. It is never retried, because after a failed
+//! fsync the disk's contents are unknown. Nothing here may wait for the network.
 
 use std::io;
 
@@ -23,23 +27,23 @@ use super::{
     request::Append,
 };
 
-/// Why the committer ended before it was asked to.
+/// The reason why the committer stopped before it was asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum CommitterError {
-    /// The disk did not take a frame.
+    /// Writing or syncing the log failed.
     #[error(
         "the answer log could not be written ({0}); this process ends, and the next start checks what is on disk"
     )]
     Store(#[from] StoreError),
-    /// The mark that frames left this machine could not be made.
+    /// The [`SharedMark`] file could not be created or removed.
     #[error("the answer log's directory could not be written ({0}); this process ends")]
     Mark(#[from] io::Error),
-    /// A frame could not be made.
+    /// A frame could not be built, which is a bug.
     #[error("a frame could not be made ({0}); this is a mistake in the program")]
     Frame(#[from] FrameError),
 }
 
-/// Owns the log; runs on its own thread.
+/// The owner of the log's store, which runs on its own thread.
 pub(super) struct Committer {
     pub(super) id: LogId,
     pub(super) store: Box<dyn FrameStore>,
@@ -56,12 +60,12 @@ pub(super) struct Committer {
 // === impl Committer ===
 
 impl Committer {
-    /// Commits batches until there will be no more.
+    /// Commits batches until the batcher stops, and then closes the log.
     pub(super) fn run(mut self) -> Result<(), CommitterError> {
         while let Some(batch) = self.batches.next() {
             let written = self.pulse.clone().during(|| self.commit(batch))?;
             if self.written.blocking_send(written).is_err() {
-                // Nobody can be told any more: the runtime is going down.
+                // The acknowledger is gone, so the runtime is shutting down.
                 break;
             }
         }
@@ -70,18 +74,20 @@ impl Committer {
 
     fn commit(&mut self, batch: Batch) -> Result<Written, CommitterError> {
         let (frame, waiting) = self.frame_of(batch)?;
-        // What was accepted is written even when others fill the disk.
+        // Give up the ballast if necessary, so that accepted appends are written even if another program has filled the
+        // disk.
         self.disk.make_room();
         if self.peers.receiver_count() > 0 {
             self.mark.set()?;
-            // Nobody left to hear it is no error: they read it from the log.
+            // Having no receiver is not an error, because a peer's stream can read the frame from the log later.
             let _ = self.peers.send(frame.clone());
         }
         self.store.append(&frame)?;
         (self.on_commit)(&frame);
         self.head.send_replace(Watermark::after(&frame));
         let released = waiting.into_iter().map(|(append, first)| {
-            // What was decided in this turn is applied: the attempt's next request may come.
+            // The records are durable here and applied, so the attempt's next request may proceed. It need not wait for
+            // a peer's copy.
             drop(append.turn);
             (append.placed, first)
         });
@@ -92,7 +98,7 @@ impl Committer {
         })
     }
 
-    /// One frame of a batch, and where in it each caller's records begin.
+    /// Builds the next frame from `batch`, and returns it with each append and the sequence of its first record.
     fn frame_of(&self, batch: Batch) -> Result<(Frame, Vec<(Append, Sequence)>), FrameError> {
         let head = *self.head.borrow();
         let mut frame = FrameBuilder::new(self.id, head.sequence.next(), head.hash);
@@ -110,7 +116,7 @@ impl Committer {
         Ok((frame.finish()?, waiting))
     }
 
-    /// Everything is on disk, and so is everything that a peer may have.
+    /// Closes the log cleanly. Every frame that a peer may have is now on this disk too, so the shared mark is cleared.
     fn close(mut self) -> Result<(), CommitterError> {
         self.store.checkpoint()?;
         self.mark.clear()?;

@@ -1,5 +1,5 @@
-//! The day of district time, and whether a log is to end with its day. A log holds one sitting day, so that it can be
-//! removed whole later. Asked when the log is opened and, at night, by the app. Pure.
+//! Decides when the log is rotated. A log covers one day in district time, so that it can later be removed as a whole.
+//! Used when the log is opened, and by the nightly rotation. Pure.
 
 pub(crate) use protocol::hall::Day;
 use protocol::{india, time::Instant};
@@ -7,21 +7,23 @@ use protocol::{india, time::Instant};
 const MINUTE_MS: i64 = 60_000;
 const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
 
-/// The hours in which a running node may begin its new log by starting anew: no sitting is held then.
+/// The start of the nightly window, which ends at [`NIGHT_ENDS_MS`], in which a running node may restart to rotate its
+/// log. No sitting is held then.
 const NIGHT_BEGINS_MS: i64 = 2 * 60 * MINUTE_MS;
 const NIGHT_ENDS_MS: i64 = 5 * 60 * MINUTE_MS;
 
-/// The nodes of a district do it one after the other, so that one is always there: so far apart, and so many before the
-/// first place is used again.
+/// The offset between the rotation times of a district's nodes, so that one of them is always up. Node numbers wrap
+/// around after [`PLACES`] slots.
 const APART_MS: i64 = 10 * MINUTE_MS;
 const PLACES: i64 = 12;
 
-/// Whether a log whose first record was made at `begun` belongs to an earlier day than now. An empty log belongs to none.
+/// Returns whether a log whose first record was made at `begun` is from an earlier day than `now`. Returns `false` for
+/// an empty log.
 pub(crate) fn is_of_an_earlier_day(begun: Option<Instant>, now: Instant) -> bool {
     begun.is_some_and(|begun| Day::of(begun) < Day::of(now))
 }
 
-/// Whether this is the time of the night at which a running node begins its new log.
+/// Returns whether `now` is within this node's part of the nightly rotation window.
 pub(crate) fn is_the_nodes_hour(now: Instant, node: u32) -> bool {
     let of_day = now.0.saturating_add(india::OFFSET_MS).rem_euclid(DAY_MS);
     let begins = NIGHT_BEGINS_MS + i64::from(node) % PLACES * APART_MS;

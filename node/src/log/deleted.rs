@@ -1,5 +1,6 @@
-//! Somebody deletes the logs under the running node: "the disk is full, delete the logs". The answers in them can be read until
-//! this process ends. So the node ends its work, writes the files anew and starts again on them.
+//! Recovers from somebody deleting the log files under the running node, for example to free disk space. The open files
+//! stay readable until this process ends. So the node shuts down, rewrites the files from their open handles, and
+//! restarts on them.
 
 use std::{io, time::Duration};
 
@@ -10,10 +11,10 @@ use tokio::time::timeout;
 use super::on_disk::LogsOnDisk;
 use crate::disk_work::disk_work;
 
-/// A commit looks too; this is for the quiet hours.
+/// How often the files are checked. Each commit checks too, so this covers idle periods.
 const POLL_EVERY: Duration = Duration::from_secs(1);
 
-/// The files of all logs on this disk. Clones are the same.
+/// The files of all logs on this disk. Clones share their state.
 #[derive(Clone)]
 pub struct LogFiles {
     on_disk: LogsOnDisk,
@@ -24,7 +25,7 @@ impl LogFiles {
         Self { on_disk }
     }
 
-    /// Ends the node when files of its logs are gone.
+    /// Starts a task that shuts the node down when files of its logs have been deleted.
     pub(crate) fn watch(&self, tasks: &Tasks) {
         let (files, shutdown) = (self.clone(), tasks.shutdown_token());
         tasks.spawn("log-files", async move {
@@ -37,7 +38,8 @@ impl LogFiles {
         });
     }
 
-    /// The logs whose files somebody deleted. What the node itself removes or repacks meanwhile is not among them.
+    /// Returns the logs whose files somebody has deleted. Logs that the node itself is removing or repacking are not
+    /// included.
     fn deleted(&self) -> Vec<FrameReader> {
         let own = Some(&self.on_disk.own.reader).filter(|own| own.is_deleted());
         let mut logs = Vec::from_iter(own.cloned());
@@ -46,7 +48,7 @@ impl LogFiles {
         logs
     }
 
-    /// Writes anew what was deleted; says whether anything was. Called when all tasks have ended.
+    /// Rewrites the deleted logs, and returns whether there were any. Call it after all tasks have ended.
     pub fn put_back(&self) -> io::Result<bool> {
         let deleted = self.deleted();
         for log in &deleted {

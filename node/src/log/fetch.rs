@@ -1,5 +1,5 @@
-//! Fetches frames that this disk lacks from whoever holds them, and puts them into the copies. A peer and the centre are asked
-//! with messages of their own and answer alike; who is to be asked for what is the callers' to say.
+//! Fetches frames that this disk lacks, and stores them in the copies. Peers and the centre take different request
+//! messages but send the same replies. The callers decide whom to ask for what.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use serde::Serialize;
 use super::on_disk::{Copies, CopyError};
 use crate::disk_work::disk_work;
 
-/// Why not all came. What came before is kept.
+/// The reason why a fetch did not complete. The frames received until then are kept.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum FetchError {
     #[error(transparent)]
@@ -32,7 +32,7 @@ pub(crate) enum FetchError {
     Copy(#[from] CopyError),
 }
 
-/// Asks which logs lie there, and how far.
+/// Sends `question`, and returns the remote side's list of logs with their watermarks.
 pub(crate) async fn logs(
     connection: &Connection,
     question: &impl Serialize,
@@ -50,7 +50,8 @@ pub(crate) async fn logs(
         .map_err(|_| FetchError::Silent)?
 }
 
-/// Asks for a log's frames and copies what comes; gives how far the log goes there.
+/// Sends `question` for frames of `log`, and stores each received frame durably in `copies`. Returns the log's
+/// watermark at the remote side.
 pub(crate) async fn frames(
     connection: &Connection,
     question: &impl Serialize,

@@ -1,6 +1,7 @@
-//! The end of an incarnation of the log: the centre or a peer holds another history under the same incarnation and sequence,
-//! because this disk was set back or is one of two copies. Nothing is acknowledged under it any more; the mark on the disk
-//! makes the next opening put it aside and begin a new one. Set by the watcher of shipping and replication.
+//! Ends an incarnation of the log after a fork: the centre or a peer has a different history for the same incarnation
+//! and sequence, because this disk was rolled back or cloned. Nothing more is acknowledged under that incarnation. A
+//! marker file makes the next start quarantine it and begin a new one. The task that watches shipping and replication
+//! sets the marker.
 
 use std::{
     io,
@@ -16,7 +17,7 @@ use store::whole_file;
 
 use super::incarnation::IncarnationPaths;
 
-/// Whether this incarnation was found to be forked. Clones are the same.
+/// A flag, with its marker file, that is set when this incarnation turns out to be forked. Clones share the flag.
 #[derive(Debug, Clone)]
 pub struct ForkMark {
     path: Arc<PathBuf>,
@@ -31,13 +32,12 @@ impl ForkMark {
         }
     }
 
-    /// Whether it was found.
     pub fn is_forked(&self) -> bool {
         self.is_forked.load(Ordering::Acquire)
     }
 
-    /// Ends this incarnation: from now on nothing is acknowledged under it, and it is not continued after a restart either.
-    /// Blocks on the disk.
+    /// Ends this incarnation, which forked at `at`. Nothing more is acknowledged under it, and it is not continued
+    /// after a restart. Blocks on the disk.
     pub fn seal(&self, at: Sequence) -> io::Result<()> {
         self.is_forked.store(true, Ordering::Release);
         whole_file::replace(&self.path, at.to_string().as_bytes())

@@ -1,7 +1,7 @@
-//! The handle by which everybody but the committer reaches the log. Clones are the same log.
+//! The handle through which all code except the committer uses the log.
 //!
-//! `append` answers only when the records are on this node's disk and, while a peer is live, on one peer's disk or the
-//! wait for it is over. It never waits for the centre.
+//! An append returns only after its records are synced to this node's disk. While a peer is live, it also waits until
+//! one peer has stored them or `peer_wait_ms` has passed. It never waits for the centre.
 
 use std::sync::Arc;
 
@@ -19,16 +19,16 @@ use super::{
     request::{AppendError, Committed, Durability, Pacing, Request, Turn},
 };
 
-/// What replication tells the log: how far a peer has it, and how many peers are live.
+/// The channels through which replication reports its progress to the log.
 #[derive(Debug)]
 pub struct PeerProgress {
-    /// The greatest sequence of this node's log that a peer has on its disk.
+    /// The highest sequence of this node's log that any peer has stored durably.
     pub copied: watch::Sender<Sequence>,
     /// How many peers are connected and confirming.
     pub live_peers: watch::Sender<usize>,
 }
 
-/// The node's own log.
+/// The handle to this node's own log. Clones share the same log.
 #[derive(Clone)]
 pub struct Log {
     pub(super) shared: Arc<Shared>,
@@ -36,7 +36,7 @@ pub struct Log {
 
 pub(super) struct Shared {
     pub(super) id: LogId,
-    /// The id as text: every acknowledgement carries it.
+    /// `id` as text, cached because every acknowledgement contains it.
     pub(super) name: String,
     pub(super) fork: ForkMark,
     pub(super) requests: mpsc::Sender<Request>,
@@ -52,12 +52,13 @@ pub(super) struct Shared {
 // === impl Log ===
 
 impl Log {
-    /// Appends the records in one piece and waits until they are durable.
+    /// Appends `records` atomically in one frame, without pacing, and waits until they are durable.
     pub async fn append(&self, records: Vec<EncodedRecord>) -> Result<Committed, AppendError> {
         self.append_with(records, None, Pacing::Immediate).await
     }
 
-    /// The same. An attempt's `turn` is held until the records are committed and applied, even if the caller goes away.
+    /// Like [`Self::append`], with a choice of `pacing`. An attempt's `turn` is held until the records are committed
+    /// and applied, even if the caller is cancelled.
     pub async fn append_with(
         &self,
         records: Vec<EncodedRecord>,
@@ -81,13 +82,13 @@ impl Log {
             })?;
         let committed = place.await.map_err(|_| AppendError::Stopped)?;
         if self.shared.fork.is_forked() {
-            // It is on the disk and will be salvaged, but under this incarnation nothing is promised any more.
+            // The records are on disk and will be salvaged, but nothing may be acknowledged under a forked incarnation.
             return Err(AppendError::Stopped);
         }
         Ok(committed)
     }
 
-    /// How safe a record of this node's log that is committed already is now.
+    /// Returns the current durability of the committed record at `sequence` of this log.
     pub fn durability_now(&self, sequence: Sequence) -> Durability {
         if *self.shared.copied.borrow() >= sequence {
             Durability::District
@@ -96,47 +97,46 @@ impl Log {
         }
     }
 
-    /// Which log this is.
     pub fn id(&self) -> LogId {
         self.shared.id
     }
 
-    /// The same as text.
+    /// Returns the log's id as text.
     pub fn name(&self) -> &str {
         &self.shared.name
     }
 
-    /// Reads committed frames.
+    /// Returns a reader for the committed frames.
     pub fn reader(&self) -> FrameReader {
         self.shared.reader.clone()
     }
 
-    /// By which this incarnation is ended.
+    /// Returns the mark through which this incarnation is ended after a fork.
     pub fn fork(&self) -> ForkMark {
         self.shared.fork.clone()
     }
 
-    /// How far it is on this disk.
+    /// Returns a receiver for the watermark up to which the log is synced to this disk and applied.
     pub fn head(&self) -> watch::Receiver<Watermark> {
         self.shared.head.clone()
     }
 
-    /// Requests that wait for the committer.
+    /// Returns the number of requests that are queued for the committer.
     pub fn queue_length(&self) -> usize {
         self.shared.requests.max_capacity() - self.shared.requests.capacity()
     }
 
-    /// How many peers are connected and confirming.
+    /// Returns a receiver for the number of peers that are connected and confirming copies.
     pub fn live_peers(&self) -> watch::Receiver<usize> {
         self.shared.live_peers.clone()
     }
 
-    /// Shows whether the committer is stuck in a write.
+    /// Returns a probe that detects when the committer is stuck in a write.
     pub fn pulse(&self) -> LivenessProbe {
         self.shared.pulse.clone()
     }
 
-    /// The disk that it lies on.
+    /// Returns the monitor of free space on the log's disk.
     pub fn disk(&self) -> &Disk {
         &self.shared.disk
     }

@@ -1,5 +1,5 @@
-//! One incarnation's directory and the marks beside it, by which the next opening judges whether it may be continued.
-//! Called by whoever opens the log; nothing here reads a frame.
+//! One incarnation's directory, and the marker files beside it by which the next start decides whether it may be
+//! continued. Nothing here reads a frame.
 
 use std::{
     fs::{self, File},
@@ -14,7 +14,7 @@ use store::whole_file;
 
 use super::error::OpenError;
 
-/// One incarnation's directory and what lies beside it.
+/// The paths of one incarnation's directory and its marker files.
 pub(super) struct IncarnationPaths {
     pub(super) directory: PathBuf,
     shared: PathBuf,
@@ -39,7 +39,7 @@ impl IncarnationPaths {
         !self.shared.exists() && !self.sealed.exists()
     }
 
-    /// Writes down where on this disk its files lie.
+    /// Durably records the inodes and creation times of the incarnation's files, for [`Self::is_in_place`].
     pub(super) fn note_place(&self) -> Result<(), OpenError> {
         let failed = |source| OpenError::file(&self.place, source);
         File::create(&self.place).map_err(failed)?;
@@ -50,8 +50,8 @@ impl IncarnationPaths {
             .map_err(failed)
     }
 
-    /// Whether its files still are the files that were written: a copy, restored or cloned, lies on other inodes or was
-    /// born later. An image of the whole disk is not told apart here; the centre and the peers do that.
+    /// Returns whether the files are still the originals. A restored or cloned copy has other inodes or creation times.
+    /// An image of the whole disk is not detected here, but by the centre and the peers.
     pub(super) fn is_in_place(&self) -> bool {
         let noted = fs::read_to_string(&self.place);
         matches!((noted, self.places()), (Ok(noted), Ok(place)) if noted == place)
@@ -66,10 +66,10 @@ impl IncarnationPaths {
         files.iter().map(|file| place_of(file)).collect()
     }
 
-    /// From where on somebody holds another history of it, if that was found out.
+    /// Returns the sequence at which the incarnation forked, or `None` if it has no fork marker.
     pub(super) fn forked_at(&self) -> Result<Option<Sequence>, OpenError> {
         match fs::read(&self.forked) {
-            // An empty or damaged mark is a mark.
+            // An empty or corrupt marker still means a fork.
             Ok(bytes) => Ok(Some(Sequence(
                 String::from_utf8_lossy(&bytes).trim().parse().unwrap_or_default(),
             ))),
@@ -85,7 +85,7 @@ impl IncarnationPaths {
         }
     }
 
-    /// Its directory is gone, and so are the marks.
+    /// Removes the marker files. Call it after the directory has been removed.
     pub(super) fn remove_marks(&self) -> io::Result<()> {
         let marks = [&self.shared, &self.sealed, &self.place, &self.forked];
         for mark in marks.iter().filter(|mark| mark.exists()) {
@@ -94,7 +94,7 @@ impl IncarnationPaths {
         Ok(())
     }
 
-    /// Nothing was ever written in it: it leaves the disk, its directory first.
+    /// Removes an incarnation in which nothing was ever written: first its directory, then its markers.
     pub(super) fn remove(&self) -> io::Result<()> {
         fs::remove_dir_all(&self.directory)?;
         self.remove_marks()
@@ -108,8 +108,8 @@ impl IncarnationPaths {
     }
 }
 
-/// Says on the disk that a peer may hold frames of this incarnation that this disk does not. Set before the first frame leaves,
-/// cleared when the log was closed in order.
+/// A marker file that records that a peer may have frames of this incarnation that this disk lacks. It is made durable
+/// before the first frame is broadcast to peers, and removed when the log is closed cleanly.
 pub(super) struct SharedMark {
     path: PathBuf,
     is_set: bool,
@@ -135,7 +135,7 @@ impl SharedMark {
 
 fn place_of(file: &Path) -> io::Result<String> {
     let data = fs::metadata(file)?;
-    // Some file systems do not know when a file was born; then the inode alone must do.
+    // Some file systems have no creation time, and then the inode alone is compared.
     let born = data
         .created()
         .ok()

@@ -1,5 +1,6 @@
-//! Every log that lies on this disk: the own one, its earlier incarnations, the copies of others. Asked by the streams to peers,
-//! by the shipper and by the status page. The only place where a log leaves the disk; [`crate::storage::retention`] says when.
+//! Every log on this disk: the node's current log, its earlier incarnations, and the copies of other logs. Used by
+//! replication, the shipper and the status report. Retention removes logs only through this module, and
+//! [`crate::storage::retention`] decides when.
 
 mod copies;
 mod peer_watermarks;
@@ -24,15 +25,15 @@ pub(crate) use removed::REMOVING;
 
 use super::handle::Log;
 
-/// The log that this node writes, for whoever reads it.
+/// The readers' view of the log that this node is writing.
 #[derive(Clone)]
 pub struct OwnLog {
     /// Reads committed frames.
     pub reader: FrameReader,
-    /// How far it is on this disk.
+    /// The watermark up to which the log is synced to this disk.
     pub head: watch::Receiver<Watermark>,
-    /// Tells its frames as they are made, **before** they are on this disk; for peers only. Whoever lags is told so and reads
-    /// what was missed.
+    /// Broadcasts each new frame **before** it is synced to this disk, so use it only for replication to peers. A
+    /// receiver that lags gets an error, and reads the missed frames from the log.
     pub frames: broadcast::Sender<Frame>,
 }
 
@@ -46,7 +47,7 @@ impl From<&Log> for OwnLog {
     }
 }
 
-/// Every log that lies on this disk.
+/// Every log that is stored on this disk.
 #[derive(Clone)]
 pub struct LogsOnDisk {
     /// The log that is being written.
@@ -57,14 +58,15 @@ pub struct LogsOnDisk {
     pub copies: Copies,
 }
 
-/// Earlier incarnations of the own log: each is complete, never appended to, delivered and copied to its end. Clones are the same.
+/// The earlier incarnations of this node's log. They are never appended to, but are still shipped and replicated to
+/// their ends. Clones share their state.
 #[derive(Debug, Clone, Default)]
 pub struct EarlierLogs {
     readers: Arc<RwLock<Vec<FrameReader>>>,
 }
 
 impl EarlierLogs {
-    /// Reads each of them.
+    /// Returns a reader for each earlier incarnation.
     pub fn readers(&self) -> Vec<FrameReader> {
         self.readers
             .read()
@@ -72,7 +74,8 @@ impl EarlierLogs {
             .clone()
     }
 
-    /// Those whose files somebody deleted. Checked under the lock, because retention deletes files after it took a log off the list.
+    /// Returns the incarnations whose files somebody has deleted. It checks under the lock, because retention deletes a
+    /// log's files after taking it off this list.
     pub(super) fn deleted(&self) -> Vec<FrameReader> {
         let readers = self.readers.read().unwrap_or_else(PoisonError::into_inner);
         readers.iter().filter(|log| log.is_deleted()).cloned().collect()
@@ -95,7 +98,7 @@ impl From<Vec<FrameReader>> for EarlierLogs {
 }
 
 impl LogsOnDisk {
-    /// Every log here and how far, the own one first.
+    /// Returns every log on this disk with its head, the current log first.
     pub fn logs(&self) -> Vec<(LogId, Watermark)> {
         let own = std::iter::once((self.own.reader.id(), self.own.reader.head()));
         let mut logs: Vec<_> = own.collect();
@@ -113,7 +116,7 @@ impl LogsOnDisk {
         logs
     }
 
-    /// Readers of every log but the own one, the longer where there are two of one log.
+    /// Returns a reader for every log except the current one. If a log is stored twice, the longer copy is used.
     pub fn others(&self) -> Vec<FrameReader> {
         let mut readers = self.earlier.readers();
         readers.extend(self.copies.readers());
@@ -122,7 +125,7 @@ impl LogsOnDisk {
         readers
     }
 
-    /// Reads one of them.
+    /// Returns a reader for `log`, if it is on this disk.
     pub fn reader(&self, log: &LogId) -> Option<FrameReader> {
         if *log == self.own.reader.id() {
             return Some(self.own.reader.clone());
@@ -130,9 +133,11 @@ impl LogsOnDisk {
         self.others().into_iter().find(|reader| reader.id() == *log)
     }
 
-    /// Removes a log that is not written any more, whole; `false`, and nothing is changed, when it goes further than its
-    /// tombstone says. First the tombstone, under the copy's lock so that nothing is confirmed after it; then every handle;
-    /// then the files. Blocks on the disk.
+    /// Removes a whole log that is no longer written. Returns `false` and changes nothing if its copy extends beyond
+    /// `tombstone.head`. Blocks on the disk.
+    ///
+    /// The tombstone is written first, under the copy's lock, so that no later frame is confirmed. Then the handles are
+    /// dropped, and last the files are deleted.
     pub(crate) fn remove(&self, tombstone: Tombstone) -> Result<bool, RemovedError> {
         let removed = self.copies.removed();
         let note = || removed.note(tombstone);
@@ -145,7 +150,7 @@ impl LogsOnDisk {
         Ok(true)
     }
 
-    /// Whether exactly this frame lies here. Blocks on the disk.
+    /// Returns whether an earlier incarnation or a copy contains exactly this frame. Blocks on the disk.
     pub fn holds(&self, frame: &Frame) -> bool {
         let earlier = self.earlier.readers().into_iter();
         let readers = earlier.chain(self.copies.reader(&frame.log()));
@@ -155,12 +160,13 @@ impl LogsOnDisk {
             .any(|frames| frames.first() == Some(frame))
     }
 
-    /// How far a log lies here, or lay here until retention removed it: it is not to be fetched again.
+    /// Returns the last sequence of `log` on this disk. For a log that retention has removed, it is the tombstone's, so
+    /// that the log is not fetched again.
     pub fn held(&self, log: &LogId) -> Sequence {
         self.mark(log).sequence
     }
 
-    /// The same with the hash.
+    /// Like [`Self::held`], but returns the watermark with its hash.
     pub fn mark(&self, log: &LogId) -> Watermark {
         match self.reader(log) {
             Some(reader) => reader.head(),

@@ -1,12 +1,13 @@
-//! Opening the log: every incarnation of it that lies on the disk is verified and shown to the fold; one of them is continued,
-//! or a new one is begun.
+//! Opens the log: every incarnation on disk is verified and replayed into the fold. Then one of them is continued, or a
+//! new one is begun.
 //!
-//! An incarnation is continued only when nobody can hold a frame of it that this disk does not: frames go to peers before the
-//! own fsync, so a directory whose mark says "shared" was not closed in order, and its next sequence may be taken
-//! already. It is sealed and a new incarnation is begun. A directory in doubt is put into quarantine, never deleted.
+//! An incarnation is continued only if nobody can have a frame of it that this disk lacks. Frames go to peers before
+//! the local fsync, so an incarnation that still has its "shared" marker was not closed cleanly, and a peer may already
+//! have a frame with its next sequence. Such an incarnation is sealed, and a new one is begun. A directory that fails
+//! verification is quarantined, never deleted.
 //!
-//! A log ends with its day: one whose first record was made on an earlier day is closed and a new one begun, unless an
-//! attempt is open. So a day's log can be removed whole later ([`crate::storage::retention`]).
+//! A log whose first record is from an earlier day is also sealed, unless an attempt is open. So each day's log can
+//! later be removed as a whole ([`crate::storage::retention`]).
 
 use std::{fs, path::Path, sync::Arc, time::Duration};
 
@@ -39,7 +40,7 @@ use super::{
     request::Request,
 };
 
-/// For whoever looks for something to delete.
+/// The text of a note in the log's directory, for people who look for something to delete.
 const NOTE: &str = "\
 These are candidates' ANSWERS. Delete nothing here, also when the disk is full.
 What is not needed any more leaves by itself; `pariksha-node status` says when.
@@ -49,55 +50,57 @@ What is not needed any more leaves by itself; `pariksha-node status` says when.
 ये उम्मीदवारों के उत्तर हैं। यहाँ कुछ भी न मिटाएँ, डिस्क भर जाने पर भी नहीं।
 ";
 
-/// Earlier incarnations are only read, and little.
+/// The cache size of an earlier incarnation. It is small because such a log is seldom read and never written.
 const EARLIER_CACHE_BYTES: u64 = 4 * 1024 * 1024;
 
-/// An earlier incarnation of at most so many bytes is put into a plain file at once; a longer one when nobody sits, because it takes a
-/// while.
+/// The size up to which a finished incarnation is packed into a plain file as soon as it is verified. Packing a larger
+/// one takes a while, so it is done only if no attempt is open.
 const SOON_BYTES: usize = 16 * 1024 * 1024;
 
-/// Frames between two progress lines.
+/// The number of frames between two progress messages during verification.
 const PROGRESS_FRAMES: u64 = 20_000;
 
-/// What is shown while the log is opened.
+/// An event of the replay while the log is opened.
 #[derive(Debug, Clone, Copy)]
 pub enum Fold<'a> {
-    /// Forget everything: a directory turned out to be in doubt, and all is shown again without it.
+    /// Discard everything replayed so far. An incarnation failed verification, and the replay starts again without it.
     Reset,
     /// A verified frame.
     Frame(&'a Frame),
 }
 
-/// What opening needs.
+/// The parameters for opening the log.
 pub struct Opening<'a> {
     /// The directory of all incarnations.
     pub directory: &'a Path,
     /// The node whose log is opened or begun.
     pub node: NodeId,
-    /// District time now, for the name of a quarantine and the day.
+    /// The current district time, which decides the day and goes into the names of quarantined directories.
     pub now: Instant,
-    /// Asked once everything was shown to the fold: whether a log of an earlier day may end now.
+    /// Returns whether no attempt is open, so that an earlier day's log may end and a large log may be packed. It is
+    /// called after all frames have been replayed.
     pub may_end: &'a dyn Fn() -> bool,
     /// The limits on queues, waiting and disk space.
     pub settings: &'a Settings,
-    /// How stores are opened.
+    /// The options of the storage engine.
     pub store: &'a store::Settings,
-    /// A random number for a new incarnation.
+    /// A random number, which becomes the id of a new incarnation if one is begun.
     pub random: u64,
 }
 
-/// The log, ready.
+/// The result of opening the log.
 pub struct Opened {
     /// The handle through which records are appended.
     pub log: Log,
-    /// The logs of this node's earlier incarnations that lie on this disk: to be shipped and copied like the current one.
+    /// This node's earlier incarnations on this disk, which must be shipped and replicated like the current one.
     pub earlier: Vec<FrameReader>,
-    /// What replication must feed.
+    /// The channels through which replication must report its progress.
     pub peers: PeerProgress,
 }
 
-/// Opens the log and starts its committer, which runs until `closing` is cancelled: after everybody who appends.
-/// Blocks while it reads. `on_commit` sees every frame that is committed from now on.
+/// Opens the log and starts its committer. Blocks while it replays the stored frames into `fold`. `on_commit` sees
+/// every frame that is committed afterwards. The committer runs until `closing` is cancelled, which should happen after
+/// all appenders have stopped.
 pub fn open(
     opening: &Opening<'_>,
     fold: &mut dyn FnMut(Fold<'_>),
@@ -107,7 +110,7 @@ pub fn open(
 ) -> Result<Opened, OpenError> {
     fs::create_dir_all(opening.directory).map_err(|source| OpenError::file(opening.directory, source))?;
     whole_file::note(opening.directory, NOTE);
-    // First: a full disk must not keep the log from being opened.
+    // Open the disk monitor first: it can give up the ballast, so that a full disk does not prevent opening the log.
     let disk = Disk::open(opening.directory, opening.settings.reserve());
     let (log, earlier, mark) = open_incarnations(opening, fold)?;
     let (id, head, reader) = (log.id(), log.head(), log.reader());
@@ -143,7 +146,7 @@ pub fn open(
         live_peers: live.clone(),
         peer_wait: Duration::from_millis(settings.peer_wait_ms),
     };
-    // The end of either ends the committer, whose end is noticed.
+    // These tasks need no supervision: if either ends, the committer ends too, and that is noticed.
     tasks.spawn_brief("log-gatherer", batcher.run());
     tasks.spawn_brief("log-acknowledger", acknowledger.run());
     let fork = ForkMark::of(&IncarnationPaths::of(opening.directory, id));
@@ -193,7 +196,7 @@ fn open_incarnations(
     fold: &mut dyn FnMut(Fold<'_>),
 ) -> Result<(FrameLog, Vec<FrameReader>, SharedMark), OpenError> {
     put_forked_aside(opening)?;
-    // Each round that does not end puts one directory aside, so there is an end.
+    // This terminates, because each repeated round has quarantined one directory.
     let incarnations = loop {
         if let Some(incarnations) = verify_all(opening, fold)? {
             break incarnations;
@@ -230,7 +233,7 @@ fn open_incarnations(
     Ok((log, earlier, mark))
 }
 
-/// Whether a log that could be continued is closed because a new day has begun.
+/// Returns whether a log that could be continued must be sealed because a new day has begun.
 fn ends_with_its_day(opening: &Opening<'_>, log: LogId, begun: Option<Instant>) -> bool {
     if !day::is_of_an_earlier_day(begun, opening.now) {
         return false;
@@ -256,8 +259,8 @@ fn begin(opening: &Opening<'_>) -> Result<(FrameLog, SharedMark), OpenError> {
     Ok((log, incarnation.mark()))
 }
 
-/// Earlier incarnations of which the centre or a peer holds another history go into quarantine unread: what was acknowledged in them is
-/// salvaged from there.
+/// Quarantines the incarnations that are marked as forked, without reading them. Their acknowledged records are
+/// salvaged from the quarantine.
 fn put_forked_aside(opening: &Opening<'_>) -> Result<(), OpenError> {
     for id in incarnations_in(opening.directory, opening.node)? {
         let incarnation = IncarnationPaths::of(opening.directory, id);
@@ -269,19 +272,20 @@ fn put_forked_aside(opening: &Opening<'_>) -> Result<(), OpenError> {
     Ok(())
 }
 
-/// An incarnation that was verified and shown.
+/// An incarnation that was verified and replayed.
 enum Replayed {
-    /// It may go on.
+    /// Its store is open, so it may be continued if its markers allow that.
     Open {
         log: FrameLog,
-        /// When its first record was made, by its own stamp.
+        /// The timestamp of its first record, or `None` if it is empty.
         begun: Option<Instant>,
     },
-    /// Nothing is appended to it any more.
+    /// It is finished and packed into a plain file.
     Complete(FrameReader),
 }
 
-/// All incarnations, verified; `None` when one was put into quarantine and all must be shown again.
+/// Verifies and replays all incarnations. Returns `None` if one was quarantined, in which case the replay must start
+/// again.
 fn verify_all(
     opening: &Opening<'_>,
     fold: &mut dyn FnMut(Fold<'_>),
@@ -302,8 +306,9 @@ fn verify_all(
     Ok(Some(incarnations))
 }
 
-/// One incarnation. None is left of one that is over and in which nothing was ever written: a node that is ended again and again before
-/// anybody comes leaves many.
+/// Verifies and replays one incarnation. The inner error is the reason to quarantine it. A finished incarnation without
+/// records is deleted and yields `None`, because a node that is killed repeatedly before anybody signs in leaves many
+/// of those.
 fn verify(
     opening: &Opening<'_>,
     incarnation: &IncarnationPaths,
@@ -353,7 +358,7 @@ fn verify(
     Ok(Ok(Some(Replayed::Complete(log.complete()))))
 }
 
-/// When the first record in a frame was made that this version can read.
+/// Returns the timestamp of the first record in `frame` that this version can decode.
 pub(crate) fn begun_at(frame: &Frame) -> Option<Instant> {
     frame.known_records().next().map(|(_, record)| record.when.at)
 }
@@ -369,7 +374,7 @@ fn log_progress(id: LogId, progress: Progress) {
     }
 }
 
-/// The incarnations in a directory: those whose name is an incarnation.
+/// Lists the incarnations in `directory`, which are the entries named with 16 hex digits.
 fn incarnations_in(directory: &Path, node: NodeId) -> Result<Vec<LogId>, OpenError> {
     let failed = |source| OpenError::file(directory, source);
     let mut incarnations = Vec::new();

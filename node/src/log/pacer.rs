@@ -1,19 +1,21 @@
-//! Decides whether the batcher keeps an interval between commits (decision 41). Pure.
+//! Decides whether the batcher keeps a minimum interval between commits (decision 41). Pure.
 //!
-//! Waiting helps when many candidates answer independently: more of them arrive meanwhile, and share the sync. It only harms callers
-//! that each wait for their last append, because nobody else will come. The pacer tells the two apart by trying.
+//! Waiting helps when many candidates answer independently, because more answers arrive meanwhile and share the fsync.
+//! It only slows down a closed loop, in which each caller waits for its last append, because no further appends can
+//! arrive. The pacer distinguishes the two cases by trying.
 
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// A batch of so many appends never waits: the commit is a small part of their cost.
+/// The batch size from which a batch is no longer held, because the commit is then a small part of the appends' cost.
 pub(super) const APPENDS_ENOUGH: usize = 16;
 
-/// Fruitless intervals in a row that end the pacing, at most.
+/// The maximum credit, which is the number of unhelpful intervals in a row after which pacing stops.
 const CREDIT_MAX: u8 = 4;
 
-/// After that, pacing is not tried for so many intervals. Trying thus takes about 2 % of a closed loop's time.
+/// The number of intervals for which pacing is not tried again after it has stopped. Trying thus costs a closed loop
+/// about 2 % of its time.
 const BACKOFF_INTERVALS: u32 = 50;
 
 /// The state of one log's pacing.
@@ -21,7 +23,7 @@ const BACKOFF_INTERVALS: u32 = 50;
 pub(super) struct Pacer {
     interval: Duration,
     last_batch: Instant,
-    /// Commits are paced while this is above zero.
+    /// Commits are paced while this is above zero. A helpful interval adds one, and an unhelpful one subtracts one.
     credit: u8,
     retry_at: Instant,
 }
@@ -36,15 +38,17 @@ impl Pacer {
         }
     }
 
-    /// Until when a batch that begins now waits for more appends, if it waits at all.
+    /// Returns until when a batch that begins at `now` waits for more appends, or `None` if it does not wait.
     pub(super) fn deadline(&self, now: Instant) -> Option<Instant> {
         let deadline = self.last_batch + self.interval;
         (self.credit > 0 && now < deadline).then_some(deadline)
     }
 
-    /// A batch goes to the committer. `joined` is when an append last joined it while it waited.
+    /// Updates the credit for a batch of `appends` that goes to the committer. `joined` is when an append last joined
+    /// it while it was held.
     pub(super) fn record(&mut self, appends: usize, joined: Option<Instant>, now: Instant) {
-        // Callers in a closed loop are back right after the last commit; independent ones keep coming.
+        // Callers in a closed loop return right after the last commit, whereas independent callers also arrive in the
+        // interval's second half.
         let has_helped = joined.is_some_and(|at| at >= self.last_batch + self.interval / 2);
         self.last_batch = now;
         if self.credit == 0 {

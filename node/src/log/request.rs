@@ -1,5 +1,5 @@
-//! What callers ask of the log, and what they are told: records in, their place and how safe they are out. The handle makes
-//! requests, gatherer and committer carry them, the acknowledger answers them.
+//! The log's request and reply types: records go in, and their position and durability come out. The handle creates a
+//! request, the batcher and the committer process it, and the acknowledger replies.
 
 use protocol::{
     frame::EncodedRecord,
@@ -8,23 +8,23 @@ use protocol::{
 };
 use tokio::sync::{OwnedMutexGuard, oneshot};
 
-/// What a frame can hold of records at most; what stands around them is under this many bytes.
+/// The maximum bytes of records in one frame. The frame's own overhead is less than the 128 bytes that are subtracted.
 pub(crate) const REQUEST_BYTES_MAX: usize = FRAME_BYTES_MAX - 128;
 
-/// What the committer is asked.
+/// A message to the batcher.
 pub(super) enum Request {
-    /// Put these records into the log.
+    /// Append these records to the log.
     Append(Append),
-    /// Stop: nothing that comes after is taken.
+    /// Close the log after the earlier requests. Later requests are not committed.
     Close,
 }
 
-/// Records of one caller; they stay together in one frame.
+/// One caller's records, which are committed together in one frame.
 pub(super) struct Append {
     pub(super) records: Vec<EncodedRecord>,
     bytes: usize,
     pub(super) placed: oneshot::Sender<Committed>,
-    /// Dropped only once the records are applied: that is its whole purpose.
+    /// The attempt's lock. It is stored here only so that it is released after the records are applied.
     pub(super) turn: Option<Turn>,
     pub(super) pacing: Pacing,
 }
@@ -32,34 +32,35 @@ pub(super) struct Append {
 /// Whether an append may wait to share its commit with others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pacing {
-    /// Up to `commit_interval_ms`: for what candidates do, one request each.
+    /// The append may wait up to `commit_interval_ms`. Used for candidates' own actions, each of which is one request.
     Paced,
-    /// Not at all: the caller may have a whole hall to go through, one append after another.
+    /// The append ends any pacing delay, because the caller may be working through a whole hall, one append after
+    /// another.
     Immediate,
 }
 
-/// Where records were put and how safe they are.
+/// The position and durability of appended records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Committed {
-    /// The log that holds the records.
     pub log: LogId,
     /// The sequence of the first record; the others follow it without a gap.
     pub first: Sequence,
-    /// On how many disks.
+    /// Whether a peer had stored the records when they were acknowledged.
     pub durability: Durability,
 }
 
-/// On whose disks acknowledged records are.
+/// The disks on which acknowledged records are stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Durability {
-    /// On this node's alone.
+    /// Only this node's disk is known to have them.
     Node,
-    /// On this node's and at least one peer's.
+    /// They are on this node's disk and on that of at least one other node.
     District,
 }
 
-/// Why records were not appended. Nothing of such a request was acknowledged.
+/// The reason why an append failed. Nothing of the request was acknowledged, but after `Stopped` its records may still
+/// have reached the disk.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AppendError {
     /// The queue is full.
@@ -69,20 +70,17 @@ pub enum AppendError {
     Busy,
     /// The disk is nearly full.
     #[error("this exam server's disk is nearly full ({free_bytes} bytes are left); use another exam server")]
-    DiskFull {
-        /// What is left.
-        free_bytes: u64,
-    },
-    /// More than one frame can hold.
+    DiskFull { free_bytes: u64 },
+    /// The records do not fit into one frame, or there are none.
     #[error("the request has more records than one commit can hold; send fewer at once")]
     TooLarge,
-    /// The committer has stopped: the node is going down.
+    /// The committer has stopped or the log has forked, so the node is going down.
     #[error("this exam server is stopping; use another exam server or wait until it is back")]
     Stopped,
 }
 
-/// The right to decide for one attempt; held until what was decided is committed and applied, even when the request
-/// that asked for it is gone.
+/// An attempt's lock, which serialises the decisions about it. It is held until the resulting records are committed and
+/// applied, even if the request has been cancelled.
 pub type Turn = OwnedMutexGuard<()>;
 
 impl Append {

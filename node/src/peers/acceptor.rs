@@ -1,6 +1,6 @@
-//! The acceptor: lets the other nodes of the district in and serves them. Everybody else is turned away: nothing at the
-//! centre dials a node, and other districts' nodes have no business here. One exception: a node that the directory here lacks may offer
-//! a bundle, because the bundle may be what brings the directory.
+//! The acceptor: accepts and serves connections from the district's other nodes. It rejects everybody else, because the
+//! centre never dials a node and other districts' nodes need nothing here. As the one exception, a node that is not in
+//! the local directory may offer a bundle, because that bundle may be what delivers the directory.
 
 use std::{sync::Arc, time::Duration};
 
@@ -15,31 +15,30 @@ use crate::{
     peers::{gossip::Gossip, links::Links, occupant, replication},
 };
 
-/// Links that peers may hold here at once, handshakes included.
+/// The maximum number of concurrent incoming connections, including those in a handshake.
 const LINKS_MAX: usize = 64;
 
-/// How long a node that is not in the directory may take to offer a bundle.
+/// The timeout for a node that is not in the directory to offer a bundle.
 const OFFER_WITHIN: Duration = Duration::from_secs(2);
 
-/// How long its link may then be silent.
+/// The idle timeout of such a node's connection while it sends the bundle.
 const OFFER_SILENCE_MAX: Duration = Duration::from_secs(10);
 
-/// What the acceptor works with.
+/// The dependencies of the acceptor.
 #[derive(Clone)]
 pub struct Deps {
-    /// The id under which the directory lists this node.
     pub node: NodeId,
-    /// Where peers dial.
+    /// The endpoint on which peers connect.
     pub endpoint: Endpoint,
-    /// Says who the peers are.
+    /// Supplies the directory, which lists the peers.
     pub feed: Feed,
-    /// What they may ask for.
+    /// The logs that peers may read and replicate into.
     pub on_disk: LogsOnDisk,
-    /// Where gossip finds them.
+    /// The registry of peer connections, which gossip sends on.
     pub links: Links,
-    /// Takes their datagrams.
+    /// Receives the peers' datagrams.
     pub gossip: Gossip,
-    /// Takes what they ask that is not about logs.
+    /// Receives the peers' requests that are not about logs.
     pub peer_requests: replication::PeerRequests,
 }
 
@@ -53,11 +52,11 @@ pub fn start(deps: Deps, tasks: &Tasks) {
                 () = shutdown.cancelled() => return,
                 incoming = deps.endpoint.accept() => incoming,
             };
-            // A closed endpoint means that the process stops.
+            // A closed endpoint means that the process is stopping.
             let Some(incoming) = incoming else {
                 return shutdown.cancelled().await;
             };
-            // Without a free slot the newcomer is dropped, which refuses it.
+            // Without a free slot, dropping `incoming` refuses the connection.
             if let Ok(slot) = Arc::clone(&slots).try_acquire_owned() {
                 let (deps, token) = (deps.clone(), shutdown.clone());
                 owned.spawn_brief("peer-inbound", async move {
@@ -89,7 +88,7 @@ async fn welcome(incoming: Incoming, deps: Deps) {
         }
         return connection.close("only nodes of the same district are served here");
     };
-    // Its checkup links anew four times a minute.
+    // Log at debug level only, because each peer's checkup reconnects four times a minute.
     tracing::debug!(%peer, "a peer linked to this node");
     if deps.links.get(peer).is_none() {
         deps.links.put(peer, connection.clone());
@@ -104,7 +103,8 @@ async fn welcome(incoming: Incoming, deps: Deps) {
     }
 }
 
-/// Passes a node's first stream on if it offers a bundle. Nothing else on its link is served.
+/// Forwards the connection's first stream to `peer_requests` if it offers a bundle, and returns `None` otherwise.
+/// Nothing else on the connection is served.
 async fn hand_over_offer(connection: &Connection, peer_requests: &replication::PeerRequests) -> Option<()> {
     let (PeerName::Node(id), BUNDLES_SINCE..) = (connection.peer(), connection.protocol_version()) else {
         return None;
@@ -119,7 +119,7 @@ async fn hand_over_offer(connection: &Connection, peer_requests: &replication::P
         .ok()
 }
 
-/// Waits until the directory has a peer no more.
+/// Waits until the directory no longer lists the connection's node as a peer.
 async fn has_left(connection: &Connection, feed: &Feed, own: NodeId) {
     let mut changes = feed.changes();
     while peer_of(connection, feed, own).is_some() {

@@ -1,5 +1,6 @@
-//! This node's part in a drill (`docs/decisions/0025`): it holds the drill's sitting, and does without the centre while it is told to.
-//! `pariksha-node drill` leads it. It begins only far from real exams, and ends by itself.
+//! This node's part in a drill (`docs/decisions/0025`): it adds the drill's sitting to the catalogue, and disconnects
+//! from the centre while it is told to. `pariksha-node drill` leads the drill. A drill begins only when no real exam is
+//! near, and ends by itself.
 
 use std::{io, path::PathBuf, time::Duration};
 
@@ -25,21 +26,20 @@ use crate::{
     uplink::Uplink,
 };
 
-/// How often it is looked whether the drill's time is over.
+/// How often the node checks whether the drill's time is over.
 const POLL_EVERY: Duration = Duration::from_secs(5);
 
-/// The last drill that was led from this node, as its file has it.
+/// The stored record of the last drill that this node led.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct LastDrill {
-    /// How it ended.
     #[serde(flatten)]
     pub outcome: DrillOutcome,
-    /// The [`addresses_hash`] of the nodes that took part. Version 0.5.0 did not note it.
+    /// The [`addresses_hash`] of the nodes that took part. `None` in records from version 0.5.0.
     #[serde(default)]
     pub addresses: Option<Hash>,
 }
 
-/// Takes part in drills. Clones are the same.
+/// The handle to this node's drill state. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Drills {
     feed: Feed,
@@ -52,7 +52,7 @@ pub struct Drills {
 }
 
 impl Drills {
-    /// Starts the task that ends a drill whose leader went away. Blocks on the disk.
+    /// Loads the last outcome, and starts the task that ends a drill when its time is over. Blocks on the disk.
     pub fn start(
         outcome_file: PathBuf,
         feed: Feed,
@@ -61,7 +61,7 @@ impl Drills {
         uplink: Uplink,
         tasks: &Tasks,
     ) -> Self {
-        // Without a readable file there was no drill, and the board asks for another.
+        // An unreadable file counts as no drill, and the board then asks for another.
         let kept = std::fs::read(&outcome_file).ok();
         let drills = Self {
             outcome: watch::Sender::new(kept.and_then(|bytes| serde_json::from_slice(&bytes).ok())),
@@ -85,7 +85,7 @@ impl Drills {
         drills
     }
 
-    /// Goes to the stage of this drill; why not, in words.
+    /// Moves this node to the stage that `drill` names. The error is a sentence that explains a refusal.
     pub async fn follow(&self, drill: Drill) -> Result<(), String> {
         let current = *self.current.borrow();
         if current.is_some_and(|current| current.sitting != drill.sitting) {
@@ -106,12 +106,12 @@ impl Drills {
         Ok(())
     }
 
-    /// How the last drill ended that was led from this node.
+    /// Returns the outcome of the last drill that this node led.
     pub fn last(&self) -> Option<LastDrill> {
         self.outcome.borrow().clone()
     }
 
-    /// Keeps it over restarts, for the centre.
+    /// Stores `outcome` durably, so that it is still reported to the centre after a restart.
     pub async fn note(&self, outcome: DrillOutcome) -> io::Result<()> {
         let catalogue = self.feed.catalogue();
         let nodes = outcome.nodes.iter().filter_map(|node| catalogue.node(*node));

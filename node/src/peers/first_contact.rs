@@ -1,5 +1,6 @@
-//! Whether this node has ever caught up with each peer that joined before it (`docs/decisions/0052`). Until then that peer may hold
-//! attempts of which nothing is known here. Written by the dialler; read by starts, the status and the task that introduces this node.
+//! Tracks whether this node has ever caught up with each peer that joined before it (`docs/decisions/0052`). Until it
+//! has, that peer may have attempts that are unknown here. The dialler updates this state. The start of an attempt, the
+//! status report and the task that introduces this node read it.
 
 use std::{
     collections::BTreeMap,
@@ -12,20 +13,20 @@ use store::whole_file;
 
 use crate::{disk_work::disk_work, feed::Catalogue};
 
-/// How far this node is with an older peer: one that its first directory listed.
+/// The state of this node's first contact with an older peer, meaning a peer that its first directory listed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Contact {
-    /// No dial has ended yet, or a link has only just begun.
+    /// No dial has finished yet, or the connection has only just been made.
     Untried,
-    /// It does not answer, so this node serves alone, as it does when any peer is down.
+    /// The peer does not answer, so this node serves alone, as it does whenever a peer is down.
     Silent,
-    /// It runs, and ends each link: its directory lacks this node.
+    /// The peer is running but closes each connection, because its directory lacks this node.
     TurnsAway,
-    /// It is linked, and its logs are on their way.
+    /// The peer is connected, and its logs are being copied here.
     CatchingUp,
 }
 
-/// Clones are the same. The default is a node that has no older peer.
+/// The first-contact state of all older peers. Clones share their state. The default value has no older peers.
 #[derive(Debug, Clone, Default)]
 pub struct FirstContacts {
     shared: Option<Arc<Shared>>,
@@ -35,7 +36,7 @@ pub struct FirstContacts {
 struct Shared {
     own: NodeId,
     path: PathBuf,
-    /// `None` until the first directory has come.
+    /// The older peers with which this node has not caught up. `None` until the first directory has arrived.
     pending: Mutex<Option<BTreeMap<NodeId, Contact>>>,
 }
 
@@ -44,7 +45,8 @@ impl Shared {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The file lists the pending peers. One that is out of date only makes a contact again after a restart.
+    /// Writes the list of pending peers to the file. A failure is only logged, because a stale file merely repeats the
+    /// first contact after a restart.
     async fn write(self: Arc<Self>) {
         let written = disk_work(move || {
             let peers: Vec<NodeId> = self.pending().iter().flatten().map(|(peer, _)| *peer).collect();
@@ -57,7 +59,7 @@ impl Shared {
 }
 
 impl FirstContacts {
-    /// Without a readable file, all peers count as older. Blocks on the disk.
+    /// Loads the pending peers. Without a readable file, every peer counts as pending. Blocks on the disk.
     pub fn open(path: PathBuf, own: NodeId) -> Self {
         let bytes = std::fs::read(&path).unwrap_or_default();
         let pending = Mutex::new(serde_json::from_slice::<Vec<NodeId>>(&bytes).ok().map(untried));
@@ -66,7 +68,7 @@ impl FirstContacts {
         }
     }
 
-    /// The older peers with which this node has never caught up.
+    /// Returns the older peers with which this node has never caught up.
     pub fn pending<'a>(&self, catalogue: &'a Catalogue) -> Vec<(&'a NodeEntry, Contact)> {
         let Some(shared) = &self.shared else {
             return Vec::new();
@@ -80,13 +82,14 @@ impl FirstContacts {
         peers.filter_map(|peer| Some((peer, contact(peer)?))).collect()
     }
 
-    /// A pending peer that may be serving candidates. While there is one, nobody begins here.
+    /// Returns a pending peer that may be serving candidates. While there is one, no new attempt can begin here.
     pub fn awaited<'a>(&self, catalogue: &'a Catalogue) -> Option<&'a NodeEntry> {
         let mut pending = self.pending(catalogue).into_iter();
         pending.find_map(|(peer, contact)| (contact != Contact::Silent).then_some(peer))
     }
 
-    /// Takes the peers of a directory that lists this node. Only the first such directory counts.
+    /// Marks `peers`, from a directory that lists this node, as the older peers. Only the first call in the node's life
+    /// has an effect.
     pub(super) async fn listed(&self, peers: Vec<NodeId>) {
         let Some(shared) = self.shared.clone().filter(|shared| shared.pending().is_none()) else {
             return;
@@ -95,7 +98,7 @@ impl FirstContacts {
         shared.write().await;
     }
 
-    /// Notes what the dialler saw of a peer, if that is pending.
+    /// Updates the contact state of `peer`, if it is pending.
     pub(super) fn change(&self, peer: NodeId, change: impl FnOnce(Contact) -> Contact) {
         let Some(shared) = &self.shared else { return };
         if let Some(contact) = shared.pending().as_mut().and_then(|all| all.get_mut(&peer)) {
@@ -103,7 +106,7 @@ impl FirstContacts {
         }
     }
 
-    /// This node has all the logs of a peer, and never waits for it again.
+    /// Records that this node has all of the peer's logs, and never needs to wait for it again.
     pub(super) async fn caught_up(&self, peer: NodeId) {
         let Some(shared) = self.shared.clone() else { return };
         let was_pending = shared.pending().as_mut().and_then(|all| all.remove(&peer));

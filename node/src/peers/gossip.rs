@@ -1,6 +1,6 @@
-//! Gossip within the district: who is there and how they fare. It steers display and the list of nodes that a candidate
-//! may go to, **never correctness**: nothing that is acknowledged depends on it. One ring for each district, spoken in
-//! datagrams over the links that replication holds.
+//! Gossip within the district: which nodes are up, and their vitals. It drives status displays and the list of nodes
+//! for failover, **never correctness**: no acknowledgement depends on it. Each district forms one SWIM cluster (the
+//! "ring"), whose datagrams travel over replication's connections.
 
 mod core;
 mod driver;
@@ -21,23 +21,22 @@ pub use driver::{Deps, VitalsOf, start};
 pub use identity::{GenerationError, Member, next_generation};
 pub use vitals::Vitals;
 
-/// A member of the ring, as this node sees it.
+/// This node's view of one gossip member.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct MemberView {
-    /// The peer that this view describes.
     pub node: NodeId,
-    /// Whether the ring takes it for alive.
+    /// Whether gossip considers the peer alive.
     pub up: bool,
-    /// What it last said of itself.
+    /// The peer's latest vitals, if any have arrived.
     pub vitals: Option<Vitals>,
 }
 
-/// What a peer sent.
+/// A datagram from a peer.
 pub(crate) struct Inbound {
     pub(crate) data: Bytes,
 }
 
-/// The ring. Clones are the same.
+/// The handle to gossip. Clones share their state.
 #[derive(Clone)]
 pub struct Gossip {
     members: Arc<RwLock<BTreeMap<NodeId, MemberView>>>,
@@ -45,7 +44,7 @@ pub struct Gossip {
 }
 
 impl Gossip {
-    /// Of a node that hears of no other.
+    /// Returns a handle without members or a running task.
     #[cfg(test)]
     pub(crate) fn alone() -> Self {
         Self {
@@ -54,7 +53,7 @@ impl Gossip {
         }
     }
 
-    /// The other members that were heard of, alive or not.
+    /// Returns every other member that gossip has seen, alive or not.
     pub fn members(&self) -> Vec<MemberView> {
         self.members
             .read()
@@ -64,7 +63,8 @@ impl Gossip {
             .collect()
     }
 
-    /// Takes a link's datagrams until it ends. Beyond what waits already they are dropped, as datagrams may be.
+    /// Forwards the connection's datagrams to the gossip task until the connection ends. Datagrams are dropped while
+    /// the inbox is full.
     pub async fn listen(&self, connection: Connection, peer: NodeId) {
         loop {
             match connection.read_datagram().await {

@@ -1,5 +1,5 @@
-//! The links to the district's other nodes, whoever dialled. Filled by the dialler and the acceptor, used by gossip for
-//! its datagrams.
+//! The registry of connections to the district's other nodes, whichever side dialled. The dialler and the acceptor fill
+//! it. Gossip and presence send on it.
 
 use std::{
     collections::BTreeMap,
@@ -9,14 +9,14 @@ use std::{
 use link::Connection;
 use protocol::ids::NodeId;
 
-/// One link for each peer. Clones are the same.
+/// One connection for each peer. Clones share their state.
 #[derive(Debug, Clone, Default)]
 pub struct Links {
     links: Arc<RwLock<BTreeMap<NodeId, Connection>>>,
 }
 
 impl Links {
-    /// The newest link to a peer takes the place of the one before.
+    /// Registers `connection` for `peer`, replacing any earlier one.
     pub fn put(&self, peer: NodeId, connection: Connection) {
         self.links
             .write()
@@ -24,7 +24,7 @@ impl Links {
             .insert(peer, connection);
     }
 
-    /// The live link to a peer.
+    /// Returns the connection to `peer`, if it is still open.
     pub fn get(&self, peer: NodeId) -> Option<Connection> {
         let links = self.links.read().unwrap_or_else(PoisonError::into_inner);
         links
@@ -33,7 +33,7 @@ impl Links {
             .cloned()
     }
 
-    /// Peers with a live link.
+    /// Returns the peers that have an open connection.
     pub fn peers(&self) -> Vec<NodeId> {
         let links = self.links.read().unwrap_or_else(PoisonError::into_inner);
         links

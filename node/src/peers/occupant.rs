@@ -1,5 +1,6 @@
-//! Who answers at a node's registered address when the machine does not have it any more. Only a certificate tells a copied disk from
-//! addresses that DHCP has shuffled, and the remedies are opposites: a copy must stop, a node that moved must not.
+//! Finds out who answers at this node's registered address when the machine no longer has that address. Only the
+//! certificate distinguishes a cloned disk from addresses that DHCP has reassigned, and the remedies are opposite: a
+//! clone must be stopped, whereas a node that moved must keep running.
 
 use std::{net::SocketAddr, sync::LazyLock, time::Duration};
 
@@ -9,31 +10,32 @@ use protocol::{feed::NodeEntry, ids::NodeId};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
-/// How long a machine in the same hall may take.
+/// The timeout for a machine in the same hall to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(4);
 
-/// The reason with which this process closes a link that comes with its own certificate. No other process has the same.
+/// The reason with which this process closes a connection that presents its own certificate. It contains a random
+/// number, so no other process uses the same text.
 pub static OWN_CLOSE_REASON: LazyLock<String> =
     LazyLock::new(|| format!("this is the same node (run {:016x})", rand::random::<u64>()));
 
-/// Who is at the address.
+/// The machine that answers at an address.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Occupant {
-    /// This very process, behind a port mapping.
+    /// This same process, reached through a port mapping.
     Itself,
     /// Another process with this node's certificate.
     Copy,
-    /// Another node of the district, by its name.
+    /// Another node of the district, with its name.
     Peer(String),
-    /// Nobody, or a device that is no node of this district.
+    /// Nothing, or a device that is not a node of this district.
     Nobody,
 }
 
-/// Dials the address once for each node of the district that could be there.
+/// Identifies the occupant of `address`, by dialling it once for each node of the district that could be there.
 pub async fn at(address: SocketAddr, endpoint: &Endpoint, own: NodeId, peers: &[&NodeEntry]) -> Occupant {
     let dial = |node: NodeId| endpoint.connect(address, Expect::Exactly(PeerName::Node(node.0)));
-    // A node closes a link with its own certificate at once, perhaps before its word of admission is read.
+    // A node closes a connection with its own certificate at once, so the close may arrive during or after the dial.
     let same_node = async {
         let reason = match dial(own).await {
             Ok(connection) => connection.closed().await,

@@ -1,5 +1,5 @@
-//! Asks the district's other nodes every two seconds whose pages they have heard, so that all nodes show the same hall. Then it records
-//! the silences that are over.
+//! Polls the district's other nodes every two seconds for the pages that they have heard from, so that all nodes show
+//! the same hall. After each round, it logs the silences that have ended.
 
 use std::{
     cmp::Reverse,
@@ -24,28 +24,29 @@ use super::links::Links;
 use crate::{attempts::Attempts, feed::Feed, log::on_disk::LogsOnDisk};
 
 const EVERY: Duration = Duration::from_secs(2);
-/// At 25 bytes each, these fit into a message. Of more, the newest are told.
+/// The maximum number of sightings in a report, which at 25 bytes each fit into one message. The newest are kept.
 const SIGHTINGS_MAX: usize = 30_000;
-/// A request takes its time before it notes its sighting, so each report begins a little before the last one's end.
+/// How far each report reaches back before the previous one's time. A request records its sighting slightly after it
+/// has read the clock.
 const OVERLAP_MS: i64 = 200;
-/// Records that wait for the log at once, so that a whole hall's share one sync.
+/// The maximum number of silences that are logged concurrently, so that a whole hall's records share one fsync.
 const AT_ONCE: usize = 256;
 
-/// How far the centre has a log.
+/// A function that returns the last sequence of a log that the centre has.
 pub type Delivered = Arc<dyn Fn(&LogId) -> Sequence + Send + Sync>;
 
-/// Clones are the same.
+/// The handle that exchanges presence reports with the peers. Clones share their state.
 #[derive(Clone)]
 pub struct PresenceSync {
     attempts: Attempts,
     delivered: Delivered,
     on_disk: LogsOnDisk,
-    /// The last one of each node, without its sightings.
+    /// Each peer's latest report, without its sightings.
     reports: Arc<Mutex<BTreeMap<NodeId, PresenceReport>>>,
 }
 
 impl PresenceSync {
-    /// It answers other nodes, and asks none until it is started.
+    /// Creates the handle. It can answer peers at once, but polls them only after [`Self::start`].
     pub fn new(attempts: Attempts, delivered: Delivered, on_disk: LogsOnDisk) -> Self {
         Self {
             attempts,
@@ -55,7 +56,7 @@ impl PresenceSync {
         }
     }
 
-    /// Starts the task that asks. It tells `on_log_ends` where a peer's logs end.
+    /// Starts the polling task. It calls `on_log_ends` with the ends of a peer's logs from each report.
     pub fn start(
         &self,
         feed: Feed,
@@ -89,12 +90,12 @@ impl PresenceSync {
         });
     }
 
-    /// `None` if that node has not answered since this one started.
+    /// Returns the time of the peer's latest report, or `None` if it has not answered since this node started.
     pub fn last_report(&self, peer: NodeId) -> Option<Instant> {
         self.reports().get(&peer).map(|report| report.at)
     }
 
-    /// How many records of the district the centre is not known to have.
+    /// Returns how many of the district's records the centre is not known to have.
     pub fn undelivered(&self) -> u64 {
         let (mut logs, reports) = (BTreeMap::<LogId, (Sequence, Sequence)>::new(), self.reports());
         for (log, head, delivered) in self
@@ -116,10 +117,11 @@ impl PresenceSync {
             .map(|(log, head)| (log, head.sequence, (self.delivered)(&log)))
     }
 
-    /// What this node has seen since then. A node that has just started also gets back what it had told.
+    /// Builds the report of this node's sightings since `since`. With `None`, as sent by a peer that has just started,
+    /// it also includes the sightings learnt from peers.
     pub(super) fn report(&self, since: Option<Instant>) -> PresenceReport {
         let (at, table, mut sightings) = (self.attempts.when().at, self.attempts.table(), Vec::new());
-        // The clock may have been set back.
+        // A `since` in the future means that the clock was set back, so report everything.
         let since = since.filter(|since| *since <= at);
         table.each_slot(|slot| {
             slot.with_presence(|state, presence| {
@@ -146,7 +148,7 @@ impl PresenceSync {
         stream.send_message(&Open::Presence { since }).await.ok()?;
         let mut report: PresenceReport = stream.recv_message().await.ok()??;
         for (key, sighting) in std::mem::take(&mut report.sightings) {
-            // Its records may still be on the way.
+            // Create the slot if necessary, because the attempt's records may not have arrived yet.
             self.attempts
                 .table()
                 .slot(key)

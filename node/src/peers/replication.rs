@@ -1,10 +1,13 @@
-//! Copies within the district: every node streams its log to every other and keeps theirs. The committer's waiters learn
-//! from here that a peer has a frame on its disk; candidates of a dead peer are served from its copy; shippers deliver
-//! what a dead peer can no longer deliver itself.
+//! Replication within the district: every node streams its log to every other node, and stores copies of theirs.
+//! Through it, the acknowledger learns that a peer has a frame on disk, a dead peer's candidates are served from its
+//! copy, and the shipper can deliver a dead peer's log.
 //!
-//! [`crate::log::on_disk`] holds them, `sender` streams the own logs to one peer, `receiver` takes a peer's, `puller` asks peers for
-//! what is missing here (the own earlier incarnations after a wiped disk, a dead third node's log), `liveness` judges whether a
-//! peer confirms, `dialler` holds one link to each peer.
+//! - [`crate::log::on_disk`] stores the copies.
+//! - `dialler` keeps one connection to each peer.
+//! - `sender` streams this node's logs to one peer, and `receiver` accepts a peer's.
+//! - `puller` fetches what is missing here and nobody pushes: this node's earlier incarnations after a wiped disk, or a
+//!   dead third node's log.
+//! - `liveness` decides whether a peer is confirming frames.
 
 mod dialler;
 mod liveness;
@@ -25,13 +28,14 @@ pub use receiver::{PeerRequests, serve};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// How long a dial to a peer may take, in milliseconds.
+    /// The timeout for dialling a peer, in milliseconds.
     pub dial_timeout_ms: u64,
-    /// How often a linked peer is asked which logs it holds, in milliseconds; also how it is noticed that it is gone.
+    /// How often a connected peer is asked which logs it has, in milliseconds. This also serves as its heartbeat.
     pub ask_every_ms: u64,
-    /// A peer that is asked and does not answer for so long is dialled anew, in milliseconds.
+    /// The timeout for a peer's answer, after which it is dialled again, in milliseconds.
     pub silence_max_ms: u64,
-    /// A peer that has not confirmed a frame for so long is not waited for any more, in milliseconds.
+    /// How long a peer may be behind without confirming a frame before acknowledgements stop waiting for it, in
+    /// milliseconds.
     pub unconfirmed_max_ms: u64,
 }
 

@@ -1,5 +1,5 @@
-//! What the nodes of a district ask each other when a person looks after them: how one looks from the other, and to take part in a drill.
-//! Each question has a link of its own, so that it shows what a new one meets.
+//! Peer requests that are not about logs, such as checking how a node looks from its peer, or joining a drill. [`ask`]
+//! opens a new connection for each request, so that it tests what a fresh connection would meet.
 
 use std::{sync::Arc, time::Duration};
 
@@ -23,28 +23,28 @@ use crate::{
     uplink::dial,
 };
 
-/// How long a node on the same LAN may take to be reached.
+/// The timeout for dialling a node on the same LAN.
 const DIAL_MAX: Duration = Duration::from_secs(4);
 
-/// How long it may take to answer; it dials this one meanwhile.
+/// The timeout for a peer's answer. It includes the time for the peer to connect back to this node.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
-/// Questions that wait.
+/// The maximum number of queued requests from peers, and of concurrent reachability checks.
 pub const REQUESTS_MAX: usize = 8;
 
-/// Why another node gave no answer.
+/// The reason why a peer gave no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Unanswered {
-    /// It was not reached.
+    /// The peer could not be reached, or did not answer in time.
     #[error("it does not answer")]
     Silent,
-    /// It runs, and does not know the question.
+    /// The peer runs a version that does not support the request.
     #[error("it runs an earlier version")]
     Earlier,
 }
 
-/// Asks one of them.
+/// Sends one request to `peer` on a new connection, and returns its reply.
 pub async fn ask<T: DeserializeOwned>(
     endpoint: &Endpoint,
     peer: &NodeEntry,
@@ -66,7 +66,8 @@ pub async fn ask<T: DeserializeOwned>(
     answer.ok().flatten().ok_or(Unanswered::Silent)
 }
 
-/// Starts the task that answers them, one after the other.
+/// Starts the task that answers peers' requests. Drill and presence requests are answered in order, and the others in
+/// tasks of their own.
 pub fn start(
     mut peer_requests: mpsc::Receiver<(NodeId, Open, FramedStream)>,
     feed: Feed,
@@ -87,7 +88,8 @@ pub fn start(
                 continue;
             }
             if let Open::Look = open {
-                // A closed port takes seconds to show, and the hall page's questions must not wait for that.
+                // Check in a separate task: detecting a closed port takes seconds, and presence requests for the hall
+                // page must not wait for that.
                 if let Ok(place) = Arc::clone(&looks).try_acquire_owned() {
                     let (page, shutdown) = (
                         feed.catalogue().node(peer).and_then(page_address),
@@ -139,7 +141,8 @@ async fn look(page: Option<String>, mut stream: FramedStream) -> Result<(), Stre
     stream.finish()
 }
 
-/// Where a node's exam page is, `host:port`, without the help of a name server: the host is that of its link.
+/// Returns the `host:port` of a node's exam page without needing DNS: the host of its link address, and the port of its
+/// public URL.
 pub fn page_address(node: &NodeEntry) -> Option<String> {
     let port = reqwest::Url::parse(&node.candidate_url)
         .ok()?

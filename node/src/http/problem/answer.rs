@@ -1,4 +1,4 @@
-//! The form in which a problem goes out: `application/problem+json` (RFC 9457) and the headers that belong to it.
+//! Encodes a problem as `application/problem+json` (RFC 9457), with its headers.
 
 use axum::{
     body::Body,
@@ -13,7 +13,7 @@ use serde_json::{Map, Value};
 use super::Problem;
 use crate::http::forms::HeldResponse;
 
-/// An error, as RFC 9457 has it.
+/// An error in the format of RFC 9457.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Problem")]
 pub(in crate::http) struct ProblemBody<'a> {
@@ -34,7 +34,8 @@ pub(in crate::http) struct ProblemBody<'a> {
 /// The members that only some problems have.
 #[derive(Default, Serialize, JsonSchema)]
 pub(in crate::http) struct Extensions {
-    /// With 507 and 503: the URLs of the district's other nodes, the least loaded first; go on there.
+    /// With 507 and 503: the URLs of the district's other nodes, the least loaded first. The client should continue at
+    /// one of them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) nodes: Option<Vec<String>>,
     /// With `unlock-needed` and `lock-needed`: the four digits by which the invigilator tells this device from others that wait.
@@ -43,10 +44,11 @@ pub(in crate::http) struct Extensions {
     /// With `sign-in-refused`: number and code are right, and the candidate's nearest sitting is served elsewhere.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) seated_at: Option<Whereabouts>,
-    /// With `sign-in-refused`: the exam centre that this node serves, where the centre could not be asked for the candidate's.
+    /// With `sign-in-refused`: the exam centre that this node serves. Sent if the node could not ask the main server
+    /// where the candidate is seated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) venue: Option<String>,
-    /// With a refused start: when a person last opened the attempt again.
+    /// With a refused start: when a person last reopened the attempt.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) reopened_at: Option<Instant>,
     /// With `digest-differs`: the digest of the responses that the node holds.
@@ -58,7 +60,7 @@ pub(in crate::http) struct Extensions {
 }
 
 impl Problem {
-    /// Whether a client may do better at another node.
+    /// Returns whether the client should try another node, which is the case for 503 and 507.
     pub(in crate::http) fn sends_away(&self) -> bool {
         matches!(
             self.status,
@@ -98,7 +100,7 @@ impl Problem {
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
         let mut response = self.to_response();
-        // The router's caller adds the other nodes.
+        // Attach the problem, so that the router's caller can add the other nodes' URLs to it.
         if self.sends_away() {
             response.extensions_mut().insert(self);
         }

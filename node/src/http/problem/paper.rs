@@ -1,4 +1,4 @@
-//! The errors of papers and sittings that follow from what the centre decided: withdrawals, and two exams at once.
+//! The errors for a withdrawn paper, a cancelled sitting, and a candidate with another exam open.
 
 use axum::http::StatusCode;
 use protocol::{ids::PaperRef, sitting::Sitting};
@@ -6,7 +6,7 @@ use protocol::{ids::PaperRef, sitting::Sitting};
 use super::Problem;
 
 impl Problem {
-    /// A paper that must not be sat any more.
+    /// Returns the 410 for a paper that the board has withdrawn.
     pub fn withdrawn(paper: PaperRef, reason: &str) -> Self {
         let detail = format!(
             "paper {paper} was withdrawn by the board: {reason}; answers that were given are kept, ask the invigilator"
@@ -14,7 +14,7 @@ impl Problem {
         Self::new("withdrawn", "The paper was withdrawn", StatusCode::GONE, detail)
     }
 
-    /// The board has cancelled the sitting. Clients treat it as they do a withdrawn paper.
+    /// Returns the 410 for a cancelled sitting. It has the slug of a withdrawn paper, so that clients treat both alike.
     pub fn cancelled(reason: &str) -> Self {
         let detail = format!(
             "this exam does not take place: {reason}; answers that were given are kept, ask the invigilator"
@@ -22,7 +22,7 @@ impl Problem {
         Self::new("withdrawn", "The exam was cancelled", StatusCode::GONE, detail)
     }
 
-    /// Another attempt of the candidate runs.
+    /// Returns the 409 for a start while the candidate has a running attempt in `other`.
     pub fn other_exam_open(other: &Sitting) -> Self {
         let detail = format!(
             "your exam \"{}\" is still open; hand it in first, or go on with it",

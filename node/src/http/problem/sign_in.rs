@@ -1,4 +1,5 @@
-//! The refusals of a sign-in. All have one slug, so a client that knows only the first still stops at the others.
+//! The refusals of a sign-in. They share one slug, so that a client that knows only the plain refusal also stops at the
+//! others.
 
 use axum::http::StatusCode;
 use protocol::wire::whereabouts::Whereabouts;
@@ -6,7 +7,7 @@ use protocol::wire::whereabouts::Whereabouts;
 use super::{Extensions, Problem};
 
 impl Problem {
-    /// A number or code that is not right; never says which.
+    /// Returns the 401 for a wrong number or code. It never reveals which of them is wrong.
     pub fn sign_in_refused() -> Self {
         let detail = "this number and access code do not belong together; check both on the admit card, or ask the \
                       invigilator";
@@ -18,7 +19,8 @@ impl Problem {
         )
     }
 
-    /// The same at a venue's own node, which cannot tell a wrong code from a candidate of another venue.
+    /// Returns the refusal at a venue's own node, which cannot distinguish a wrong code from a candidate of another
+    /// venue.
     pub fn sign_in_refused_at(venue: &str) -> Self {
         let detail = format!(
             "nobody at {venue} has this number and access code; check both on the admit card, which also names the \
@@ -35,7 +37,7 @@ impl Problem {
         .with(&more)
     }
 
-    /// The right code at the wrong place.
+    /// Returns the refusal for a correct code of a candidate who is seated at another site.
     pub fn seated_elsewhere(seated_at: Whereabouts) -> Self {
         let more = Extensions {
             seated_at: Some(seated_at),

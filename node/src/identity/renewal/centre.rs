@@ -1,4 +1,4 @@
-//! What this node says to the centre about certificates: it asks for new ones, and tells which it has.
+//! The node's messages to the centre about certificates: it requests new ones, and reports those in use.
 
 use std::time::Duration;
 
@@ -15,13 +15,13 @@ use tokio::{
 use super::status::RenewalStatus;
 use crate::uplink::{Uplink, coordinators::Coordinators};
 
-/// How long the link may be silent before the centre has noted which certificates are in use.
+/// The timeout without progress on the link while waiting for the centre to acknowledge a report.
 const SILENCE_MAX: Duration = Duration::from_secs(15);
 
-/// When a centre is told again that could not note it.
+/// The delay before repeating a report that the centre did not acknowledge.
 const TELL_AGAIN: Duration = Duration::from_secs(5);
 
-/// Asks one coordinator after the other, also with a certificate that has ended.
+/// Requests a renewal from each coordinator in turn, until one answers. This works even with an expired certificate.
 pub(super) async fn ask_any(
     endpoint: &Endpoint,
     coordinators: &Coordinators,
@@ -52,7 +52,8 @@ pub(super) async fn ask_any(
     Err(failures.join("; "))
 }
 
-/// Tells on each new link and after each change: the centre warns of their end, and drops a CA only when nobody needs it.
+/// Reports the certificates in use on each new connection and after each change. The centre uses this to warn of their
+/// expiry, and to drop a CA only when no node needs it.
 pub(super) async fn report_loop(uplink: Uplink, mut status: watch::Receiver<RenewalStatus>) {
     loop {
         let connection = uplink.connection().await;

@@ -1,5 +1,5 @@
-//! This node's certificates on its disk and in use: what is due, what is asked for, and how an answer is taken. All of it blocks on the
-//! disk.
+//! This node's certificate files: decides which are due, builds renewal requests, and installs the replies. All
+//! functions here block on the disk.
 
 use std::{
     fs,
@@ -18,21 +18,21 @@ use store::whole_file;
 
 use crate::identity::join::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE};
 
-/// The renewed HTTPS certificate until it is used.
+/// The file that stores a renewed HTTPS certificate until it is served.
 const NEXT_FILE: &str = "https.next.crt";
 
-/// The files, and who uses them. Clones are the same.
+/// The certificate files, and the endpoint and HTTPS server that use them. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct CertificateFiles {
     directory: PathBuf,
     pub(super) endpoint: Endpoint,
     pub(super) served: Option<https::InUse>,
-    /// The line, a carried file and a move may all bring certificates.
+    /// Serialises writes, because a renewal over the line, a carried file and a move can all bring certificates.
     writing: Arc<Mutex<()>>,
 }
 
 impl CertificateFiles {
-    /// Those in `directory`; `served` is none where no HTTPS is.
+    /// Creates the handle for the files in `directory`. `served` is `None` if the node serves no HTTPS.
     pub fn new(directory: PathBuf, endpoint: Endpoint, served: Option<https::InUse>) -> Self {
         Self {
             directory,
@@ -55,7 +55,8 @@ impl CertificateFiles {
         })
     }
 
-    /// What is to be asked for now, if anything. `announced` is whom members trust, as the centre said last.
+    /// Returns a renewal request if a certificate is due. `announced` is the PEM of the trusted CAs that the centre
+    /// last sent.
     pub(super) fn due(&self, announced: Option<&str>, now: SystemTime) -> Result<Option<RenewalRequest>> {
         let held = self.endpoint.identity();
         let later = announced
@@ -72,26 +73,28 @@ impl CertificateFiles {
             return Ok(None);
         }
         let mut request = self.request()?;
-        // No browser sees a new certificate without need.
+        // Leave a fresh HTTPS certificate out of the request, so that browsers do not see a new one without need.
         request.https.take_if(|_| is_https_fresh);
         Ok(Some(request))
     }
 
-    /// Asks for both.
+    /// Builds a request to renew both the link certificate and the HTTPS certificate.
     pub(super) fn request(&self) -> Result<RenewalRequest> {
         let held = self.endpoint.identity();
         Ok(RenewalRequest {
             link: HeldCertificate {
-                // With the handover, for a coordinator that knows only the CA before.
+                // Include the CA's handover chain, for a coordinator that knows only the previous CA.
                 certificate: held.authorities().https_chain(held.certificate_pem()),
                 signing_request: held.key().signing_request()?,
             },
-            // A key of another kind belongs to a certificate that others issued.
+            // This fails for a key of an unsupported kind, whose certificate somebody else issued. That certificate is
+            // left out.
             https: self.held_https().ok(),
         })
     }
 
-    /// Uses the link's certificate, and lays that for HTTPS ready. Nothing is changed unless all of it fits.
+    /// Installs the new link certificate, and stores the new HTTPS certificate for later use. Nothing is changed unless
+    /// both are valid for this node.
     pub(super) fn take(&self, renewed: &Renewed) -> Result<()> {
         let _alone = self.alone();
         let identity = self
@@ -117,12 +120,13 @@ impl CertificateFiles {
         Ok(())
     }
 
-    /// Whether a renewed HTTPS certificate lies ready.
+    /// Returns whether a renewed HTTPS certificate is waiting to be served.
     pub(super) fn has_next(&self) -> bool {
         self.directory.join(NEXT_FILE).exists()
     }
 
-    /// Puts that into service, unless the node has other names or another key since.
+    /// Starts serving the waiting HTTPS certificate. It is discarded instead if the node's names or key have changed
+    /// since.
     pub(super) fn show_next(&self) -> Result<()> {
         let _alone = self.alone();
         let Ok(chain) = self.read(NEXT_FILE) else {
@@ -135,13 +139,14 @@ impl CertificateFiles {
         Ok(fs::remove_file(self.directory.join(NEXT_FILE))?)
     }
 
-    /// The signing request for an HTTPS certificate with other names. None where others issued the present one: it is theirs to change.
+    /// Returns the signing request for an HTTPS certificate with new names. `None` if the cluster did not issue the
+    /// current certificate, in which case its issuer must change it.
     pub(crate) fn moving_request(&self) -> Option<String> {
         self.in_use().ok()?.https_issuer?;
         Some(self.held_https().ok()?.signing_request)
     }
 
-    /// Puts what that brought into service at once.
+    /// Starts serving the HTTPS certificate `leaf` that the centre issued for a move.
     pub(crate) fn show_moved(&self, leaf: &str, ca: &str) -> Result<()> {
         let _alone = self.alone();
         self.show(&Authorities::from_pem(ca)?.https_chain(leaf))

@@ -1,9 +1,9 @@
-//! The copies of other logs on this disk: one directory and one [`FrameLog`] for each, verified when the node starts. A
-//! copy that cannot be trusted is put into quarantine and copied anew. Nothing is confirmed that is not durable. A log that
-//! retention removed counts as held to its end and is never taken again.
+//! The copies of other logs on this disk, each with its own directory and [`FrameLog`], and verified when the node
+//! starts. A copy that fails verification is quarantined and copied again. No frame is confirmed before it is durable.
+//! A log that retention has removed counts as stored to its end, and is never copied again.
 //!
-//! A node that is ended again and again leaves many small logs: what its neighbours hold of the earlier ones lies in plain files
-//! ([`FrameLog::complete`]) and is opened again in the rare case that more of it comes.
+//! A node that is killed repeatedly leaves many small logs. So the copies of a peer's earlier logs are packed into
+//! plain files ([`FrameLog::complete`]), and reopened in the rare case that more frames arrive.
 
 mod error;
 
@@ -33,20 +33,21 @@ use super::{PeerWatermarks, Removed, RemovedError, Tombstone};
 
 pub use error::CopyError;
 
-/// Logs that may be copied here: the peers' current and earlier ones. A peer that asks for more is refused until the
-/// oldest yield. Tests reach a smaller bound.
+/// The maximum number of copied logs, counting the peers' current and earlier ones. Further logs are refused until
+/// retention removes some. Tests use a smaller limit.
 pub const COPIES_MAX: usize = if cfg!(test) { 64 } else { 2048 };
 
-/// Beyond that, the logs that peers are writing now: they are copied though nothing yields.
+/// The additional copies allowed beyond [`COPIES_MAX`] for logs that peers are currently writing, which must be copied
+/// even if nothing can be removed.
 const WRITTEN_MAX: usize = 16;
 
-/// Page cache of one copy: it is written and seldom read.
+/// The page cache size of one copy. It is small because a copy is seldom read.
 const CACHE_BYTES: u64 = 8 * 1024 * 1024;
 
-/// Bytes of frames that are shown to the hook at a time when a copy is opened.
+/// The number of bytes of frames that are read at a time when a copy is replayed into the hook.
 const VISIT_BYTES: usize = 1024 * 1024;
 
-/// All copies. Clones are the same.
+/// The handle to all copies. Clones share their state.
 #[derive(Clone)]
 pub struct Copies {
     shared: Arc<Shared>,
@@ -59,9 +60,9 @@ struct Shared {
     logs: RwLock<BTreeMap<LogId, Arc<Copy>>>,
     removed: Removed,
     peer_watermarks: PeerWatermarks,
-    /// Told when a log was refused because there are too many.
+    /// Notified when a log is refused because of the limit on copies.
     room_wanted: Notify,
-    /// Held while a new copy's directory is made, so that two streams do not make it twice.
+    /// Held while a copy is created, reopened or removed, so that two streams do not create the same directory.
     creating: Mutex<()>,
 }
 
@@ -70,19 +71,20 @@ struct Copy {
     reader: FrameReader,
 }
 
-/// What can be done with a copy beside reading it.
+/// The write state of a copy.
 enum Writer {
-    /// Frames are appended.
+    /// The store is open for appending.
     Open(FrameLog),
-    /// It lies in a plain file; its directory is opened again when more comes.
+    /// The copy is packed into a plain file, and is reopened if more frames arrive.
     Complete,
-    /// It is not this one any more that counts: retention removed it, or it was opened again.
+    /// This handle is obsolete: retention has removed the copy, or it was packed or reopened under a new handle.
     Gone,
 }
 
 impl Copies {
-    /// Opens every copy below `directory`, verifies it and shows its frames to `absorb`. Blocks: call it at start.
-    /// `now` names quarantined directories. Logs in `removed` are not taken again.
+    /// Opens and verifies every copy below `directory`, and replays its frames into `absorb`. It blocks on the disk, so
+    /// call it at start-up. `now` goes into the names of quarantined directories. Logs in `removed` are never copied
+    /// again.
     pub fn open(
         directory: &Path,
         settings: &store::Settings,
@@ -102,7 +104,7 @@ impl Copies {
             let id = path.file_name().and_then(|name| log_id(name.to_str()?));
             found.extend(id.map(|id| (id, written_at(&path), path)));
         }
-        // Of each node the one that was written last probably goes on.
+        // Keep each node's most recently written log open, because it is probably the one that continues.
         found.sort_by_key(|(id, written, _)| (id.node, std::cmp::Reverse(*written)));
         let (mut logs, mut before) = (BTreeMap::new(), None);
         for (id, _, path) in found {
@@ -126,7 +128,8 @@ impl Copies {
         })
     }
 
-    /// Copies a frame: durable, then shown to the hook. A frame that is held already changes nothing. Blocks on the disk.
+    /// Appends `frame` to its log's copy durably, then passes it to the hook, and returns the copy's head. A frame that
+    /// is already stored changes nothing. Blocks on the disk.
     pub fn receive(&self, frame: &Frame) -> Result<Watermark, CopyError> {
         if let Some(gone) = self.shared.removed.get(&frame.log()) {
             return after_removal(&gone, frame);
@@ -135,7 +138,7 @@ impl Copies {
         let mut writer = copy.writer();
         if matches!(*writer, Writer::Gone) {
             drop(writer);
-            // A moment ago: now there is a tombstone, or another in its place.
+            // The handle has just become obsolete. Retry to find the tombstone or the new handle.
             return self.receive(frame);
         }
         match copy.reader.head().continuity(frame) {
@@ -164,7 +167,7 @@ impl Copies {
         Ok(log.head())
     }
 
-    /// More comes of a log that lies in a plain file.
+    /// Reopens a copy that was packed into a plain file, because more frames have arrived.
     fn open_again(&self, id: LogId) -> Result<(), CopyError> {
         let _creating = self.creating();
         let Some(copy) = self.read().get(&id).cloned() else {
@@ -188,7 +191,8 @@ impl Copies {
         Ok(())
     }
 
-    /// Another log of a node comes: those that it does not write go into plain files.
+    /// Packs a node's other open copies into plain files when its log `coming` begins, except the log that the node is
+    /// currently writing.
     fn complete_others(&self, coming: LogId) {
         let written = self.shared.peer_watermarks.written_by(coming.node);
         let earlier: Vec<_> = {
@@ -213,35 +217,35 @@ impl Copies {
         logs.insert(id, Arc::new(copy));
     }
 
-    /// How far a log is copied here, or was when retention removed it.
+    /// Returns the head of the copy of `log`, or its head when retention removed it. It is the zero watermark for an
+    /// unknown log.
     pub fn watermark(&self, log: &LogId) -> Watermark {
         let gone = || self.shared.removed.get(log).map(|gone| gone.head);
         let copied = self.reader(log).map(|reader| reader.head());
         copied.or_else(gone).unwrap_or_default()
     }
 
-    /// How many there are.
     pub fn count(&self) -> usize {
         self.read().len()
     }
 
-    /// The logs that left this disk.
+    /// Returns the tombstones of the logs that were removed from this disk.
     pub fn removed(&self) -> &Removed {
         &self.shared.removed
     }
 
-    /// What peers said they hold.
+    /// Returns the watermarks that peers have reported.
     pub fn peer_watermarks(&self) -> &PeerWatermarks {
         &self.shared.peer_watermarks
     }
 
-    /// Waits until a log is refused because there are too many.
+    /// Waits until a log is refused because of the limit on copies.
     pub(crate) async fn room_wanted(&self) {
         self.shared.room_wanted.notified().await;
     }
 
-    /// Ends the copy of a log that leaves this disk, if there is one: nothing of it is confirmed any more once `note` has
-    /// made that durable. `false`, and nothing is changed, when the copy goes further than `head`.
+    /// Closes the copy of a log that is being removed, if there is one. `note` writes the tombstone under the copy's
+    /// lock, so no later frame is confirmed. Returns `false` and changes nothing if the copy extends beyond `head`.
     pub(super) fn end(
         &self,
         log: &LogId,
@@ -269,7 +273,7 @@ impl Copies {
         Ok(true)
     }
 
-    /// Every copied log and how far.
+    /// Returns every copied log with its head.
     pub fn logs(&self) -> Vec<(LogId, Watermark)> {
         self.readers()
             .iter()
@@ -277,18 +281,16 @@ impl Copies {
             .collect()
     }
 
-    /// Reads one copy.
     pub fn reader(&self, log: &LogId) -> Option<FrameReader> {
         self.read().get(log).map(|copy| copy.reader.clone())
     }
 
-    /// Readers of all copies, for the shipper.
     pub fn readers(&self) -> Vec<FrameReader> {
         self.read().values().map(|copy| copy.reader.clone()).collect()
     }
 
-    /// The copies whose files somebody deleted. The node deletes files too, when it packs, reopens or removes a copy. It holds the
-    /// writer's lock then, and leaves [`Writer::Gone`].
+    /// Returns the copies whose files somebody else has deleted. The node also deletes files when it packs, reopens or
+    /// removes a copy, but it then holds the writer's lock and leaves [`Writer::Gone`].
     pub(in crate::log) fn deleted(&self) -> Vec<FrameReader> {
         let copies: Vec<_> = self.read().values().cloned().collect();
         copies
@@ -335,8 +337,8 @@ impl Copies {
         held(&log).ok_or(CopyError::TooMany(log))
     }
 
-    /// How many copies there may be for this one to be begun. A node that has [`COPIES_MAX`] copies and may delete none of them
-    /// copies only the logs that its peers are still writing.
+    /// Returns the limit on copies that applies to a new copy of `log`. A node that has [`COPIES_MAX`] copies and may
+    /// delete none of them copies only the logs that its peers are still writing.
     fn places_for(&self, log: LogId) -> usize {
         if self.shared.peer_watermarks.written_by(log.node) == Some(log) {
             COPIES_MAX + WRITTEN_MAX
@@ -346,7 +348,7 @@ impl Copies {
     }
 }
 
-/// What a frame is to a log that is gone.
+/// Handles a frame of a removed log: it is confirmed if the tombstone covers it, and refused otherwise.
 fn after_removal(gone: &Tombstone, frame: &Frame) -> Result<Watermark, CopyError> {
     if frame.last() <= gone.head.sequence {
         return Ok(gone.head);
@@ -383,14 +385,15 @@ impl Copy {
     }
 }
 
-/// When a copy was written last, as far as its files say.
+/// Returns the modification time of a copy's head file.
 fn written_at(path: &Path) -> Option<SystemTime> {
     fs::metadata(path.join("head"))
         .and_then(|head| head.modified())
         .ok()
 }
 
-/// Opens one copy; `None` when it is not to be used now (what to do is in the log).
+/// Opens and verifies one copy, and replays it into `absorb`. `goes_on` keeps it open for appending. Returns `None`,
+/// and logs the reason, if the copy cannot be used.
 fn open_copy(
     path: &Path,
     id: LogId,
@@ -430,7 +433,8 @@ fn open_copy(
     }
 }
 
-/// Shows all frames of a verified copy. After the verification, because what is shown cannot be taken back.
+/// Passes all frames of a copy to `absorb`. Call it only after verification, because absorbed frames cannot be taken
+/// back.
 fn show(reader: &FrameReader, absorb: &OnFrame) -> Result<(), StoreError> {
     let mut from = Sequence(1);
     loop {
@@ -445,7 +449,7 @@ fn show(reader: &FrameReader, absorb: &OnFrame) -> Result<(), StoreError> {
     }
 }
 
-/// Reads a directory's name as `LogId` is shown. Quarantined ones are not such names.
+/// Parses a directory's name as a `LogId` in its display format. The names of quarantined directories do not parse.
 fn log_id(name: &str) -> Option<LogId> {
     let (node, incarnation) = name.split_once('-')?;
     let id = LogId {

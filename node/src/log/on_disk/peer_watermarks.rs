@@ -1,5 +1,6 @@
-//! What the other nodes said of the logs they hold: how far, and which one each writes itself. Told by the streams to
-//! peers, asked by the sweeper and by the copies. Only in memory: peers are asked again after a restart.
+//! What the peers have reported about logs: how far each peer has each log, and which log it is currently writing.
+//! Replication records this, and retention and the copies read it. It is kept only in memory, and the peers are asked
+//! again after a restart.
 
 use std::{
     collections::BTreeMap,
@@ -11,27 +12,27 @@ use protocol::{
     watermark::Watermark,
 };
 
-/// The furthest that somebody was ever heard to hold a log durably. What is heard later and says less changes nothing: a
-/// watermark never goes back.
+/// The highest watermark up to which a party has ever reported storing a log durably. A later, lower report changes
+/// nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct HighWatermark(Option<Watermark>);
 
 impl HighWatermark {
-    /// Somebody holds the log up to here.
+    /// Raises the watermark to `mark`, if that is higher.
     pub fn advance(&mut self, mark: Watermark) {
         if self.0.is_none_or(|held| mark.sequence > held.sequence) {
             self.0 = Some(mark);
         }
     }
 
-    /// Whether it is exactly this log up to exactly here: whoever holds more holds something that is missing here, and
-    /// whoever has another hash holds another history. Neither covers.
+    /// Returns whether the reported watermark is exactly `head`. A higher one means that this disk lacks frames, and a
+    /// different hash means a different history, so neither counts.
     pub fn covers(&self, head: Watermark) -> bool {
         self.0 == Some(head)
     }
 }
 
-/// What peers said. Clones are the same.
+/// The peers' reports about their logs. Clones share their state.
 #[derive(Debug, Clone, Default)]
 pub struct PeerWatermarks {
     shared: Arc<RwLock<Shared>>,
@@ -44,13 +45,13 @@ struct Shared {
 }
 
 impl PeerWatermarks {
-    /// A peer says which log it writes.
+    /// Records that `log` is the one that its node is currently writing.
     pub fn writes(&self, log: LogId) {
         self.write().written.insert(log.node, log);
     }
 
-    /// A peer holds, or held until its own retention removed it, a log up to here, durably. Said only of logs that lie
-    /// here, so what is remembered is bounded by what lies here.
+    /// Records that `peer` stores `log` durably up to `mark`, or did until its own retention removed it. Callers pass
+    /// only logs that are on this disk, which bounds the memory used.
     pub fn holds(&self, peer: NodeId, log: LogId, mark: Watermark) {
         let mut shared = self.write();
         shared
@@ -62,19 +63,19 @@ impl PeerWatermarks {
             .advance(mark);
     }
 
-    /// The log that a node said it writes, since this process started.
+    /// Returns the log that `node` has reported writing, if it has reported one since this process started.
     pub fn written_by(&self, node: NodeId) -> Option<LogId> {
         self.read().written.get(&node).copied()
     }
 
-    /// What a peer was heard to hold of a log.
+    /// Returns the highest watermark that `peer` has reported for `log`.
     pub fn held_by(&self, peer: NodeId, log: &LogId) -> HighWatermark {
         let shared = self.read();
         let held = shared.held.get(log).and_then(|peers| peers.get(&peer));
         held.copied().unwrap_or_default()
     }
 
-    /// A log that does not lie here any more is forgotten.
+    /// Forgets the reports about a log that was removed from this disk.
     pub fn forget(&self, log: &LogId) {
         self.write().held.remove(log);
     }

@@ -1,8 +1,8 @@
-//! Logs that are gone: a tombstone for each, and how their directories leave the disk. A tombstone is written first and
-//! is what makes the removal final: whatever is left of the log when the process dies is removed at the next start,
-//! before any log is opened, and nobody fetches the log again.
+//! Tombstones for removed logs, and the deletion of their directories. The tombstone is written first and makes the
+//! removal final. If the process dies, the rest of the log is deleted at the next start, before any log is opened, and
+//! the log is never fetched again.
 //!
-//! Made before the logs are opened; only the sweeper puts a log here.
+//! Only retention's sweeper adds a tombstone.
 
 use std::{
     collections::BTreeMap,
@@ -24,26 +24,25 @@ use store::whole_file;
 
 use crate::log::incarnation::IncarnationPaths;
 
-/// Ends the name of a directory that is being removed; nobody opens such a directory.
+/// The name suffix of a directory that is being removed. Such a directory is never opened as a log.
 pub(crate) const REMOVING: &str = ".removing";
 
-/// Ends the name of a tombstone.
+/// The name suffix of a tombstone file.
 const TOMBSTONE: &str = ".gone";
 
-/// Begins a tombstone: what it is and its version.
+/// The magic and format version at the start of a tombstone.
 const MAGIC: &[u8] = b"PKG1";
 
-/// A tombstone is far smaller.
+/// The size above which a tombstone file counts as corrupt. A real one is far smaller.
 const TOMBSTONE_BYTES_MAX: u64 = 256;
 
-/// What is left of a log.
+/// The record that remains of a removed log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tombstone {
-    /// The log that was removed from this disk.
     pub log: LogId,
-    /// How far it went; the centre and a peer had it up to here.
+    /// The log's head when it was removed. Retention had confirmed that it was stored elsewhere up to here.
     pub head: Watermark,
-    /// When it was removed.
+    /// When the log was removed.
     pub at: Instant,
 }
 
@@ -53,7 +52,7 @@ impl Tombstone {
     }
 }
 
-/// A log could not be removed, or tombstones not be read.
+/// The error when a log cannot be removed, or the tombstones cannot be read.
 #[derive(Debug, thiserror::Error)]
 #[error("{path}: {source}; check the disk's space and that the directory belongs to the exam server's user")]
 pub struct RemovedError {
@@ -61,7 +60,7 @@ pub struct RemovedError {
     source: io::Error,
 }
 
-/// All tombstones of this node. Clones are the same.
+/// All tombstones of this node. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Removed {
     shared: Arc<Shared>,
@@ -76,8 +75,9 @@ struct Shared {
 }
 
 impl Removed {
-    /// Reads the tombstones and finishes every removal that was begun. `own` holds the incarnations of the own log, `copies` the
-    /// copies of others'. Blocks; call it before they are opened.
+    /// Reads the tombstones and finishes every interrupted removal. `own` is the directory of this node's incarnations,
+    /// and `copies` that of the copied logs. It blocks on the disk, and must be called before any of those logs is
+    /// opened.
     pub fn open(tombstones: &Path, own: &Path, copies: &Path) -> Result<Self, RemovedError> {
         let failed = |path: &Path| {
             let path = path.to_owned();
@@ -102,20 +102,19 @@ impl Removed {
         Ok(removed)
     }
 
-    /// The tombstone of a log, if it is gone.
+    /// Returns the tombstone of `log`, if it was removed.
     pub fn get(&self, log: &LogId) -> Option<Tombstone> {
         let gone = self.shared.gone.read().unwrap_or_else(PoisonError::into_inner);
         gone.get(log).copied()
     }
 
-    /// How many logs are gone.
     pub fn count(&self) -> usize {
         let gone = self.shared.gone.read().unwrap_or_else(PoisonError::into_inner);
         gone.len()
     }
 
-    /// From now on, also after a power cut, the log is gone. Of an empty one nothing is noted: it may be empty because its files
-    /// were damaged, and what others hold of it is to come back. Blocks on the disk.
+    /// Writes `tombstone` durably, which makes the removal final. An empty log gets no tombstone: it may be empty
+    /// because its files were damaged, and must then be fetched again from others. Blocks on the disk.
     pub(super) fn note(&self, tombstone: Tombstone) -> Result<(), RemovedError> {
         if tombstone.is_of_nothing() {
             return Ok(());
@@ -127,7 +126,8 @@ impl Removed {
         Ok(())
     }
 
-    /// Takes what lies on the disk of a log that is gone away: first its name, then its files, then its marks.
+    /// Deletes a removed log's files. Each directory is first renamed and then deleted, and an incarnation's markers go
+    /// after its directory.
     pub(super) fn sweep(&self, log: &LogId) -> Result<(), RemovedError> {
         let incarnation = IncarnationPaths::of(&self.shared.own, *log);
         let failed = |source| RemovedError {
@@ -140,7 +140,7 @@ impl Removed {
         take_away(&copy).map_err(|source| RemovedError { path: copy, source })
     }
 
-    /// Bytes that a log takes here, in either place.
+    /// Returns the disk space that `log` uses, as an own incarnation and as a copy together.
     pub(crate) fn bytes_of(&self, log: &LogId) -> u64 {
         let incarnation = IncarnationPaths::of(&self.shared.own, *log);
         bytes_below(&incarnation.directory) + bytes_below(&self.shared.copies.join(log.to_string()))
@@ -156,7 +156,7 @@ impl Removed {
     }
 }
 
-/// The name goes first, durably: a directory that is half removed must never be opened as a log.
+/// Deletes `directory`, after renaming it durably so that a half-deleted directory is never opened as a log.
 fn take_away(directory: &Path) -> io::Result<()> {
     let mut aside = directory.as_os_str().to_owned();
     aside.push(REMOVING);
@@ -175,7 +175,7 @@ fn remove_all(directory: &Path) -> io::Result<()> {
     }
 }
 
-/// Removes what a removal left that was cut short.
+/// Deletes the directories that an interrupted removal has left in `directory`.
 fn finish_in(directory: &Path) -> io::Result<()> {
     let entries = match fs::read_dir(directory) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
@@ -206,13 +206,14 @@ fn read_all(directory: &Path) -> io::Result<BTreeMap<LogId, Tombstone>> {
         };
         if let Some(tombstone) = decode(&bytes).filter(|tombstone| tombstone.log.to_string() == log) {
             if tombstone.is_of_nothing() {
-                // Earlier versions noted these, and never took the log again.
+                // Earlier versions wrote tombstones for empty logs, which kept those logs from ever being fetched
+                // again.
                 fs::remove_file(entry.path())?;
             } else {
                 gone.insert(tombstone.log, tombstone);
             }
         } else {
-            // Then the log may be fetched again, and goes again when the rule allows.
+            // Without its tombstone the log may be fetched again, and retention then removes it again.
             let path = entry.path();
             tracing::warn!(tombstone = %path.display(), "a tombstone of a removed log is damaged and not used");
         }
@@ -220,7 +221,7 @@ fn read_all(directory: &Path) -> io::Result<BTreeMap<LogId, Tombstone>> {
     Ok(gone)
 }
 
-/// Magic, value, and the hash of both.
+/// Encodes a tombstone as the magic, the value, and the BLAKE3 hash of both.
 fn encode(tombstone: &Tombstone) -> io::Result<Vec<u8>> {
     let mut bytes = MAGIC.to_vec();
     bytes.extend_from_slice(&codec::encode(tombstone).map_err(io::Error::other)?);

@@ -1,5 +1,5 @@
-//! The ring's rules: foca with our identity, codec and vitals. Events go in, effects come out; it touches neither a link
-//! nor a clock. One task owns it and nothing slow happens inside.
+//! The gossip state machine: foca with this crate's identity, codec and vitals. It turns events into effects, and does
+//! no I/O and reads no clock. One task owns it, and nothing in it blocks.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -21,23 +21,23 @@ use rand::{RngCore, SeedableRng, rngs::StdRng};
 
 use super::{MemberView, Vitals, identity::Member};
 
-/// Members that a ring is tuned for.
+/// The number of members that foca's configuration is tuned for.
 const RING_MEMBERS: NonZeroU32 = NonZeroU32::new(16).expect("16 is not zero");
 
-/// A packet fits the smallest datagram that a link carries.
+/// The maximum size of a gossip packet, which fits the smallest datagram that a connection supports.
 const PACKET_BYTES_MAX: NonZeroUsize = NonZeroUsize::new(1_100).expect("1100 is not zero");
 
-/// Vitals are told of at most so many nodes: a flood of invented ones ends here.
+/// The maximum number of nodes whose vitals are stored, which bounds the memory if a peer sends invented ones.
 const VITALS_MAX: usize = 256;
 
-/// What is to be done after an event.
+/// The actions that the driver must perform after an event.
 #[derive(Debug, Default)]
 pub(super) struct Effects {
-    /// Datagrams to send.
+    /// The datagrams to send, each with its recipient.
     pub(super) send: Vec<(NodeId, Bytes)>,
-    /// Timers to hand back when their time has come.
+    /// The timers to pass to [`Core::timer`] after their delays.
     pub(super) schedule: Vec<(Duration, Timer<Member>)>,
-    /// Members that came (true) or went (false).
+    /// The members that came up (`true`) or went down (`false`).
     pub(super) changed: Vec<(NodeId, bool)>,
 }
 
@@ -69,28 +69,28 @@ impl Core {
         }
     }
 
-    /// Asks a node to take this one into the ring.
+    /// Announces this node to `node`, in order to join its cluster.
     pub(super) fn announce(&mut self, node: NodeId) -> Effects {
-        // Its generation is not known; an announcement is accepted by the node's number alone.
+        // The node's generation is unknown, but an announcement is accepted by the node's id alone.
         let result = self
             .foca
             .announce(Member { node, generation: 0 }, &mut self.runtime);
         self.effects(result)
     }
 
-    /// A datagram came.
+    /// Handles a received datagram.
     pub(super) fn data(&mut self, data: &[u8]) -> Effects {
         let result = self.foca.handle_data(data, &mut self.runtime);
         self.effects(result)
     }
 
-    /// A timer's time has come.
+    /// Handles a timer that has expired.
     pub(super) fn timer(&mut self, timer: Timer<Member>) -> Effects {
         let result = self.foca.handle_timer(timer, &mut self.runtime);
         self.effects(result)
     }
 
-    /// Tells the ring how this node fares.
+    /// Queues this node's vitals for broadcast.
     pub(super) fn publish(&mut self, vitals: &Vitals) -> Effects {
         if let Ok(data) = codec::encode(vitals)
             && let Err(error) = self.foca.add_broadcast(&data)
@@ -100,13 +100,13 @@ impl Core {
         self.effects(Ok(()))
     }
 
-    /// Tells the ring that this node goes.
+    /// Announces that this node is leaving the cluster.
     pub(super) fn leave(&mut self) -> Effects {
         let result = self.foca.leave_cluster(&mut self.runtime);
         self.effects(result)
     }
 
-    /// Who was heard of, without this node.
+    /// Returns every member that has been seen, except this node.
     pub(super) fn members(&self) -> BTreeMap<NodeId, MemberView> {
         let known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         let own = self.foca.identity().node;
@@ -131,7 +131,7 @@ impl Core {
 
     fn effects(&mut self, result: Result<(), foca::Error>) -> Effects {
         if let Err(error) = result {
-            // A datagram may be anything; the ring goes on.
+            // A datagram may be malformed, so log the error and continue.
             tracing::debug!(%error, "gossip refused something");
         }
         let mut effects = Effects::default();
@@ -162,12 +162,12 @@ impl Core {
     }
 }
 
-/// Takes the newest vitals of each node.
+/// The broadcast handler that stores the newest vitals of each node.
 struct VitalsHandler {
     known: Known,
 }
 
-/// Which node's vitals a broadcast holds, and how new they are.
+/// The key by which foca drops a queued broadcast when newer vitals of the same node arrive.
 struct VitalsKey(Vitals);
 
 impl Invalidates for VitalsKey {
@@ -194,7 +194,7 @@ impl BroadcastHandler<Member> for VitalsHandler {
     }
 }
 
-/// foca's messages in the workspace's one codec.
+/// Encodes foca's messages with the workspace's standard codec.
 struct BincodeCodec;
 
 impl BincodeCodec {
@@ -214,10 +214,9 @@ impl BincodeCodec {
     }
 }
 
-/// Why a gossip message was not encoded or decoded.
 #[derive(Debug, thiserror::Error)]
 enum GossipCodecError {
-    /// The packet has no room for it; foca sends it in the next.
+    /// The packet has no room for the item, and foca sends it in a later packet.
     #[error("the packet is full")]
     Full,
     #[error(transparent)]
@@ -252,7 +251,7 @@ impl Codec<Member> for BincodeCodec {
     }
 }
 
-/// Seeded randomness in the form that foca asks for.
+/// Adapts a seeded random generator to the trait that foca requires.
 struct Randomness(StdRng);
 
 impl rand_core::TryRng for Randomness {

@@ -1,5 +1,5 @@
-//! The task that owns the ring: hands it datagrams and timers, sends what it says over the links, keeps the view that
-//! others read.
+//! The task that owns the gossip state machine. It feeds it datagrams and timers, sends its output over the
+//! connections, and publishes the member list.
 
 use std::{
     collections::BTreeMap,
@@ -22,29 +22,29 @@ use super::{
 use crate::peers::links::Links;
 use protocol::ids::NodeId;
 
-/// Datagrams that may wait for the ring.
+/// The maximum number of datagrams that wait for the gossip task.
 const INBOX_MAX: usize = 256;
 
-/// Timers that may wait; foca keeps a handful for each member.
+/// The maximum number of pending timers. foca needs only a few for each member.
 const TIMERS_MAX: usize = 4_096;
 
-/// How often a node tells how it fares, and announces itself to linked peers that are not in the ring.
+/// How often a node broadcasts its vitals, and announces itself to connected peers that gossip does not consider up.
 const TELL_EVERY: Duration = Duration::from_secs(1);
 
-/// Gives this node's vitals; the driver sets generation and count.
+/// A function that returns this node's vitals. The driver fills in `generation` and `count`.
 pub type VitalsOf = Arc<dyn Fn() -> Vitals + Send + Sync>;
 
-/// What gossip works with.
+/// The dependencies of gossip.
 pub struct Deps {
     /// This node and its generation ([`super::next_generation`]).
     pub own: Member,
-    /// Carries the datagrams.
+    /// The connections on which datagrams are sent.
     pub links: Links,
-    /// What to tell.
+    /// Supplies the vitals to broadcast.
     pub vitals: VitalsOf,
 }
 
-/// Starts the ring.
+/// Starts the gossip task.
 pub fn start(deps: Deps, tasks: &Tasks) -> Gossip {
     let (inbox, received) = mpsc::channel(INBOX_MAX);
     let members = Arc::new(RwLock::new(BTreeMap::new()));
@@ -63,7 +63,7 @@ struct Driver {
     core: Core,
     deps: Deps,
     members: Arc<RwLock<BTreeMap<NodeId, MemberView>>>,
-    /// By when they are due, and a count that tells equal times apart.
+    /// The pending timers, keyed by their due time and a counter that breaks ties.
     timers: BTreeMap<(Instant, u64), Timer<Member>>,
     count: u64,
 }
@@ -112,7 +112,7 @@ impl Driver {
 
     fn perform(&mut self, effects: Effects) {
         for (to, data) in effects.send {
-            // Without a link, or where it does not fit, it is lost, as datagrams may be.
+            // If there is no connection or the send fails, the datagram is dropped, which gossip tolerates.
             if let Some(link) = self.deps.links.get(to)
                 && let Err(error) = link.send_datagram(data)
             {

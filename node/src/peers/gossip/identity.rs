@@ -1,5 +1,5 @@
-//! Who a member of the ring is: its node and a generation that grows with every start, so that a restarted node is never
-//! taken for its own corpse. The generation is kept on disk as `max(previous + 1, now)`.
+//! A gossip member's identity: its node id, and a generation that grows with every start, so that a restarted node is
+//! not confused with its dead predecessor. The generation is stored on disk as `max(previous + 1, now)`.
 
 use std::{
     fs, io,
@@ -10,12 +10,12 @@ use protocol::{ids::NodeId, time::Instant};
 use serde::{Deserialize, Serialize};
 use store::whole_file;
 
-/// A member of the ring.
+/// The identity of a gossip member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Member {
     /// The node's id, which stays the same across restarts.
     pub node: NodeId,
-    /// Which of its incarnations.
+    /// A number that grows with each start of the node, and when it rejoins after being declared down.
     pub generation: u64,
 }
 
@@ -38,7 +38,7 @@ impl foca::Identity for Member {
     }
 }
 
-/// The generation's file cannot be used.
+/// The error when the generation's file cannot be read or written.
 #[derive(Debug, thiserror::Error)]
 #[error("{path}: {source}; check the disk's space and that the directory belongs to the node's user")]
 pub struct GenerationError {
@@ -46,14 +46,14 @@ pub struct GenerationError {
     source: io::Error,
 }
 
-/// Takes the next generation and keeps it on disk. Blocks: call it at start.
+/// Computes the next generation and stores it durably. It blocks on the disk, so call it at start-up.
 pub fn next_generation(file: &Path, now: Instant) -> Result<u64, GenerationError> {
     let failed = |source| GenerationError {
         path: file.to_owned(),
         source,
     };
     let before = match fs::read(file) {
-        // An unreadable one is as good as none: `now` is greater.
+        // Treat an unparsable file as 0. `now` then still gives a higher generation.
         Ok(bytes) => String::from_utf8_lossy(&bytes).trim().parse::<u64>().unwrap_or(0),
         Err(error) if error.kind() == io::ErrorKind::NotFound => 0,
         Err(error) => return Err(failed(error)),

@@ -1,4 +1,4 @@
-//! What a node says of itself in the ring: for status pages and for the list of nodes that a candidate may go to.
+//! The vitals that a node gossips about itself, for status pages and for ordering the nodes for failover.
 
 use protocol::{
     ids::{Incarnation, NodeId, Revision, Sequence},
@@ -6,39 +6,39 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// A node's vitals. The field order is the wire format: add at the end only.
+/// A node's vitals. The field order is the wire format, so add new fields only at the end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Vitals {
-    /// Which node says this.
+    /// The node that these vitals describe.
     pub node: NodeId,
-    /// Its generation: a restarted node's count begins anew under a greater one.
+    /// The node's generation. After a restart, `count` starts again under a higher generation.
     pub generation: u64,
-    /// Counts what the node has said; the greatest is the newest.
+    /// A counter that orders the node's vitals within one generation.
     pub count: u64,
-    /// Attempts that are open there.
+    /// The number of open attempts that the node serves.
     pub open_attempts: u32,
-    /// Requests that wait for its committer; the greatest number while its disk is full.
+    /// The number of requests that wait for the node's committer, or `u32::MAX` while its disk is full.
     pub queue: u32,
-    /// The incarnation of its log.
+    /// The incarnation of the node's current log.
     pub incarnation: Incarnation,
-    /// How far its log goes.
+    /// The last sequence of the node's current log.
     pub head: Sequence,
-    /// Its district time less its operating system's clock, in milliseconds.
+    /// The node's district time minus its operating system's clock, in milliseconds.
     pub clock_offset_ms: i64,
-    /// How far its district time may be off, in milliseconds.
+    /// The error bound of the node's district time, in milliseconds.
     pub clock_error_ms: u32,
-    /// How far it follows the feed.
+    /// The revision of the node's feed.
     pub revision: Revision,
-    /// Whether the centre answers it.
+    /// Whether the node is connected to the centre.
     pub wan_connected: bool,
-    /// Its district time when it said this.
+    /// The node's district time when it produced these vitals.
     pub time: Instant,
-    /// Whether it measured that time since its start.
+    /// Whether `time` has been confirmed since the node started.
     pub time_is_measured: bool,
 }
 
 impl Vitals {
-    /// Whether this was said after `other` by the same node.
+    /// Returns whether these vitals are newer than `other`, which must be from the same node.
     pub(super) fn is_newer_than(&self, other: &Self) -> bool {
         (self.generation, self.count) > (other.generation, other.count)
     }

@@ -1,5 +1,5 @@
-//! Holds one link to each other node of the district, as the directory lists them, and runs on it what goes to that peer:
-//! the own log, earlier logs, questions. Keeps count of the peers that confirm.
+//! Keeps one connection to each peer in the directory, and runs on it everything that goes to that peer: the current
+//! log, earlier logs and queries. It also maintains the number of confirming peers.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -29,39 +29,39 @@ use crate::{
     uplink::dial,
 };
 
-/// Peers that one node links to at most: a district has a handful of nodes.
+/// The maximum number of peers that a node dials. A district has only a handful of nodes.
 const PEERS_MAX: usize = 16;
 
-/// How often a peer's confirmations are judged.
+/// How often a peer's liveness is re-evaluated.
 const POLL_EVERY: Duration = Duration::from_millis(100);
 
-/// So many links in a row on which the peer holds another history make it sure: some ten seconds.
+/// The number of consecutive connections on which a peer must show a conflicting history before the log counts as
+/// forked. That takes about ten seconds.
 const DISPUTES_MAX: u32 = 6;
 
-/// An earlier log that a peer did not take is offered again after so long.
+/// The interval at which earlier logs that a peer lacks are offered to it again.
 const OFFER_AGAIN: Duration = Duration::from_secs(30);
 
-/// What replication works with.
+/// The dependencies of replication.
 pub struct Deps {
-    /// The id under which the directory lists this node.
     pub node: NodeId,
     /// The endpoint from which peers are dialled.
     pub endpoint: Endpoint,
-    /// Says who the peers are.
+    /// Supplies the directory, which lists the peers.
     pub feed: Feed,
-    /// What is copied.
+    /// The logs to send, and the copies to fetch into.
     pub on_disk: LogsOnDisk,
-    /// The clock for judging confirmations.
+    /// Supplies the monotonic clock for timing confirmations.
     pub time: DistrictTime,
-    /// The links that gossip uses too.
+    /// The registry of peer connections, which is shared with gossip.
     pub links: Links,
-    /// Takes the datagrams that come on these links.
+    /// Receives the datagrams that arrive on the dialled connections.
     pub gossip: Gossip,
-    /// The greatest sequence of the own log that a peer has on its disk.
+    /// Publishes the highest sequence of this node's log that any peer has stored durably.
     pub copied: watch::Sender<Sequence>,
-    /// How many peers are linked and confirming.
+    /// Publishes the number of peers that are connected and confirming.
     pub live_peers: watch::Sender<usize>,
-    /// Told how far this node is with each peer.
+    /// Receives the progress of the first contact with each older peer.
     pub contacts: FirstContacts,
 }
 
@@ -83,13 +83,13 @@ struct Dialler {
     peers: Peers,
 }
 
-/// The tasks of one peer, ended when it moves or leaves.
+/// The handle to one peer's task, which is cancelled when the peer changes its address or leaves.
 struct PeerTasks {
     address: String,
     token: CancellationToken,
 }
 
-/// Counts a peer as confirming for as long as it is one.
+/// Counts a peer in `live_peers` while it is confirming, and removes it from the count on drop.
 struct Confirming<'a> {
     dialler: &'a Dialler,
     peer: NodeId,
@@ -123,7 +123,7 @@ impl Drop for Confirming<'_> {
 }
 
 impl Dialler {
-    /// Follows the directory: one task for each peer in it.
+    /// Follows the directory, and keeps one task running for each peer in it.
     async fn keep_up(self: Arc<Self>, tasks: Tasks) {
         let mut held: BTreeMap<NodeId, PeerTasks> = BTreeMap::new();
         let mut changes = self.deps.feed.changes();
@@ -210,7 +210,8 @@ impl Dialler {
         }
     }
 
-    /// Everything that goes to a peer, until its link ends; says whether the peer ever confirmed.
+    /// Runs replication, gossip and polling on `connection` until one of them ends. Returns whether the peer accepted
+    /// the stream of this node's log.
     async fn run_on(&self, peer: NodeId, connection: &Connection, disputes: &mut u32) -> bool {
         let mut confirmed = false;
         tokio::select! {
@@ -228,8 +229,8 @@ impl Dialler {
         confirmed
     }
 
-    /// A frame reaches a peer before this disk, so a peer may be ahead for as long as this disk is slow; a peer that stays
-    /// ahead, or holds something else, holds another history.
+    /// Counts consecutive conflicts of history, and reports a fork at [`DISPUTES_MAX`]. One conflict proves nothing: a
+    /// frame is sent before it is synced here, so a peer may be ahead while this disk is slow.
     fn judge(&self, error: &SendError, disputes: &mut u32) {
         match error {
             SendError::OtherHistory(at) => {
@@ -244,7 +245,7 @@ impl Dialler {
 
     async fn copy_own(&self, peer: NodeId, connection: &Connection, confirmed: &mut bool) -> SendError {
         let own = &self.deps.on_disk.own;
-        // Subscribed before the peer says how far it is, so that no frame falls between.
+        // Subscribe before the peer reports its position, so that no frame is missed in between.
         let live = own.frames.subscribe();
         let copying = match sender::begin(connection, own.reader.id(), own.reader.head()).await {
             Ok(copying) => copying,
@@ -299,8 +300,9 @@ impl Dialler {
         liveness.confirmed(sequence, head, self.deps.time.monotonic_ms());
     }
 
-    /// Copies each earlier log of this node as far as it lies here, also what came back from a peer after a power cut or
-    /// the loss of a disk: that peer may lose its own. Never ends, because its end is not the link's.
+    /// Sends the peer each of this node's earlier logs. That includes logs that came back from a peer after a power cut
+    /// or a lost disk, because that peer may lose its copy too. It never returns, because returning would end the
+    /// connection.
     async fn copy_earlier(&self, peer: NodeId, connection: &Connection) {
         let mut taken = BTreeMap::new();
         loop {

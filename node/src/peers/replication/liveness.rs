@@ -1,30 +1,32 @@
-//! Whether a peer confirms what it is sent: only then an acknowledgement waits for its copy. Pure.
+//! Decides whether a peer is keeping up with confirmations. Acknowledgements wait for copies only while some peer is.
+//! Pure.
 
 use protocol::ids::Sequence;
 
-/// One peer's confirmations.
+/// The confirmation state of one peer.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Liveness {
     confirmed: Option<Sequence>,
-    /// Since when the log has gone further than what the peer confirmed, without a new confirmation.
+    /// Since when the peer has been behind the log's head without sending a confirmation.
     behind_since_ms: Option<u64>,
     is_live: bool,
 }
 
 impl Liveness {
-    /// The peer has the log on its disk up to here.
+    /// Records that the peer has stored the log durably up to `sequence`.
     pub(super) fn confirmed(&mut self, sequence: Sequence, head: Sequence, now_ms: u64) {
         self.confirmed = Some(sequence);
         self.behind_since_ms = None;
         self.look(head, now_ms, u64::MAX);
     }
 
-    /// Judges again: `head` is how far the log goes, `patience_ms` how long a confirmation may take.
+    /// Re-evaluates and returns whether the peer is live. `head` is the log's last sequence, and `patience_ms` how long
+    /// a peer that is behind may send no confirmation.
     pub(super) fn look(&mut self, head: Sequence, now_ms: u64, patience_ms: u64) -> bool {
         match self.confirmed {
             Some(confirmed) if confirmed >= head => {
                 self.behind_since_ms = None;
-                // Only a peer that has caught up is waited for.
+                // A peer becomes live only once it has caught up completely.
                 self.is_live = true;
             }
             Some(_) => {

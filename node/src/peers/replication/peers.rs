@@ -1,4 +1,4 @@
-//! What is known of the other nodes of the district, for status pages. Written by the dialler.
+//! The replication state of the district's other nodes, for status pages. The dialler updates it.
 
 use std::{
     collections::BTreeMap,
@@ -10,20 +10,19 @@ use tokio::sync::watch;
 
 use crate::peers::first_contact::FirstContacts;
 
-/// A peer, for status pages.
+/// The replication state of one peer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerView {
-    /// The peer that this view describes.
     pub node: NodeId,
-    /// Whether it is linked.
+    /// Whether this node's connection to the peer is up.
     pub connected: bool,
-    /// Whether acknowledgements wait for it.
+    /// Whether the peer is keeping up, so that acknowledgements wait for its copy.
     pub confirming: bool,
-    /// How far it has the own log.
+    /// The last sequence of this node's log that the peer has confirmed.
     pub copied: Sequence,
 }
 
-/// What is known of the peers. Clones are the same.
+/// The replication state of all peers. Clones share their state.
 #[derive(Debug, Clone, Default)]
 pub struct Peers {
     views: Arc<RwLock<BTreeMap<NodeId, PeerView>>>,
@@ -39,12 +38,13 @@ impl Peers {
         }
     }
 
-    /// Whether this node has ever caught up with each older peer.
+    /// Returns the state of the first contact with each older peer.
     pub fn contacts(&self) -> &FirstContacts {
         &self.contacts
     }
 
-    /// From where on a peer holds another history of the own log, once that is sure.
+    /// Returns a receiver for the sequence at which a peer has a conflicting history of this node's log. It is `None`
+    /// until a fork is certain.
     pub fn fork(&self) -> watch::Receiver<Option<Sequence>> {
         self.fork.subscribe()
     }
@@ -53,7 +53,7 @@ impl Peers {
         self.fork.send_replace(Some(at));
     }
 
-    /// The peers that the directory lists.
+    /// Returns the state of each peer that the directory lists.
     pub fn views(&self) -> Vec<PeerView> {
         self.views
             .read()

@@ -1,6 +1,6 @@
-//! Asks a peer which logs it holds and fetches those that are missing here and that nobody pushes: this node's own
-//! earlier incarnations after its disk was lost, and the logs of a third node that is gone. What the peer says it holds is
-//! remembered for retention.
+//! Asks a peer which logs it has, and fetches those that are missing here and that nobody pushes: this node's earlier
+//! incarnations after its disk was lost, and the logs of a third node that is down. The peer's watermarks are recorded
+//! for retention.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -19,13 +19,14 @@ use crate::log::{
     on_disk::LogsOnDisk,
 };
 
-/// One peer's logs, and how far they were when it was asked before.
+/// The puller for one peer, with the logs that the peer listed at the previous poll.
 pub(super) struct Puller {
     pub(super) peer: NodeId,
     pub(super) on_disk: LogsOnDisk,
     pub(super) silence: Duration,
     before: BTreeMap<LogId, Sequence>,
-    /// Logs that lie here and not there, of which the peer has said whether it had them once.
+    /// The logs that are here and not at the peer, about which the peer has already been asked whether it once had
+    /// them.
     asked_after: BTreeSet<LogId>,
 }
 
@@ -40,8 +41,9 @@ impl Puller {
         }
     }
 
-    /// Asks once, and fetches what was missing the time before too: what is only under way comes by itself. Says whether all lies here
-    /// that the peer has, or had the time before.
+    /// Polls the peer once. It fetches only frames that were already missing at the previous poll, because newer ones
+    /// may be in transit. Returns whether this node has everything that the peer listed at this poll or at the previous
+    /// one.
     pub(super) async fn ask(&mut self, connection: &Connection) -> Result<bool, FetchError> {
         let answer = fetch::logs(connection, &Open::Logs, self.silence).await?;
         self.record_watermarks(&answer);
@@ -63,7 +65,8 @@ impl Puller {
         Ok(self.holds_all(&self.before) || self.holds_all(&before))
     }
 
-    /// A peer always names its own log, so an empty list is no answer. Frames of this node's log reach a peer before this disk.
+    /// Returns whether this disk has all of `logs`. A peer always lists its own log, so an empty list means that it has
+    /// not answered yet. This node's current log is skipped, because its frames may reach a peer before this disk.
     fn holds_all(&self, logs: &BTreeMap<LogId, Sequence>) -> bool {
         let (own, here): (_, BTreeMap<_, _>) = (
             self.on_disk.own.reader.id(),
@@ -81,7 +84,7 @@ impl Puller {
                 .all(|(log, sequence)| *log == own || held(log) >= *sequence)
     }
 
-    /// Remembers what the peer writes and holds. Of logs that do not lie here nothing needs to be known.
+    /// Records which log the peer is writing, and its watermarks for the logs that are also on this disk.
     fn record_watermarks(&self, answer: &Logs) {
         let peer_watermarks = self.on_disk.copies.peer_watermarks();
         if let Some((written, _)) = answer.logs.first().filter(|(log, _)| log.node == self.peer) {
@@ -94,8 +97,8 @@ impl Puller {
         }
     }
 
-    /// A log that lies here and not at the peer may have been removed there, by its retention: then the peer answers with
-    /// no frames and how far it had it. Asked once a link for each log.
+    /// Asks the peer about each log that is here and not in its list. If its retention removed that log, it replies
+    /// with no frames and the watermark that it had. Each log is queried once per connection.
     async fn ask_after_removed(&mut self, connection: &Connection) -> Result<(), FetchError> {
         let here = self.on_disk.others().into_iter().map(|reader| reader.id());
         let missing: Vec<LogId> = here
@@ -111,7 +114,7 @@ impl Puller {
         Ok(())
     }
 
-    /// Fetches what the peer has from there on; gives how far it goes there.
+    /// Fetches the peer's frames of `log` from `from` on, and returns the log's watermark at the peer.
     async fn fetch(
         &self,
         connection: &Connection,

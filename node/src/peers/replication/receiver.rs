@@ -1,4 +1,5 @@
-//! Serves one peer's streams: takes its log into the copies, tells it which logs lie here, hands out their frames.
+//! Serves one peer's streams: stores its logs as copies, lists the logs on this disk, and sends their frames on
+//! request.
 
 use bytes::Bytes;
 use link::{Connection, FramedStream, StreamError};
@@ -18,10 +19,11 @@ use crate::{
     log::on_disk::{Copies, CopyError, LogsOnDisk},
 };
 
-/// Streams that one peer may have open here; it needs one for each of its logs and one for questions.
+/// The maximum number of one peer's streams that are served concurrently. A peer needs one for each log that it sends,
+/// and one for queries.
 const STREAMS_MAX: usize = 32;
 
-/// Bytes of frames in one message.
+/// The number of bytes of frames that are read for one message.
 const FRAMES_BYTES: usize = 256 * 1024;
 
 #[derive(Debug, thiserror::Error)]
@@ -40,7 +42,7 @@ enum ServeError {
     Store(#[from] StoreError),
 }
 
-/// Takes the streams that are not about logs, each with its opener and its first message.
+/// The channel for streams that are not about logs, each with the peer that opened it and its first message.
 pub type PeerRequests = mpsc::Sender<(NodeId, Open, FramedStream)>;
 
 /// Serves a peer until its connection ends.
@@ -89,7 +91,7 @@ async fn serve_stream(
             | Open::Presence { .. }
             | Open::Paper { .. }),
         ) => {
-            // One that finds no room is refused by being dropped.
+            // If the queue is full, dropping the stream refuses the request.
             let _ = peer_requests.try_send((peer, request, stream));
             Ok(())
         }
@@ -122,7 +124,8 @@ async fn hand_out(
     on_disk: &LogsOnDisk,
 ) -> Result<(), ServeError> {
     let Some(reader) = on_disk.reader(&log) else {
-        // No frames and how far it went: it was removed here. Not even that: it never lay here.
+        // Reply with no frames. The watermark is the tombstone's if the log was removed here, and zero if it was never
+        // here.
         let end = on_disk.copies.watermark(&log);
         stream.send_message(&FramesAnswer::End(end)).await?;
         return Ok(stream.finish()?);

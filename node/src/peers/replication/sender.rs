@@ -1,5 +1,5 @@
-//! Streams one log to one peer: what the peer lacks from the disk, then each frame as it is made, before it is on the
-//! own disk, so that both disks write at the same time.
+//! Streams one log to one peer: first the stored frames that the peer lacks, and then each new frame before it is
+//! synced here, so that both disks write in parallel.
 
 use std::time::Duration;
 
@@ -18,19 +18,19 @@ use tokio::{
 
 use crate::disk_work::disk_work;
 
-/// Bytes that are read from the disk at a time while a peer catches up.
+/// The number of bytes that are read from disk at a time while a peer catches up.
 const CATCH_UP_BYTES: usize = 512 * 1024;
 
-/// The peer must say how far it is before the link has been silent for this time.
+/// The timeout without progress on the connection while waiting for the peer's first watermark.
 const FIRST_ANSWER_MAX: Duration = Duration::from_secs(5);
 
-/// For so long a peer may be ahead of this disk.
+/// How long to wait for this disk to catch up with a peer that is ahead of it.
 const AHEAD_MAX: Duration = Duration::from_secs(1);
 
-/// Urgency of catching up with an earlier log, below live frames.
+/// The stream priority for an earlier log, which is lower than that of live frames.
 const EARLIER_PRIORITY: i32 = -1;
 
-/// Why a stream of copies ended.
+/// The reason why a replication stream ended.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum SendError {
     #[error(transparent)]
@@ -49,27 +49,27 @@ pub(super) enum SendError {
     Stopping,
 }
 
-/// A stream on which the peer has said how far it is.
+/// An open replication stream, with the watermark from which the peer needs frames.
 pub(super) struct Copying {
     send: SendHalf,
     pub(super) answers: Answers,
     pub(super) from: Watermark,
 }
 
-/// The peer's confirmations.
+/// The receiving half of a replication stream, which carries the peer's confirmations.
 pub(super) struct Answers {
     recv: RecvHalf,
 }
 
 impl Answers {
-    /// The next confirmation. Cancel-safe.
+    /// Returns the next watermark that the peer has stored durably. Cancel-safe.
     pub(super) async fn next(&mut self) -> Result<Watermark, SendError> {
         let copied: Copied = self.recv.recv_message().await?.ok_or(SendError::Ended)?;
         Ok(copied.watermark)
     }
 }
 
-/// Opens a stream for a log and hears how far the peer has it.
+/// Opens a replication stream for `log`, and waits for the peer's current watermark.
 pub(super) async fn begin(
     connection: &Connection,
     log: LogId,
@@ -86,7 +86,8 @@ pub(super) async fn begin(
     Ok(Copying { send, answers, from })
 }
 
-/// Checks that what the peer holds is a beginning of this log: only then its confirmations mean anything.
+/// Checks that the peer's copy, which ends at `theirs`, is a prefix of this log. Otherwise its confirmations would be
+/// meaningless.
 pub(super) async fn check_history(
     reader: &FrameReader,
     mut head: watch::Receiver<Watermark>,
@@ -112,7 +113,7 @@ pub(super) async fn check_history(
     }
 }
 
-/// Sends an earlier log to its end and waits until the peer has it.
+/// Sends the rest of an earlier log, and waits until the peer has confirmed all of it.
 pub(super) async fn send_earlier(connection: &Connection, reader: &FrameReader) -> Result<(), SendError> {
     let head = reader.head();
     let mut copying = begin(connection, reader.id(), head).await?;
@@ -129,7 +130,7 @@ pub(super) async fn send_earlier(connection: &Connection, reader: &FrameReader) 
     tokio::try_join!(sending, hearing).map(|_| ())
 }
 
-/// Sends the log that is being written, for ever.
+/// Sends the current log's frames after `from`, and then each new frame. Returns only on an error.
 pub(super) async fn send_live(
     send: &mut SendHalf,
     reader: &FrameReader,
@@ -148,7 +149,7 @@ pub(super) async fn send_live(
             Err(broadcast::error::RecvError::Closed) => return Err(SendError::Stopping),
         };
         if frame.first() > sent.next() {
-            // What lies between is on this disk or will be in a moment.
+            // Frames were missed. They are on this disk or soon will be, so wait and read them from there.
             let before = Sequence(frame.first().0 - 1);
             let durable = head.wait_for(|head| head.sequence >= before).await;
             durable.map_err(|_| SendError::Stopping)?;
@@ -165,13 +166,13 @@ pub(super) async fn send_live(
 }
 
 impl Copying {
-    /// The sending half and the peer's answers, for two loops side by side.
+    /// Splits the stream, so that sending frames and receiving confirmations can run concurrently.
     pub(super) fn split(self) -> (SendHalf, Answers) {
         (self.send, self.answers)
     }
 }
 
-/// Sends what is on the disk after `sent`; gives the last sequence sent.
+/// Sends the stored frames after `sent`, and returns the last sequence that was sent.
 async fn catch_up(
     send: &mut SendHalf,
     reader: &FrameReader,
@@ -184,7 +185,7 @@ async fn catch_up(
             return Ok(sent);
         }
         for frame in frames {
-            // A peer that holds the beginning of a frame holds all of it.
+            // Frames are copied whole, so `sent` never falls inside one.
             if frame.last() > sent {
                 send.send_message(&CopyFrame {
                     frame: frame.bytes().clone(),

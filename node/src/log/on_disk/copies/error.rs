@@ -1,4 +1,4 @@
-//! Why a frame was not copied.
+//! The errors of storing a copied frame.
 
 use std::{io, path::PathBuf};
 
@@ -7,44 +7,32 @@ use store::{OpenError, StoreError};
 
 use super::COPIES_MAX;
 
-/// Why a frame was not copied.
+/// The reason why a frame was not copied.
 #[derive(Debug, thiserror::Error)]
 pub enum CopyError {
     /// The directory of the copies could not be used.
     #[error(
         "{path}: {source}; check the disk's space and that the directory belongs to the exam server's user"
     )]
-    File {
-        /// The path that the operating system refused.
-        path: PathBuf,
-        /// What the operating system said.
-        source: io::Error,
-    },
-    /// A new copy could not be made.
+    File { path: PathBuf, source: io::Error },
+    /// The copy's store could not be created or reopened.
     #[error("a copy of log {log} cannot be made: {source}")]
-    Open {
-        /// The log that was to be copied.
-        log: LogId,
-        /// Why its store could not be opened.
-        source: OpenError,
-    },
+    Open { log: LogId, source: OpenError },
     /// The copy cannot be written.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// Frames between are missing.
+    /// Frames are missing between the copy's head and this frame.
     #[error("frames of log {log} are missing before sequence {first}")]
     Gap {
-        /// The log whose copy would have a gap.
         log: LogId,
-        /// Where the frame begins.
+        /// The first sequence of the refused frame.
         first: Sequence,
     },
-    /// Another history than the one copied before.
+    /// The frame conflicts with the history that was copied before.
     #[error(
         "log {log} comes with another history at sequence {first} than was copied before; both are kept where they are"
     )]
     Fork {
-        /// The log that has two histories.
         log: LogId,
         /// The first sequence of the frame that conflicts.
         first: Sequence,
@@ -52,14 +40,13 @@ pub enum CopyError {
     /// The limit on copied logs is reached.
     #[error("{COPIES_MAX} logs are copied here already; log {0} is not taken until one of them yields")]
     TooMany(LogId),
-    /// It goes on after retention has removed it.
+    /// The frame continues a log that retention has already removed.
     #[error(
         "log {log} was complete at sequence {head} when it was removed here, and goes on: its exam server must begin a new one"
     )]
     Removed {
-        /// The log that retention removed.
         log: LogId,
-        /// Where it ended.
+        /// The log's last sequence when it was removed.
         head: Sequence,
     },
 }

@@ -1,6 +1,9 @@
-//! A paper's key in shares, so that officers can open it in a district that the centre cannot reach: Shamir's scheme over
-//! GF(256), byte by byte. Any `need` shares of one deal give the key; fewer give nothing, every key is as likely as before.
-//! Dealt by a coordinator, put together by a node. Pure: the random coefficients come in. Never logs or shows a value.
+//! A paper's key split into shares, so that officers can release the paper in a district that the centre cannot reach.
+//! It is Shamir's scheme over GF(256), byte by byte. Any `need` shares of one dealing reconstruct the key, and fewer
+//! reveal nothing about it.
+//!
+//! A coordinator deals the shares, and a node combines them. The code is pure: the caller passes the random
+//! coefficients. It never logs a share's value or shows it in `Debug` output.
 
 mod field;
 mod words;
@@ -10,94 +13,96 @@ use crate::{
     ids::{PaperId, PaperRef, PaperVersion},
 };
 
-/// Officers that one key may be dealt to.
+/// The maximum number of officers to whom one key can be dealt.
 pub const OFFICERS_MAX: u8 = 16;
 
-/// A share alone must never be the key.
+/// The minimum threshold, so that one share alone is never the key.
 pub const NEED_MIN: u8 = 2;
 
-/// What a key's check value is made with; the same key of another paper has another.
+/// The key derivation context for a key's check value. The check value also covers the paper, so the same key has a
+/// different one for another paper.
 const COMMITMENT_CONTEXT: &str = "pariksha 2026-11 check value of a paper's key";
 
 /// One officer's share.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Share {
-    /// Of which paper's key.
+    /// The paper whose key this is a share of.
     pub paper: PaperRef,
-    /// Of which dealing: shares of two dealings do not fit.
+    /// The number of the dealing. Shares from different dealings cannot be combined.
     pub deal: u16,
-    /// How many are needed.
+    /// The number of shares needed to reconstruct the key.
     pub need: u8,
-    /// Which one, from 1.
+    /// This share's number, counted from 1.
     pub number: u8,
     value: [u8; 32],
 }
 
-/// Why a key was not dealt or not put together. Says nothing of any key.
+/// Why a key could not be dealt or reconstructed. The errors reveal nothing about any key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SharesError {
-    /// The numbers make no sense.
+    /// The number of officers or the threshold is out of range.
     #[error(
         "a key is dealt to {NEED_MIN} to {OFFICERS_MAX} officers, of whom at least {NEED_MIN} are needed; give other numbers"
     )]
     Numbers,
-    /// Nothing to put together.
+    /// No share was given.
     #[error("no share was given; {NEED_MIN} at least are needed")]
     None,
-    /// Of another paper.
+    /// A share belongs to another paper.
     #[error("share {number} is of paper {given}, not of {asked}; take the shares of {asked}")]
     OtherPaper {
         /// The number of the share that belongs to another paper.
         number: u8,
-        /// Of which paper it is.
+        /// The paper that the share belongs to.
         given: PaperRef,
-        /// Which was asked for.
+        /// The paper whose key was requested.
         asked: PaperRef,
     },
-    /// Of another dealing.
+    /// The shares come from different dealings.
     #[error("the shares are of different dealings of this key; use those that were printed together")]
     OtherDeal,
-    /// The same number with another content.
+    /// Two shares have this number but different values.
     #[error("share {0} was given twice with different words; one of them is wrong")]
     Contradiction(u8),
     /// Fewer different shares were given than the key needs.
     #[error("{have} different shares were given, {need} are needed")]
     TooFew {
-        /// How many there are.
+        /// The number of distinct shares that were given.
         have: u8,
-        /// How many are needed.
+        /// The number of shares needed.
         need: u8,
     },
-    /// They give another key than the paper's.
+    /// The reconstructed key does not match the paper's check value.
     #[error("these shares do not give this paper's key: at least one of them is not genuine")]
     Wrong,
 }
 
-/// Words that are not a share.
+/// Why a text cannot be parsed as a share.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotAShare {
     /// Too many or too few words.
     #[error("a share has {expected} words of five letters; {given} were given")]
     Length {
-        /// How many it has.
+        /// The number of words in a share.
         expected: usize,
-        /// How many came.
+        /// The number of words that were given.
         given: usize,
     },
-    /// Not one of the words.
+    /// The word at this position, counted from 1, is not a valid word.
     #[error("word {0} is not a word of a share; compare it with the paper")]
     Word(usize),
-    /// The check words do not fit.
+    /// The checksum does not match, so a word was mistyped.
     #[error(
         "the share has a typing error: its last words do not fit the others; compare each word with the paper"
     )]
     Check,
-    /// Of another format.
+    /// The format version is unknown, or the threshold or share number is out of range.
     #[error("the share is of a format that is not known here; use a newer program")]
     Format,
 }
 
-/// The value by which a key is recognised without giving it away: the key is 256 random bits and cannot be guessed.
+/// Returns the check value by which a paper's key is recognised. It does not reveal the key, because 256 random bits
+/// cannot be guessed.
 pub fn commitment(paper: PaperRef, key: &[u8; 32]) -> Hash {
     let mut hasher = blake3::Hasher::new_derive_key(COMMITMENT_CONTEXT);
     hasher.update(&paper_bytes(paper));
@@ -105,12 +110,13 @@ pub fn commitment(paper: PaperRef, key: &[u8; 32]) -> Hash {
     Hash(*hasher.finalize().as_bytes())
 }
 
-/// Whether this is the key that the check value was made of. Compared in constant time.
+/// Returns whether `check` is the [`commitment`] of `key`. The comparison takes constant time.
 pub fn is_key(paper: PaperRef, key: &[u8; 32], check: &Hash) -> bool {
     blake3::Hash::from(commitment(paper, key).0) == blake3::Hash::from(check.0)
 }
 
-/// Deals a key. `coefficients` are fresh random bytes, one row less than are needed; `deal` tells dealings apart.
+/// Splits `key` into one share for each of `officers`. `coefficients` must be random bytes, with one row fewer than the
+/// number of shares needed. `deal` distinguishes this dealing from others.
 pub fn deal(
     key: &[u8; 32],
     paper: PaperRef,
@@ -141,7 +147,8 @@ pub fn deal(
     Ok((1..=officers).map(share).collect())
 }
 
-/// Puts a key together and checks it. Shares beyond those that are needed must be right too.
+/// Reconstructs the key and verifies it against `check`. All given shares are used, so any beyond the threshold must be
+/// correct too.
 pub fn combine(shares: &[Share], paper: PaperRef, check: &Hash) -> Result<[u8; 32], SharesError> {
     let chosen = distinct(shares, paper)?;
     let need = chosen.first().ok_or(SharesError::None)?.need;
@@ -189,7 +196,7 @@ fn distinct(shares: &[Share], paper: PaperRef) -> Result<Vec<&Share>, SharesErro
     Ok(chosen)
 }
 
-/// Lagrange's weight of a share at zero.
+/// Returns the Lagrange coefficient of the share `number`, evaluated at zero.
 fn weight(shares: &[&Share], number: u8) -> u8 {
     let others = shares
         .iter()
@@ -217,7 +224,7 @@ fn paper_of(bytes: [u8; 6]) -> PaperRef {
     }
 }
 
-/// Never the value.
+/// Never prints the share's value.
 impl std::fmt::Debug for Share {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "Share({} of {}, value not shown)", self.number, self.paper)

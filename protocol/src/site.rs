@@ -1,5 +1,5 @@
-//! A site is what one group of nodes serves: a venue that has its own nodes, or the rest of a district. Its nodes are each other's
-//! peers, and share one feed and one set of keys. Decision 48 explains.
+//! A site is what one group of nodes serves: a venue that has its own nodes, or the rest of a district. Its nodes are
+//! each other's peers, and share one feed and one set of keys. See decision 48.
 
 use std::fmt;
 
@@ -11,34 +11,37 @@ use crate::{
     roster::{Candidate, access_code_hash, normal_access_code},
 };
 
-/// Stands for a venue within its district. It is derived from the name, so a restored centre cannot give it to another venue.
+/// A venue's id within its district. It is derived from the venue's name, so a restored centre cannot reuse it for
+/// another venue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct VenueId(pub u64);
 
-/// A district's own site sorts before those of its venues.
+/// Identifies a site. A district's own site sorts before the sites of its venues.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Site {
-    /// Roles, results and the console group by this.
+    /// The site's district, by which roles, results and the console group sites.
     pub district: DistrictId,
-    /// `None` for the district's own nodes.
+    /// The venue, or `None` for the district's own nodes.
     pub venue: Option<VenueId>,
 }
 
-/// What a node knows of its site beyond [`crate::feed::District`], whose token key is the site's too.
+/// What a node knows of its site in addition to [`crate::feed::District`]. The token key in that document is also
+/// specific to the site.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SiteInfo {
-    /// The site that the node belongs to for life.
+    /// The node's site, which never changes.
     pub site: Site,
     /// The venue's name; empty for a district's own site.
     pub venue: String,
-    /// The key of [`rehash`]. Only this site's nodes have it, so it also shows a restored centre where a node belongs.
+    /// The site's key for [`rehash`]. Only this site's nodes have it, so it also proves to a restored centre which site
+    /// a node belongs to.
     pub code_key: Hash,
 }
 
 impl Site {
-    /// The site of the district's own nodes.
+    /// Returns the district's own site, for the district that this site is in.
     #[must_use]
     pub fn of_district(self) -> Self {
         self.district.into()
@@ -54,7 +57,7 @@ impl From<DistrictId> for Site {
     }
 }
 
-/// Such as `7` or `7/00c0ffee00c0ffee`. Keys are derived from this text: never change it.
+/// Formats the site as, for example, `7` or `7/00c0ffee00c0ffee`. Keys are derived from this text, so never change it.
 impl fmt::Display for Site {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.district)?;
@@ -63,7 +66,7 @@ impl fmt::Display for Site {
 }
 
 impl SiteInfo {
-    /// The struct is non-exhaustive, so other crates build it here.
+    /// Creates a value. Other crates need this because the struct is non-exhaustive.
     pub fn new(site: Site, venue: String, code_key: Hash) -> Self {
         Self {
             site,
@@ -72,7 +75,8 @@ impl SiteInfo {
         }
     }
 
-    /// Whether what was typed is the code of one of this site's entrants. `cluster_key` is [`crate::feed::District::code_key`].
+    /// Returns whether `typed` is the access code of `entrant`, whose hash was rehashed for this site. `cluster_key` is
+    /// [`crate::feed::District::code_key`].
     pub fn is_access_code(&self, cluster_key: &Hash, entrant: &Candidate, typed: &str) -> bool {
         normal_access_code(typed).is_some_and(|code| {
             let first = access_code_hash(cluster_key, entrant.id, &code);
@@ -88,8 +92,8 @@ impl fmt::Debug for SiteInfo {
     }
 }
 
-/// The hash of an access code as a site gets it. The centre has only `code_hash`, so it cannot hash the printed code itself under
-/// another key.
+/// Hashes an access code's hash again under a site's key, which gives the hash that the site receives. The centre
+/// stores only `code_hash`, so it cannot hash the printed code itself under another key.
 pub fn rehash(site_key: &Hash, candidate: CandidateId, code_hash: Hash) -> Hash {
     let input = [&candidate.0.to_be_bytes()[..], code_hash.as_bytes()].concat();
     Hash(*blake3::keyed_hash(site_key.as_bytes(), &input).as_bytes())

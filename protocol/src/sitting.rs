@@ -1,4 +1,4 @@
-//! A sitting: a paper in a time window for a batch in districts.
+//! A sitting: one paper, offered in one time window to a group of candidates in some districts.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,28 +11,29 @@ use crate::{
 /// A sitting as the centre plans it and every node of its districts knows it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sitting {
-    /// The number that the centre gave it when it was planned.
+    /// The id that the centre assigned when the sitting was planned.
     pub id: SittingId,
-    /// What people call it.
+    /// The title that people see.
     pub title: String,
     /// The paper's version that is sat.
     pub paper: PaperRef,
-    /// From when an attempt may be started.
+    /// The earliest time at which an attempt may be started.
     pub opens: Instant,
     /// The end of the sitting's window.
     pub closes: Instant,
     /// How long an attempt lasts, in milliseconds, before extra time.
     pub duration_ms: u32,
-    /// Where it takes place.
+    /// The districts in which the sitting takes place.
     pub districts: Vec<DistrictId>,
-    /// Whose: candidates of this batch, or of any when empty. An exam's sitting has a batch that nobody is in: see [`Self::exam`].
+    /// The batch whose candidates may sit, or empty for any batch. An exam's sitting has a reserved batch that no
+    /// candidate is in: see [`Self::exam`].
     pub batch: String,
-    /// Keys the order of items and options ([`crate::order`]).
+    /// The key for shuffling items and options ([`crate::order`]).
     pub order_secret: Hash,
 }
 
 impl Sitting {
-    /// Whether a candidate of this district and batch sits here.
+    /// Returns whether the sitting admits candidates of `district` and `batch`.
     pub fn includes(&self, district: DistrictId, batch: &str) -> bool {
         self.districts.contains(&district) && (self.batch.is_empty() || self.batch == batch)
     }

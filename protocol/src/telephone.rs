@@ -1,7 +1,9 @@
-//! A change to a sitting as 16 digits, for a district without a line. Digits can be read out in any language.
+//! Telephone codes: a change to a sitting as 16 digits, for a district without a connection. Digits can be read out in
+//! any language.
 //!
-//! One digit is the kind of change, five are its amount, and ten are a MAC under a key that only that district and the centre have. The
-//! MAC also covers the sitting, so a node finds it by trying each of its own. A code says a total, so entering it again changes nothing.
+//! One digit is the kind of change, five are its amount, and ten are a MAC under a key that only that district and the
+//! centre have. The MAC also covers the sitting, so a node finds the sitting by trying each of its own. A code states a
+//! total, so entering it twice changes nothing.
 
 use std::{fmt, str::FromStr};
 
@@ -16,17 +18,17 @@ const DIGITS: usize = 16;
 const AMOUNTS: u64 = 100_000;
 const MACS: u64 = 10_000_000_000;
 
-/// The high byte of a [`Code::record_id`]. It stands in logs: never change it.
+/// The high byte of a [`Code::record_id`]. It is stored in logs, so never change it.
 const CODE_RECORDS: u64 = 0x54 << 56;
 
-/// What a code can say.
+/// A change to a sitting that a telephone code can express.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Order {
-    /// The window closes so many seconds later.
+    /// The window closes this many seconds later than planned.
     CloseLate(u32),
-    /// The window opens and closes so many seconds later.
+    /// The window opens and closes this many seconds later than planned.
     OpenLate(u32),
-    /// Every attempt lasts so many seconds longer.
+    /// Every attempt lasts this many seconds longer than planned.
     MoreTime(u32),
     /// The sitting is cancelled.
     Cancel,
@@ -34,17 +36,18 @@ pub enum Order {
     Reserve(SittingId),
 }
 
-/// An [`Order`] for one sitting in one district.
+/// A 16-digit code that authenticates an [`Order`] for one sitting in one district.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Code(u64);
 
-/// A text that is not 16 digits.
+/// The error for text that is not 16 digits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("a code has 16 digits, in four groups of four; ask the board to read it again")]
 pub struct NotACode;
 
 impl Order {
-    /// The orders that bring a node up to this amendment, as far as codes can.
+    /// Returns the orders that bring a node up to date with `amendment`, as far as codes can express it. They cannot
+    /// express moves or notices.
     pub fn all_of(amendment: &Amendment) -> Vec<Self> {
         if amendment.cancelled.is_some() {
             return vec![Self::Cancel];
@@ -59,7 +62,7 @@ impl Order {
         orders.into_iter().flatten().collect()
     }
 
-    /// What a node joins to the amendment that it holds.
+    /// Converts the order to an amendment, which a node joins with the amendment that it already has.
     pub fn amendment(self) -> Amendment {
         let mut amendment = Amendment::default();
         match self {
@@ -76,7 +79,7 @@ impl Order {
     }
 }
 
-/// As a predicate of the sitting: "starts 120 min late".
+/// Formats the order to follow the sitting's name, as in "starts 120 min late".
 impl fmt::Display for Order {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let length = |seconds: u32| match seconds % 60 {
@@ -94,7 +97,7 @@ impl fmt::Display for Order {
 }
 
 impl Code {
-    /// `None` if the order's amount has more than five digits.
+    /// Creates the code for `order`. Returns `None` if the order's amount has more than five digits.
     pub fn new(district_key: &Hash, sitting: &Sitting, order: Order) -> Option<Self> {
         let (kind, amount) = match order {
             Order::CloseLate(seconds) => (1, seconds),
@@ -114,7 +117,7 @@ impl Code {
         Some(Self(payload * MACS + u64::from_be_bytes(mac) % MACS))
     }
 
-    /// What the code says, if it was made for this district and sitting.
+    /// Returns the code's order, or `None` if the code was not made for this district and sitting.
     pub fn verify(self, district_key: &Hash, sitting: &Sitting) -> Option<Order> {
         let amount = (self.0 / MACS % AMOUNTS) as u32;
         let order = match self.0 / MACS / AMOUNTS {
@@ -128,12 +131,13 @@ impl Code {
         (Self::new(district_key, sitting, order) == Some(self)).then_some(order)
     }
 
-    /// The id of the incident that a node logs when the code is entered. The other nodes read the code from their copies of that log.
+    /// Returns the id of the incident that a node logs when the code is entered. The other nodes read the code from
+    /// their copies of that log.
     pub fn record_id(self) -> GrantId {
         GrantId(CODE_RECORDS | self.0)
     }
 
-    /// The inverse of [`Self::record_id`].
+    /// Extracts the code from an incident's id, reversing [`Self::record_id`]. Returns `None` for any other id.
     pub fn of_record(id: GrantId) -> Option<Self> {
         Some(Self(id.0 ^ CODE_RECORDS)).filter(|code| code.0 < 10 * AMOUNTS * MACS)
     }
@@ -146,7 +150,7 @@ impl fmt::Display for Code {
     }
 }
 
-/// Takes Latin or Devanagari digits, with any spaces and dashes.
+/// Accepts Latin or Devanagari digits, with any spaces and dashes.
 impl FromStr for Code {
     type Err = NotACode;
 

@@ -1,4 +1,5 @@
-//! Instants of district time and the stamp that every record carries. No clock here: whoever needs the time is given it.
+//! District time, which is the centre's clock as a node estimates it, and the timestamp that every record carries. This
+//! module reads no clock: the time is always passed in.
 
 use std::fmt;
 
@@ -13,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub struct Instant(pub i64);
 
 impl From<std::time::SystemTime> for Instant {
-    /// Before 1970 becomes 1970.
+    /// Converts a system time, clamping times before 1970 to 1970.
     fn from(at: std::time::SystemTime) -> Self {
         let since = at.duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
         Self(i64::try_from(since.as_millis()).unwrap_or(i64::MAX))
@@ -21,16 +22,17 @@ impl From<std::time::SystemTime> for Instant {
 }
 
 impl Instant {
-    /// The years 2000 to 2199, in which every time that staff enter must lie. Today's time in seconds, microseconds or nanoseconds does not.
+    /// The years 2000 to 2199. Every time that staff enter must be in this range, which catches a current timestamp
+    /// given in seconds, microseconds or nanoseconds.
     pub const PLAUSIBLE: std::ops::Range<Self> = Self(946_684_800_000)..Self(7_258_118_400_000);
 
-    /// This instant moved by milliseconds, saturating.
+    /// Adds `ms` milliseconds, saturating on overflow.
     #[must_use]
     pub fn plus_ms(self, ms: i64) -> Self {
         Self(self.0.saturating_add(ms))
     }
 
-    /// Milliseconds from `earlier` to this instant (negative when it is later).
+    /// Returns the milliseconds from `earlier` to this instant. The result is negative if `earlier` is in fact later.
     pub fn since_ms(self, earlier: Self) -> i64 {
         self.0.saturating_sub(earlier.0)
     }
@@ -42,7 +44,7 @@ impl fmt::Display for Instant {
     }
 }
 
-/// When a record was made. Its place in the log orders it; these say when that was, and how sure the node is.
+/// A record's timestamp, with its uncertainty. Records are ordered by their position in the log, not by this.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct When {
     /// The node's estimate of district time; `error_ms` bounds its error.
@@ -53,15 +55,14 @@ pub struct When {
     pub error_ms: u32,
 }
 
-/// One measurement of another clock over the link: asked at `sent`, answered with `theirs`, heard at `heard`, all in
-/// milliseconds; `sent` and `heard` by our monotonic clock.
+/// One measurement of a remote clock over the link, by a request and its response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClockSample {
-    /// Our monotonic clock when the question left.
+    /// Our monotonic clock when the request was sent.
     pub sent_ms: u64,
-    /// Their wall clock when they answered.
+    /// The remote wall clock when it responded.
     pub theirs: Instant,
-    /// Our monotonic clock when the answer came.
+    /// Our monotonic clock when the response arrived.
     pub heard_ms: u64,
 }
 
@@ -80,7 +81,7 @@ pub struct ClockEstimate {
 pub const DRIFT_PPM: u64 = 100;
 
 impl ClockEstimate {
-    /// The estimate that one sample gives.
+    /// Computes an estimate from one sample, assuming that the remote clock was read halfway through the round trip.
     pub fn from_sample(sample: ClockSample) -> Self {
         let round_trip = sample.heard_ms.saturating_sub(sample.sent_ms);
         let middle = sample.sent_ms + round_trip / 2;
@@ -91,19 +92,19 @@ impl ClockEstimate {
         }
     }
 
-    /// District time at our monotonic `now_ms`.
+    /// Returns the district time when our monotonic clock reads `now_ms`.
     pub fn at(&self, now_ms: u64) -> Instant {
         self.origin.plus_ms(now_ms as i64)
     }
 
-    /// The error at our monotonic `now_ms`: what was measured, plus drift since.
+    /// Returns the error at our monotonic `now_ms`: the measurement's error plus the possible drift since then.
     pub fn error_at(&self, now_ms: u64) -> u32 {
         let drift = now_ms.saturating_sub(self.measured_ms) * DRIFT_PPM / 1_000_000;
         self.error_ms
             .saturating_add(u32::try_from(drift).unwrap_or(u32::MAX))
     }
 
-    /// The better of two estimates at `now_ms`: the one with the smaller error.
+    /// Returns the estimate with the smaller error at `now_ms`, preferring `other` in a tie.
     #[must_use]
     pub fn better(self, other: Self, now_ms: u64) -> Self {
         if other.error_at(now_ms) <= self.error_at(now_ms) {

@@ -1,5 +1,5 @@
-//! What a candidate's token claims. The node seals it as PASETO v4.local under the cluster's token key, so that every
-//! node can check it offline.
+//! The claims of a candidate's token. A node seals them as PASETO v4.local under the token key in its feed, so every
+//! node that shares that key can check them offline.
 
 use std::collections::BTreeSet;
 
@@ -17,21 +17,21 @@ use crate::{
 pub struct Claims {
     /// The candidate who signed in.
     pub candidate: CandidateId,
-    /// Where they are registered.
+    /// The district in which the candidate is registered.
     pub district: DistrictId,
-    /// For which device.
+    /// The device that the token was issued to.
     pub device: DeviceTag,
     /// When nodes stop accepting the token.
     pub expires: Instant,
-    /// The attempt it is for, once one was started.
+    /// The attempt that the token is for, or `None` before a start.
     pub attempt: Option<AttemptClaim>,
-    /// Other stays that are known of that attempt: the device may tell another node what was given in them. An older node's
-    /// token names none.
+    /// The attempt's other known stays. The device may pass their responses on to another node. Empty in a token from
+    /// an older node.
     #[serde(default)]
     pub stays: Stays,
 }
 
-/// What another district needs to take a guest in.
+/// The claims about an attempt, which another node needs in order to take the attempt over.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AttemptClaim {
     /// The sitting that the attempt belongs to.
@@ -40,26 +40,28 @@ pub struct AttemptClaim {
     pub epoch: Epoch,
     /// The deadline when the token was made.
     pub deadline: Instant,
-    /// How much of it people granted, in milliseconds (see [`crate::ids::GrantId::EXTRA_TIME`]); an older node's token names none.
+    /// The part of the deadline that staff granted for lost time ([`crate::ids::GrantId::EXTRA_TIME`]). It is 0 in a
+    /// token from an older node.
     #[serde(default)]
     pub extra_time_ms: u32,
-    /// How much of it the candidate is entitled to beyond what the exam began with (see
-    /// [`crate::ids::GrantId::ENTITLED_TIME`]); an older node's token names none.
+    /// The part of the deadline that is entitled time granted after the start ([`crate::ids::GrantId::ENTITLED_TIME`]).
+    /// It is 0 in a token from an older node.
     #[serde(default)]
     pub entitled_ms: u32,
-    /// How much of it is [`GrantId::BOARD_TIME`], in milliseconds. An older node's token names none.
+    /// The part of the deadline that is [`GrantId::BOARD_TIME`]. It is 0 in a token from an older node.
     #[serde(default)]
     pub board_ms: u32,
-    /// How much of it is [`GrantId::LATE_START`], in milliseconds. An older node's token names none.
+    /// The part of the deadline that is [`GrantId::LATE_START`]. It is 0 in a token from an older node.
     #[serde(default)]
     pub late_start_ms: u32,
-    /// What the attempt began with, if its paper has electives.
+    /// The electives that the attempt began with, if its paper has any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub electives: Option<ElectiveMask>,
 }
 
 impl AttemptClaim {
-    /// The grants that are part of the deadline. A node that takes the attempt over records each by itself, or it would count twice.
+    /// Returns the grants that `deadline` already includes. A node that takes the attempt over must record each under
+    /// its own id, or the merge would count it twice.
     pub fn grants(&self) -> [(GrantId, u32); 4] {
         [
             (GrantId::EXTRA_TIME, self.extra_time_ms),
@@ -71,7 +73,8 @@ impl AttemptClaim {
 }
 
 impl Claims {
-    /// The claims of the token that a start gives to the same device; `known` are the stays that the node knows of.
+    /// Returns the claims of the token that this device gets when it starts `attempt`. `known` are the attempt's stays
+    /// that the node knows of.
     #[must_use]
     pub fn started(self, attempt: AttemptClaim, known: &BTreeSet<Epoch>) -> Self {
         let before = self.attempt.filter(|before| before.sitting == attempt.sitting);

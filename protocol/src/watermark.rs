@@ -1,11 +1,12 @@
-//! How far a log is known to somebody: the last sequence and its frame's hash. Never goes back.
+//! A watermark: how far a copy of a log goes, as its last sequence and the hash of its last frame. A copy's watermark
+//! never decreases.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{frame::Frame, hash::Hash, ids::Sequence};
 
-/// The last sequence held, and the hash of the frame that ends with it.
+/// The last sequence that is stored, and the hash of the frame that ends with it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 pub struct Watermark {
     /// The last sequence; zero for an empty log.
@@ -14,24 +15,25 @@ pub struct Watermark {
     pub hash: Hash,
 }
 
-/// How a frame stands to a watermark.
+/// How a frame relates to a watermark.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Continuity {
-    /// It is the next one.
+    /// The frame continues the log directly.
     Next,
-    /// It lies wholly below: held already (whether with the same bytes, the holder must compare).
+    /// The frame ends at or before the watermark, so its sequences are already stored. The caller must check whether
+    /// the bytes are the same.
     Held,
-    /// Frames between are missing; send from `from`.
+    /// Frames are missing before this one. The sender must resend from `from`.
     Gap {
         /// The first sequence that is missing.
         from: Sequence,
     },
-    /// It follows, but on another history: its previous hash is not ours, or it straddles the watermark.
+    /// The frame belongs to a different history: its previous hash is not ours, or it straddles the watermark.
     Fork,
 }
 
 impl Watermark {
-    /// How the frame continues this log. The frame's log is the caller's to check.
+    /// Returns how `frame` relates to this watermark. The caller must check that the frame belongs to the same log.
     pub fn continuity(&self, frame: &Frame) -> Continuity {
         if frame.last() <= self.sequence {
             Continuity::Held
@@ -46,7 +48,7 @@ impl Watermark {
         }
     }
 
-    /// The watermark after a frame.
+    /// Returns the watermark of a log that ends with `frame`.
     pub fn after(frame: &Frame) -> Self {
         Self {
             sequence: frame.last(),

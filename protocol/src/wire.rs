@@ -1,10 +1,10 @@
-//! The messages on the links. Each stream begins with the opener's first message, which says what the stream is for;
-//! every message is one framed, length-capped, versioned payload in the one codec ([`crate::codec`]).
+//! The messages on the links. The side that opens a stream sends the first message, which states the stream's purpose.
+//! Every message is one framed, length-capped and versioned payload, encoded with [`crate::codec`].
 //!
 //! | between | opened by | first message | then |
 //! |---|---|---|---|
-//! | node, coordinator | node | [`centre::Open`] | by its kind |
-//! | node, node of the same site | either | [`peer::Open`] | by its kind |
+//! | node, coordinator | node | [`centre::Open`] | depends on the variant |
+//! | node, node of the same site | either | [`peer::Open`] | depends on the variant |
 //! | coordinator, coordinator | either | the coordinators' own messages (`cluster::raft`) | |
 //! | newcomer, coordinator | newcomer, without certificate | [`join::JoinRequest`] | [`join::JoinAnswer`] |
 //! | member, coordinator | member, without showing its certificate | [`renewal::RenewalRequest`] | [`renewal::RenewalAnswer`] |

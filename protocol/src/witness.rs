@@ -1,29 +1,33 @@
-//! Which clock to believe when several say different things: a word that contradicts what was carried on counts only where
-//! a majority of the known coordinators stands for it. Used by the node for district time and by the coordinator for its
-//! own; the reasons stand in `docs/decisions/0010`. Pure: readings come in as values, all by one monotonic clock.
+//! Decides which clock to trust when several disagree. A reading that contradicts the time kept so far is accepted only
+//! if a majority of the known coordinators agrees with it. A clock's latest reading is called its *word* here.
+//!
+//! Nodes use this for district time, and coordinators for their own. `docs/decisions/0010` gives the reasons. The code
+//! is pure: readings are passed as values, all relative to one monotonic clock.
 
 use std::collections::BTreeMap;
 
 use crate::time::ClockEstimate;
 
-/// How far two clocks that are both right may lie apart, besides the errors of measuring, in milliseconds. Clocks that
-/// are kept by NTP differ by tens of milliseconds; the smallest fault that matters is far larger.
+/// How far apart two correct clocks may be, in addition to their measurement errors. Clocks kept by NTP differ by tens
+/// of milliseconds, and the smallest fault that matters is far larger.
 pub const CLOCKS_APART_MAX_MS: u32 = 1_000;
 
-/// How long a word counts, in milliseconds of the listener's monotonic clock. Short: what a clock said before it was put
-/// right must not stand with another that goes wrong later.
+/// How long a reading stays valid, by the receiver's monotonic clock. It is short, so that a reading from a clock that
+/// has since been corrected cannot form a majority with another clock that goes wrong later.
 pub const WORD_LASTS_MS: u64 = 60_000;
 
-/// Words that are kept: more than a cluster has coordinators and a district nodes. Further ones are not listened to.
+/// The maximum number of readings kept, which is more than a cluster's coordinators and a district's nodes. While it is
+/// reached, readings from further clocks are ignored.
 pub const WORDS_MAX: usize = 64;
 
 impl ClockEstimate {
-    /// By how many milliseconds this estimate is ahead of another (negative: behind) at our monotonic `now_ms`.
+    /// Returns how far this estimate is ahead of `other` at our monotonic `now_ms`. Negative if it is behind.
     pub fn ahead_of_ms(&self, other: &Self, now_ms: u64) -> i64 {
         self.at(now_ms).since_ms(other.at(now_ms))
     }
 
-    /// Whether both can be right at our monotonic `now_ms`, by both errors and [`CLOCKS_APART_MAX_MS`].
+    /// Returns whether the two estimates differ at our monotonic `now_ms` by no more than their errors plus
+    /// [`CLOCKS_APART_MAX_MS`].
     pub fn agrees_with(&self, other: &Self, now_ms: u64) -> bool {
         let errors = u64::from(self.error_at(now_ms))
             + u64::from(other.error_at(now_ms))
@@ -32,7 +36,7 @@ impl ClockEstimate {
     }
 }
 
-/// The last word of each clock that was heard.
+/// The latest reading of each remote clock.
 #[derive(Debug, Clone)]
 pub struct Witnesses<W> {
     words: BTreeMap<W, ClockEstimate>,
@@ -53,7 +57,7 @@ impl<W: Copy + Ord> Witnesses<W> {
         self.record(who, word);
     }
 
-    /// Takes a clock's word in the place of its earlier one.
+    /// Stores `word` as the latest reading of the clock `who`, replacing its earlier reading.
     pub fn record(&mut self, who: W, word: ClockEstimate) {
         if self.words.len() >= WORDS_MAX && !self.words.contains_key(&who) {
             let now_ms = word.measured_ms;
@@ -64,7 +68,7 @@ impl<W: Copy + Ord> Witnesses<W> {
         }
     }
 
-    /// The words that still count.
+    /// Returns the readings that are no older than [`WORD_LASTS_MS`].
     pub fn fresh(&self, now_ms: u64) -> impl Iterator<Item = (W, ClockEstimate)> {
         let words = self.words.iter();
         words
@@ -72,14 +76,15 @@ impl<W: Copy + Ord> Witnesses<W> {
             .map(|(who, word)| (*who, *word))
     }
 
-    /// How many words that count agree with an estimate.
+    /// Returns the number of fresh readings that agree with the estimate `with`.
     pub fn agreeing(&self, with: &ClockEstimate, now_ms: u64) -> usize {
         self.fresh(now_ms)
             .filter(|(_, word)| word.agrees_with(with, now_ms))
             .count()
     }
 
-    /// Who contradicts an estimate, and by how many milliseconds they are ahead of it.
+    /// Returns the clocks whose fresh readings contradict the estimate `with`, each with the milliseconds by which it
+    /// is ahead.
     pub fn contradicting(&self, with: &ClockEstimate, now_ms: u64) -> Vec<(W, i64)> {
         self.fresh(now_ms)
             .filter(|(_, word)| !word.agrees_with(with, now_ms))
@@ -87,8 +92,9 @@ impl<W: Copy + Ord> Witnesses<W> {
             .collect()
     }
 
-    /// The time that more than half of `known` clocks stand for, and two at least: of their words the one with the
-    /// smallest error. `None` while no such majority was heard: one clock alone is never a majority.
+    /// Returns a fresh reading with which more than half of the `known` clocks agree, and at least two. It picks the
+    /// reading with the most agreement, and then the smallest error. Returns `None` if there is no such majority: one
+    /// clock alone is never a majority.
     pub fn majority(&self, known: usize, now_ms: u64) -> Option<ClockEstimate> {
         let known = known.max(self.fresh(now_ms).count());
         self.fresh(now_ms)

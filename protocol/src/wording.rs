@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-/// The end of a list that leaves out `count` entries, such as `and 11 more`.
+/// Returns the ending of a list that omits `count` entries, such as `and 11 more`.
 pub fn and_more(count: impl Display) -> String {
     format!("and {count} more")
 }

@@ -1,7 +1,7 @@
-//! Arithmetic in GF(256) with the polynomial x^8 + x^4 + x^3 + x + 1. No tables and no branches on what is secret: the
-//! time that a product takes says nothing of its factors. Used by [`super`] alone.
+//! Arithmetic in GF(256) with the polynomial x^8 + x^4 + x^3 + x + 1. It runs in constant time: there are no lookup
+//! tables and no branches on secret values. Only [`super`] uses it.
 
-/// What x^8 is replaced with.
+/// The reduction of x^8, which is x^4 + x^3 + x + 1.
 const REDUCTION: u8 = 0x1b;
 
 pub(super) fn multiply(a: u8, b: u8) -> u8 {
@@ -15,9 +15,9 @@ pub(super) fn multiply(a: u8, b: u8) -> u8 {
     product
 }
 
-/// The quotient; zero where the divisor is zero, which no two different shares give.
+/// Returns `a / b`, or zero if `b` is zero. Two distinct shares never produce a zero divisor.
 pub(super) fn divide(a: u8, b: u8) -> u8 {
-    // b^254 is the inverse: the group has 255 members.
+    // The inverse of b is b^254, because the multiplicative group has 255 elements.
     let square = |value: u8| multiply(value, value);
     let (mut power, mut inverse) = (square(b), 1);
     for _ in 0..7 {

@@ -1,6 +1,6 @@
-//! A share as words that can be read over a telephone. Each word is five letters, consonant and vowel in turn, and stands
-//! for 16 bits: four for each consonant, two for each vowel, the highest first, by their place in the lists below. All
-//! 65,536 words are used, so there is no list to carry.
+//! Encodes a share as words that can be read over a telephone. Each word has five letters, consonants and vowels in
+//! turn, and encodes 16 bits, highest first. A consonant carries four bits and a vowel two, as its index in the lists
+//! below. All 65,536 words are valid, so no word list is needed.
 //!
 //! ```text
 //! 0  1  format: 1
@@ -18,10 +18,10 @@ const VOWELS: &[u8; 4] = b"aeio";
 const FORMAT: u8 = 1;
 const CONTENT_BYTES: usize = 43;
 const CHECK_BYTES: usize = 5;
-/// Each word holds two bytes.
+/// The number of words in a share. Each word encodes two bytes.
 const WORDS: usize = 24;
 
-/// A share's words are read from no longer text.
+/// The maximum length of a text that is parsed as a share.
 const TEXT_BYTES_MAX: usize = 1024;
 
 const _: () = assert!(WORDS * 2 == CONTENT_BYTES + CHECK_BYTES);
@@ -67,7 +67,7 @@ fn bits(word: &str) -> Option<u16> {
 }
 
 impl fmt::Display for Share {
-    /// The words, six a line.
+    /// Writes the share's words, six to a line.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let content = content(self);
         let bytes = [&content[..], &check(&content)].concat();
@@ -85,7 +85,7 @@ impl fmt::Display for Share {
 impl FromStr for Share {
     type Err = NotAShare;
 
-    /// Words in any case, with any blanks, commas or dashes between.
+    /// Parses words in any case, separated by any white space, commas or dashes.
     fn from_str(text: &str) -> Result<Self, NotAShare> {
         let parts: Vec<&str> = text
             .get(..text.len().min(TEXT_BYTES_MAX))

@@ -1,4 +1,5 @@
-//! Node and coordinator: frames go up, the feed comes down. Nodes dial out, nothing at the centre dials in.
+//! Messages between a node and a coordinator. Frames go *up* to the centre, and the feed comes *down*. The node always
+//! dials; the centre never dials a node.
 
 use bytes::Bytes;
 use numbered::numbered;
@@ -21,188 +22,198 @@ use crate::{
 
 pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE, WEB_SINCE};
 
-/// What a stream is for: the node's first message on it.
+/// The node's first message on a stream, which states the stream's purpose.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Open {
-    /// Frames go up: then [`Up`] from the node, [`Down`] from the coordinator.
+    /// Opens a stream for shipping frames. The node then sends [`Up`] messages, and the coordinator sends [`Down`]
+    /// messages.
     Ship = 0,
-    /// The feed comes down from after this revision: then [`FeedMessage`]s from the coordinator, without end.
+    /// Subscribes to the feed after a revision. The coordinator then sends [`FeedMessage`]s indefinitely.
     Feed {
-        /// What the node has.
+        /// The latest revision that the node has.
         after: Revision,
     } = 1,
-    /// A blob from an offset: then [`BlobAnswer`]s until its end.
+    /// Requests a blob from an offset. The coordinator sends [`BlobAnswer`]s until the blob's end.
     Blob {
-        /// BLAKE3 of the whole blob.
+        /// The BLAKE3 hash of the whole blob.
         hash: Hash,
-        /// Where to begin.
+        /// The offset of the first byte that is wanted.
         offset: u64,
     } = 2,
-    /// The frames of a log from a sequence, as the centre has them (refetch after quarantine): then [`FramesAnswer`]s.
+    /// Requests the centre's copy of a log's frames, to refetch them after a damaged log was quarantined. The
+    /// coordinator sends [`FramesAnswer`]s.
     Frames {
         /// The log whose frames are wanted.
         log: LogId,
         /// The first sequence that is wanted.
         from: Sequence,
     } = 3,
-    /// Which logs of the node's district the centre holds and how far; answered by [`super::peer::Logs`].
+    /// Asks which logs of the node's district the centre has, and how far. Answered by [`super::peer::Logs`].
     Logs = 4,
-    /// The feed for a node that holds these documents: first what differs, then every change, without end. On links of protocol
-    /// version 4 and later ([`HELD_SINCE`]).
+    /// Subscribes to the feed, listing the documents that the node has. The coordinator sends what differs, and then
+    /// every change indefinitely. Since link version 4 ([`HELD_SINCE`]).
     Follow(Vec<HeldDocument>) = 5,
-    /// Who the node is, once on each link of protocol version 4 and later; not answered.
+    /// Identifies the node. Sent once on each link, since link version 4. Not answered.
     Introduce(Box<Introduction>) = 6,
-    /// The node is reached elsewhere from now on; answered by a [`MoveAnswer`]. On links of protocol version 5 and later
-    /// ([`FORMER_KEYS_SINCE`]).
+    /// Announces the node's new addresses. Answered by a [`MoveAnswer`]. Since link version 5 ([`FORMER_KEYS_SINCE`]).
     Move(Box<NewPlace>) = 7,
-    /// Sittings that the node holds and the centre named as gone, at most [`LOST_MAX`]; not answered. On links of protocol version 5
-    /// and later.
+    /// Reports sittings that the node has but the centre listed as gone, at most [`LOST_MAX`]. Not answered. Since link
+    /// version 5.
     Lost(Vec<Sitting>) = 8,
-    /// What certificates the node has; answered by a `bool`, whether the centre has noted it. Since [`AUTHORITIES_SINCE`].
+    /// Reports the certificates that the node uses. Answered by a `bool`: whether the centre has recorded them. Since
+    /// [`AUTHORITIES_SINCE`].
     Certificates(CertificatesInUse) = 9,
-    /// A signing request for the name by which candidates reach the node, PEM; answered by a `bool`, whether the centre has noted it.
-    /// Since [`WEB_SINCE`].
+    /// Submits a signing request, in PEM, for the name by which candidates reach the node. Answered by a `bool`:
+    /// whether the centre has recorded it. Since [`WEB_SINCE`].
     WebRequest(String) = 10,
-    /// A change that the node holds and the centre's feed lacks; answered by a `bool`, whether the centre has dealt with it. Since
-    /// [`crate::feed::AMENDMENTS_SINCE`].
+    /// Reports a change that the node has but the centre's feed lacks. Answered by a `bool`: whether the centre has
+    /// dealt with it. Since [`crate::feed::AMENDMENTS_SINCE`].
     LostChange(Box<LostChange>) = 11,
-    /// In place of [`Self::Introduce`], from a node that knows its site. This and what follows since [`crate::feed::EXAMS_SINCE`].
+    /// Replaces [`Self::Introduce`] for a node that knows its site. Since [`crate::feed::EXAMS_SINCE`].
     IntroduceAt(Box<(Introduction, SiteInfo)>) = 12,
-    /// Somebody could not sign in here. Answered by an `Option` of their [`super::whereabouts::Whereabouts`], which is `None` unless the
-    /// code is right and another site serves them.
+    /// Asks where a candidate sits whose sign-in failed at this node. Answered by an `Option` of
+    /// [`super::whereabouts::Whereabouts`], which is `None` unless the code is right and another site serves the
+    /// candidate. Since [`crate::feed::EXAMS_SINCE`].
     Whereabouts {
-        /// The number that they typed.
+        /// The number that the candidate typed.
         candidate: CandidateId,
-        /// [`crate::roster::access_code_hash`] of the code that they typed.
+        /// The [`crate::roster::access_code_hash`] of the code that the candidate typed.
         code_hash: Hash,
     } = 13,
-    /// Asks for a [bundle](crate::bundle) of the node's site without the sealed papers, to pass on to a peer that has no line: then
-    /// [`BlobAnswer`]s until its end. Since [`super::checkup::CHECKUP_SINCE`].
+    /// Requests a [bundle](crate::bundle) of the node's site without the sealed papers, to pass on to a peer that
+    /// cannot reach the centre. The coordinator sends [`BlobAnswer`]s until its end. Since
+    /// [`super::checkup::CHECKUP_SINCE`].
     Bundle = 14,
 }
 
-/// Sittings in one [`Open::Lost`].
+/// The maximum number of sittings in one [`Open::Lost`].
 pub const LOST_MAX: usize = 100;
 
-/// Where a node is reached from now on.
+/// A node's new addresses.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewPlace {
-    /// By peers (QUIC), `host:port`.
+    /// The `host:port` at which peers reach the node over QUIC.
     pub link_address: String,
     /// The URL at which candidates' browsers reach the node.
     pub public_url: String,
     /// Host names and addresses for the HTTPS certificate.
     pub https_names: Vec<String>,
-    /// Shows that the node has the certificate's key; PEM. None where others issued the certificate.
+    /// A signing request in PEM, which proves that the node has the HTTPS certificate's key. `None` if an outside CA
+    /// issued the certificate.
     pub https_csr: Option<String>,
 }
 
-/// What came of a node's move.
+/// The response to [`Open::Move`].
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MoveAnswer {
-    /// The directory has it.
+    /// The directory now has the new addresses.
     Moved {
-        /// The HTTPS certificate for the new names, PEM, where it was asked for.
+        /// The HTTPS certificate for the new names, in PEM, if the node requested one.
         https_certificate: Option<String>,
-        /// The CA's, PEM.
+        /// The CA's certificate, in PEM.
         ca_certificate: String,
     } = 0,
-    /// Nothing was changed, in words.
+    /// The move was refused for this reason, and nothing was changed.
     Refused(String) = 1,
 }
 
-/// Who a node is.
+/// A node's description of itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Introduction {
-    /// As the directory had it.
+    /// The node's entry, as it was in the directory.
     pub entry: NodeEntry,
-    /// The cluster's word for it, given when it joined.
+    /// The endorsement that the node received from the cluster when it joined.
     pub word: SignedEndorsement,
 }
 
-/// From the node, on a ship stream.
+/// A message from the node on an [`Open::Ship`] stream.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Up {
-    /// Asks where to go on for these logs; answered by [`Down::Watermarks`].
+    /// Asks where to resume shipping these logs. Answered by [`Down::Watermarks`].
     Logs(Vec<LogId>) = 0,
-    /// Frames of one log in order, unchanged bytes; answered by [`Down::Delivered`] or [`Down::Refused`].
+    /// Delivers consecutive frames of one log, byte for byte. Answered by [`Down::Delivered`] or [`Down::Refused`].
     Frames {
         /// The log that the frames belong to.
         log: LogId,
-        /// Each one frame.
+        /// The bytes of each frame.
         frames: Vec<Bytes>,
     } = 1,
-    /// Once a second: how far the node's log goes; also the heartbeat and the clock's question. Answered by [`Down::Time`].
+    /// Reports, once a second, how far the node's log goes. It also serves as the heartbeat and as the request for the
+    /// centre's time. Answered by [`Down::Time`].
     Report(Report) = 2,
-    /// The same as [`Up::Frames`] in fewer bytes; on links of protocol version 2 and later ([`CHAINS_SINCE`]).
+    /// A more compact form of [`Up::Frames`]. Since link version 2 ([`CHAINS_SINCE`]).
     Chain(Chain) = 3,
-    /// Why the node cannot serve candidates; empty when it can. Sent when it changes and when a stream begins, on links of
-    /// protocol version 3 and later ([`GATES_SINCE`]); not answered.
+    /// The reasons why the node cannot serve candidates, or none if it can. Sent when a stream begins and whenever they
+    /// change. Not answered. Since link version 3 ([`GATES_SINCE`]).
     NotReady(Vec<String>) = 4,
-    /// What the centre cannot see by itself. Sent when it changes and when a stream begins, since [`HEALTH_SINCE`]; not answered.
+    /// The node's health, which the centre cannot observe itself. Sent when a stream begins and whenever it changes.
+    /// Not answered. Since [`HEALTH_SINCE`].
     Health(Health) = 5,
-    /// Sent like [`Self::Health`], since [`crate::feed::EXAMS_SINCE`].
+    /// How well the node is prepared for an exam. Sent like [`Self::Health`], since [`crate::feed::EXAMS_SINCE`].
     Preparation(Preparation) = 6,
-    /// Sent like [`Self::Health`] once the node has examined itself, since [`super::checkup::CHECKUP_SINCE`].
+    /// The faults that the node found in itself. Sent like [`Self::Health`] once it has run its checkup, since
+    /// [`super::checkup::CHECKUP_SINCE`].
     Checkup(Checkup) = 7,
-    /// What a peer that has no link to the centre last said of its logs. Not answered, and sent since [`LOG_ENDS_SINCE`].
+    /// Relays where the logs of a peer without a link to the centre end, as that peer last reported it. Not answered.
+    /// Since [`LOG_ENDS_SINCE`].
     PeerLogEnds(LogEnds) = 8,
 }
 
-/// The version of the protocol between members since which a coordinator takes [`Up::PeerLogEnds`].
+/// The first link version in which a coordinator accepts [`Up::PeerLogEnds`].
 pub const LOG_ENDS_SINCE: u16 = 14;
 
-/// Where all logs of one node ended at an instant. Whoever holds them that far has every record that the node made until then.
+/// Where all logs of one node ended at one instant. Copies that reach these ends contain every record that the node had
+/// made by then.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LogEnds {
-    /// The node that said it.
+    /// The node that reported its logs' ends.
     pub node: NodeId,
-    /// When it said so, in its district time.
+    /// When the node reported them, in its district time.
     pub at: Instant,
     /// The last sequence of each log.
     pub logs: Vec<(LogId, Sequence)>,
 }
 
 impl LogEnds {
-    /// The statement that `node` made at `at`.
+    /// Creates the report that `node` made at `at`.
     pub fn new(node: NodeId, at: Instant, logs: Vec<(LogId, Sequence)>) -> Self {
         Self { node, at, logs }
     }
 }
 
-/// The version of the protocol between members since which a node sends [`Up::Health`], and coordinators pass it on to each other.
+/// The first link version in which a node sends [`Up::Health`], and coordinators forward it to each other.
 pub const HEALTH_SINCE: u16 = 8;
 
-/// Sittings in one [`Health`]: those that open first.
+/// The maximum number of sittings in one [`Health`]. If there are more, those that open first are sent.
 pub const HEALTH_SITTINGS_MAX: usize = 500;
 
-/// How well a node is prepared to lose its line or its disk.
+/// How well a node could cope with losing its connection or its disk.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Health {
-    /// Whether another node confirms this one's answers, so that each is on two disks.
+    /// Whether another node confirms its copy of this node's answers, so that each answer is on two disks.
     pub is_replicated: bool,
-    /// The sittings that have not closed and whose sealed paper is on its disk, with that paper's hash.
+    /// The sittings that have not closed and whose sealed paper is on the node's disk, each with that paper's hash.
     pub sittings: Vec<(SittingId, Hash)>,
-    /// `None` while its line keeps up.
+    /// The progress of the backlog, or `None` while the node's line keeps up.
     pub slow_line: Option<SlowLine>,
 }
 
-/// How a backlog goes through a line that does not keep up.
+/// The progress of a node's backlog, when its connection is too slow to keep up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SlowLine {
-    /// What the line carries for this node towards the centre.
+    /// The rate at which the node's data reaches the centre, in kbit/s.
     pub rate_kbit: u64,
-    /// When the backlog will be through; `None` while it does not shrink.
+    /// The estimated seconds until the backlog is delivered. Null while the backlog does not shrink.
     pub seconds_left: Option<u64>,
 }
 
@@ -218,28 +229,28 @@ impl std::fmt::Display for SlowLine {
     }
 }
 
-/// The version of the protocol between members since which a coordinator takes [`Up::Chain`].
+/// The first link version in which a coordinator accepts [`Up::Chain`].
 pub const CHAINS_SINCE: u16 = 2;
 
-/// The version of the protocol between members since which a coordinator takes [`Open::Follow`].
+/// The first link version in which a coordinator accepts [`Open::Follow`].
 pub const HELD_SINCE: u16 = 4;
 
-/// Reasons in one [`Up::NotReady`]; what is beyond is not said.
+/// The maximum number of reasons in one [`Up::NotReady`]. Further reasons are omitted.
 pub const REASONS_MAX: usize = 16;
 
-/// Bytes of one reason.
+/// The maximum length of one reason in an [`Up::NotReady`].
 pub const REASON_BYTES_MAX: usize = 400;
 
-/// What a node says of itself once a second.
+/// The status that a node reports once a second.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// How far its own log goes, signed.
+    /// The signed end of the node's own log.
     pub checkpoint: SignedCheckpoint,
-    /// Milliseconds since the oldest record that the centre has not acknowledged was made; 0 when all is delivered.
+    /// The age of the oldest record that the centre has not acknowledged, or 0 if everything is delivered.
     pub lag_ms: u64,
-    /// The node's monotonic clock, given back in [`Down::Time`].
+    /// The node's monotonic clock, which [`Down::Time`] echoes.
     pub asked_ms: u64,
-    /// What it has done, for status pages.
+    /// The node's activity, for status pages.
     pub counts: Counts,
     /// The program's version.
     pub version: String,
@@ -258,22 +269,22 @@ pub struct Counts {
     pub acknowledged: u64,
 }
 
-/// From the coordinator, on a ship stream.
+/// A message from the coordinator on an [`Open::Ship`] stream.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Down {
-    /// How far the centre has the logs that were asked for; an unknown log is at zero.
+    /// How far the centre has each of the requested logs. An unknown log is at sequence zero.
     Watermarks(Vec<(LogId, Watermark)>) = 0,
-    /// The centre holds the log up to here, committed by a majority.
+    /// A majority of the coordinators has committed the log up to `watermark`.
     Delivered {
         /// The log that the frames belong to.
         log: LogId,
         /// The last committed sequence, and its frame's hash.
         watermark: Watermark,
     } = 1,
-    /// The frames were not taken.
+    /// The frames were refused.
     Refused {
         /// The log whose frames were refused.
         log: LogId,
@@ -282,31 +293,32 @@ pub enum Down {
     } = 2,
     /// The centre's time.
     Time {
-        /// [`Report::asked_ms`] of the question.
+        /// The [`Report::asked_ms`] of the report that this answers.
         asked_ms: u64,
         /// The coordinator's time when it answered.
         now: Instant,
     } = 3,
 }
 
-/// Why frames were not taken.
+/// Why the centre refused frames.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
-    /// There is no leader or it did not answer; send again later.
+    /// There is no leader, or it did not respond. The node should retry later.
     #[error("the centre cannot take frames just now ({0}); send them again")]
     Busy(String) = 0,
-    /// Frames between are missing; go on from here.
+    /// Earlier frames are missing. The node should resend from this sequence.
     #[error("frames are missing; send from sequence {0}")]
     Gap(Sequence) = 1,
-    /// Another history under the same sequence: kept for the auditor, alarmed, never merged.
+    /// The centre already has different frames at this sequence. The new frames are kept for the auditor and raise an
+    /// alarm, but are never merged.
     #[error(
         "another history was delivered for sequence {0} of this log; the node must take a new incarnation"
     )]
     Fork(Sequence) = 2,
-    /// The bytes are not what they claim to be.
+    /// A frame is damaged or was altered.
     #[error("the frame is damaged or altered: {0}")]
     Damaged(String) = 3,
     /// The sender may not deliver this log.
@@ -314,26 +326,27 @@ pub enum Refusal {
     NotYours(String) = 4,
 }
 
-/// From the coordinator, on a feed stream.
+/// A message from the coordinator on a feed stream.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FeedMessage {
-    /// A document; revisions grow.
+    /// A document. Entries arrive in the order of their revisions.
     Entry(Box<FeedEntry>) = 0,
-    /// All there is has been sent up to this revision. Sent at once when idle and every two seconds.
+    /// Everything up to this revision has been sent. It is sent as soon as the stream is idle, and then every two
+    /// seconds.
     UpToDate(Revision) = 1,
-    /// A document to be put in the place of the held one, whatever its revision. To [`Open::Follow`] alone, as what follows.
+    /// A document that replaces the node's copy, whatever the revisions are. Sent only on an [`Open::Follow`] stream.
     Instead(Box<FeedEntry>) = 2,
-    /// Documents that the centre does not have.
+    /// Documents that the node listed but the centre does not have. Sent only on an [`Open::Follow`] stream.
     Gone(Vec<DocumentKey>) = 3,
-    /// The centre's time at which the [`Self::UpToDate`] that follows was true. A node compares it with the time of a bundle. Since
-    /// [`crate::feed::BUNDLES_SINCE`].
+    /// The centre's time at which the next [`Self::UpToDate`] was true. A node compares it with the time of a bundle.
+    /// Since [`crate::feed::BUNDLES_SINCE`].
     AsOf(Instant) = 4,
 }
 
-/// From the coordinator, on a blob stream.
+/// A message from the coordinator on a blob stream.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
@@ -341,13 +354,13 @@ pub enum FeedMessage {
 pub enum BlobAnswer {
     /// The next bytes, at most [`crate::limits::BLOB_CHUNK_BYTES`].
     Chunk(Bytes) = 0,
-    /// That was all.
+    /// The blob is complete.
     End = 1,
     /// There is no such blob.
     Unknown = 2,
 }
 
-/// From the holder, on a frames stream.
+/// A message on a frames stream, from the coordinator or peer that has the log.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
@@ -355,6 +368,6 @@ pub enum BlobAnswer {
 pub enum FramesAnswer {
     /// The next frames in order.
     Frames(Vec<Bytes>) = 0,
-    /// That was all up to this watermark.
+    /// There are no more frames. The sender's copy of the log ends at this watermark.
     End(Watermark) = 1,
 }

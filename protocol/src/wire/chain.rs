@@ -1,9 +1,9 @@
-//! Frames of one log, one behind the other, as they go up a link of protocol version 2: without what follows from the
-//! rest. A frame's header repeats its log and where it begins, its link to the frame before is that frame's hash, and its
-//! own hash is that of its bytes: all of it is made again at the other end, and the frames are the same bytes that the
-//! node has on its disk. The last hash travels, and with it the whole chain is checked.
+//! Chains: a compact form for shipping consecutive frames of one log, since link version 2. At an exam's pace a frame
+//! has one or two answers, which are smaller than its two hashes.
 //!
-//! At the pace of an exam a frame holds one or two answers, and its two hashes are more bytes than they.
+//! A chain omits whatever the receiver can recompute: each frame's log, first sequence, previous hash and own hash. The
+//! rebuilt frames are byte for byte those on the node's disk. The last frame's hash is sent, and verifies the whole
+//! chain.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -15,49 +15,49 @@ use crate::{
     limits::ENTRY_BYTES_MAX,
 };
 
-/// Frames of one log that follow each other.
+/// Consecutive frames of one log, without their redundant header fields.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chain {
     log: LogId,
     /// The sequence of the first record.
     first: Sequence,
-    /// The hash of the frame before the first one.
+    /// The hash of the frame before the chain's first frame.
     prev: Hash,
-    /// The hash of the last one.
+    /// The hash of the chain's last frame.
     end: Hash,
     links: Vec<Link>,
 }
 
-/// What a frame adds.
+/// The data of one frame that cannot be recomputed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Link {
-    /// How many records.
+    /// The number of records.
     count: u32,
     /// The frame's encoded records, without its header.
     body: Bytes,
 }
 
-/// Why a chain is not taken.
+/// Why a chain is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChainError {
-    /// A frame of it cannot be one.
+    /// One of the chain's frames is invalid.
     #[error(transparent)]
     Frame(#[from] FrameError),
-    /// The bytes are not those that were sent.
+    /// The rebuilt frames, which begin at this sequence, do not end with the chain's hash.
     #[error(
         "the chain of frames from sequence {0} does not end with the hash that it names: it was altered or damaged"
     )]
     Hash(Sequence),
-    /// There is nothing in it.
+    /// The chain has no frames.
     #[error("a chain without frames is not valid")]
     Empty,
-    /// There is too much in it.
+    /// The rebuilt frames exceed [`ENTRY_BYTES_MAX`].
     #[error("a chain of more than {ENTRY_BYTES_MAX} bytes of frames is not taken; send less at once")]
     TooLong,
 }
 
 impl Chain {
-    /// The chain of these frames; `None` when they are not of one log or do not follow each other.
+    /// Builds a chain from `frames`. Returns `None` if there are none, or they are not consecutive frames of one log.
     pub fn of(frames: &[Frame]) -> Option<Self> {
         let (first, last) = (frames.first()?, frames.last()?);
         let follows = |pair: &[Frame]| {
@@ -80,12 +80,13 @@ impl Chain {
         })
     }
 
-    /// Of which log it says that it is.
+    /// Returns the log that the chain claims to belong to.
     pub fn log(&self) -> LogId {
         self.log
     }
 
-    /// The frames, made again and checked: the bytes that they were made of. At most [`ENTRY_BYTES_MAX`] together.
+    /// Rebuilds the original frames and verifies them against the chain's last hash. Fails if they exceed
+    /// [`ENTRY_BYTES_MAX`] in total.
     pub fn frames(&self) -> Result<Vec<Frame>, ChainError> {
         let mut frames: Vec<Frame> = Vec::with_capacity(self.links.len());
         let (mut first, mut prev, mut bytes) = (self.first, self.prev, 0);

@@ -1,31 +1,32 @@
-//! What a node's doctor finds wrong, as the node tells it to the centre. The board's Readiness is computed from it.
+//! The faults that a node's `doctor` check finds, as the node reports them to the centre. The board's Readiness page is
+//! computed from them.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{hash::Hash, ids::NodeId, time::Instant};
 
-/// The version of the protocol between members since which a coordinator takes [`super::centre::Up::Checkup`] and
-/// [`super::centre::Open::Bundle`], and passes checkups on to the other coordinators.
+/// The first link version in which a coordinator accepts [`super::centre::Up::Checkup`] and
+/// [`super::centre::Open::Bundle`], and forwards checkups to the other coordinators.
 pub const CHECKUP_SINCE: u16 = 14;
 
-/// The most faults in one [`Checkup`].
+/// The maximum number of faults in one [`Checkup`].
 pub const FAULTS_MAX: usize = 8;
 
-/// The most bytes of one fault.
+/// The maximum length of one fault's text.
 pub const FAULT_BYTES_MAX: usize = 300;
 
-/// Sent as [`super::centre::Up::Checkup`]. The default is a node without a fault that has led no drill.
+/// The result of a node's checkup, sent as [`super::centre::Up::Checkup`]. The default means no faults and no drill.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Checkup {
-    /// The doctor's faults in English sentences, but for those that [`super::centre::Up::NotReady`] has.
+    /// The faults as English sentences, except those that [`super::centre::Up::NotReady`] already reports.
     pub faults: Vec<String>,
-    /// When the last drill began that was led from this node, and the [`addresses_hash`] of the nodes that took part.
+    /// The start time of the last drill that this node led, and the [`addresses_hash`] of the nodes that took part.
     pub drill: Option<(Instant, Hash)>,
 }
 
 impl Checkup {
-    /// Cuts what is beyond the bounds, and drops control characters.
+    /// Truncates the faults to their limits, and removes control characters.
     #[must_use]
     pub fn bounded(mut self) -> Self {
         self.faults.truncate(FAULTS_MAX);
@@ -39,7 +40,8 @@ impl Checkup {
     }
 }
 
-/// Stands for where nodes are reached. It takes each node with its link address and its candidates' URL, in any order.
+/// Hashes the addresses of a set of nodes. Each item is a node with its link address and its URL for candidates. Their
+/// order does not matter.
 pub fn addresses_hash<'a>(nodes: impl IntoIterator<Item = (NodeId, &'a str, &'a str)>) -> Hash {
     let mut nodes: Vec<_> = nodes.into_iter().collect();
     nodes.sort_unstable();

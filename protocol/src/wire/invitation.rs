@@ -1,22 +1,23 @@
-//! An invitation: a join token with all else that a new machine cannot find out, as one word to be pasted.
-//! `TOKEN@HOST:PORT,HOST:PORT/NAME=CHECK`, where `/NAME` may be missing; or a token alone. The check shows what was cut off or mistyped.
+//! An invitation: a join token together with everything else that a new machine cannot discover, as one word to paste.
+//! The format is `TOKEN@HOST:PORT,HOST:PORT/NAME=CHECK`, where `/NAME` is optional. A bare token is also accepted. The
+//! checksum `CHECK` detects truncation and typing errors.
 
 use std::{fmt, str::FromStr};
 
 use super::join::{BadToken, JoinToken};
 use crate::hash::Hash;
 
-/// Coordinators that an invitation names at most.
+/// The maximum number of coordinators in an invitation.
 pub const COORDINATORS_MAX: usize = 9;
 
-/// All that `setup` needs.
+/// Everything that the `setup` command needs in order to join a machine.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invitation {
     /// The one-time token.
     pub token: JoinToken,
-    /// Where the coordinators are, `host:port`.
+    /// The coordinators' addresses, as `host:port`.
     pub coordinators: Vec<String>,
-    /// The host name by which candidates are to reach a node.
+    /// The host name by which candidates will reach the node, if one was chosen.
     pub host: Option<String>,
 }
 
@@ -40,7 +41,8 @@ fn check_of(text: &str) -> String {
 impl FromStr for Invitation {
     type Err = BadToken;
 
-    /// Mail breaks long lines, and people copy the quotes around them.
+    /// Ignores white space and quotation marks, because mail breaks long lines and people copy the quotes around an
+    /// invitation.
     fn from_str(text: &str) -> Result<Self, BadToken> {
         let is_noise = |sign: char| sign.is_whitespace() || "\u{feff}\u{200b}\"'“”‘’<>".contains(sign);
         let text = text.replace(is_noise, "");

@@ -1,5 +1,5 @@
-//! Joining: a newcomer without a certificate shows a one-time token and gets its identity. The token pins the cluster's
-//! CA, so the newcomer knows whom it talks to; the connection is TLS, so the token is not seen on the way.
+//! Joining: a newcomer without a certificate presents a one-time token and receives its identity. The token pins the
+//! cluster's CA, so the newcomer can authenticate the coordinator. TLS keeps the token secret in transit.
 
 use numbered::numbered;
 use serde::{Deserialize, Serialize};
@@ -11,10 +11,11 @@ use crate::{
     ids::{CoordinatorId, DistrictId, NodeId},
 };
 
-/// A one-time token as it is handed over: `pkj1-<node or coordinator>-<id>-<secret>-<CA fingerprint>`, all hexadecimal.
+/// A one-time join token. Its text form is `pkj1-<n or c>-<id>-<secret>-<CA fingerprint>`, with `n` for a node, `c` for
+/// a coordinator, and the rest in hexadecimal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JoinToken {
-    /// Who may join with it.
+    /// The machine that may join with this token.
     pub newcomer: Newcomer,
     /// 128 random bits; the centre keeps only their hash.
     pub secret: [u8; 16],
@@ -32,7 +33,7 @@ pub enum Newcomer {
     Coordinator(CoordinatorId) = 1,
 }
 
-/// A text that is not a join token.
+/// The error for text that is not a valid join token or invitation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "this is not a join token; copy it whole, it begins with pkj1- (parikshactl node token NAME makes a new one)"
@@ -78,16 +79,16 @@ impl std::str::FromStr for JoinToken {
 }
 
 impl JoinToken {
-    /// What the centre keeps of the secret.
+    /// Returns the hash that the centre stores instead of the secret.
     pub fn secret_hash(secret: &[u8; 16]) -> Hash {
         Hash::blake3(secret)
     }
 }
 
-/// What a newcomer asks.
+/// A newcomer's request to join.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoinRequest {
-    /// Who it is.
+    /// The machine that the token was made for.
     pub newcomer: Newcomer,
     /// The token's secret.
     pub secret: [u8; 16],
@@ -97,30 +98,30 @@ pub struct JoinRequest {
     pub https_csr: Vec<u8>,
     /// Host names and addresses that the HTTPS certificate shall be for.
     pub https_names: Vec<String>,
-    /// Where others reach it (QUIC), `host:port`.
+    /// The `host:port` at which other members reach the newcomer over QUIC.
     pub link_address: String,
-    /// A node: where candidates reach it. A coordinator: where its ops API is.
+    /// For a node, the URL at which candidates reach it. For a coordinator, the URL of its ops API.
     pub public_url: String,
-    /// The key it signs checkpoints and receipts with (nodes).
+    /// The public key of a node's checkpoints and receipts.
     pub signing_key: PublicKey,
 }
 
-/// What it gets.
+/// The response to a [`JoinRequest`].
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JoinAnswer {
-    /// The token was good; holds the new member's identity.
+    /// The token was valid. Contains the new member's identity.
     Joined(Box<Joined>) = 0,
-    /// Not so; why, and what to do.
+    /// The request was refused. The text explains why, and what to do.
     Refused(String) = 1,
 }
 
 /// A newcomer's identity.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Joined {
-    /// Who it is.
+    /// The new member's kind and id.
     pub newcomer: Newcomer,
     /// The name of the node; empty for a coordinator.
     pub name: String,
@@ -132,9 +133,9 @@ pub struct Joined {
     pub https_certificate: String,
     /// The cluster CA's certificate, PEM.
     pub ca_certificate: String,
-    /// Where the coordinators are (QUIC), `host:port`.
+    /// Each coordinator's id and QUIC address (`host:port`).
     pub coordinators: Vec<(CoordinatorId, String)>,
-    /// The cluster's public keys and its word for the node; none for a coordinator.
+    /// The cluster's public keys and its endorsement of the node. `None` for a coordinator.
     pub credentials: Option<Credentials>,
 }
 

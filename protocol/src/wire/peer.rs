@@ -1,4 +1,4 @@
-//! Nodes of one site: each copies the other's logs continuously.
+//! Messages between the nodes of one site, which continuously copy each other's logs.
 
 use bytes::Bytes;
 use numbered::numbered;
@@ -11,51 +11,56 @@ use crate::{
     watermark::Watermark,
 };
 
-/// What a stream is for: its opener's first message.
+/// The first message on a stream, which states the stream's purpose. The *opener* is the node that sends it.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Open {
-    /// The opener's log is to be copied: the other side answers with [`Copied`] (how far it has it), then gets
-    /// [`CopyFrame`]s and answers each with [`Copied`] once it is on its disk.
+    /// Starts copying the opener's log. The other side answers with a [`Copied`] that shows how far its copy goes. It
+    /// then receives [`CopyFrame`]s, and acknowledges them with [`Copied`] once they are on its disk.
     Copy {
-        /// Which log; its node is the opener.
+        /// The log to copy, which must be the opener's own.
         log: LogId,
-        /// How far it goes.
+        /// The current end of the log.
         head: Watermark,
     } = 0,
-    /// Asks which logs the other side holds, its own first; answered by [`Logs`].
+    /// Asks which logs the other side has. Answered by [`Logs`], with that node's own logs first.
     Logs = 1,
-    /// The frames of a log the other side holds: then [`super::centre::FramesAnswer`]s. Of a log that it held whole and removed
-    /// when its retention time had passed there are no frames, only how far it went; an unknown log ends at zero.
+    /// Requests the frames of a log that the other side has. Answered by [`super::centre::FramesAnswer`]s. If a
+    /// complete log was deleted after its retention time, the answer has no frames, only the log's end. An unknown log
+    /// ends at zero.
     Frames {
         /// The log whose frames are wanted.
         log: LogId,
         /// The first sequence that is wanted.
         from: Sequence,
     } = 2,
-    /// Asks how the opener looks from the other side; answered by [`Seen`]. This and what follows since [`super::centre::WEB_SINCE`].
+    /// Asks the other side to check that it can reach the opener's exam page. Answered by [`Seen`]. Since
+    /// [`super::centre::WEB_SINCE`].
     Look = 3,
-    /// The other side is to take part in a drill; answered by a `Result<(), String>`.
+    /// Asks the other side to take part in a drill. Answered by a `Result<(), String>`. Since
+    /// [`super::centre::WEB_SINCE`].
     Drill(Drill) = 4,
     /// Offers the bundle with this [head](crate::bundle::Head); answered by a [`BundleAnswer`]. Since [`crate::feed::BUNDLES_SINCE`].
     Bundle(Bytes) = 5,
-    /// Asks whose pages the other side has heard; answered by a [`PresenceReport`]. Since [`crate::feed::HALLS_SINCE`].
+    /// Asks which candidates' pages have contacted the other side. Answered by a [`PresenceReport`]. Since
+    /// [`crate::feed::HALLS_SINCE`].
     Presence {
-        /// By the other side's time; `None` asks for all that it knows.
+        /// Limits the report to news since this instant, by the other side's clock. `None` requests everything.
         since: Option<Instant>,
     } = 6,
-    /// Asks for what the other side has of a sealed paper; answered by [`PaperAnswer`]s. Since [`crate::feed::EXAMS_SINCE`].
+    /// Requests the bytes that the other side has of a sealed paper. Answered by [`PaperAnswer`]s. Since
+    /// [`crate::feed::EXAMS_SINCE`].
     Paper {
-        /// BLAKE3 of the whole blob.
+        /// The BLAKE3 hash of the whole blob.
         hash: Hash,
-        /// Where to begin.
+        /// The offset of the first byte that is wanted.
         offset: u64,
     } = 7,
 }
 
-/// What a node sends of a sealed paper: any number of chunks, and then one of the others.
+/// A response to [`Open::Paper`]. A node sends any number of `Chunk`s, and then one of the other variants.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
@@ -63,101 +68,101 @@ pub enum Open {
 pub enum PaperAnswer {
     /// The next bytes, at most [`crate::limits::BLOB_CHUNK_BYTES`].
     Chunk(Bytes) = 0,
-    /// That was the whole paper.
+    /// The paper is complete.
     End = 1,
-    /// It lacks the rest, and fetches it from the centre: the opener is to ask again.
+    /// The node lacks the rest and is fetching it from the centre. The opener should ask again.
     Coming = 2,
-    /// It lacks the rest, and leaves fetching it to the opener.
+    /// The node lacks the rest, and leaves it to the opener to fetch it.
     Lacking = 3,
 }
 
-/// What a node knows for the hall page beyond its log.
+/// The data for the hall page that a node keeps in memory and not in its log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PresenceReport {
-    /// Its district time.
+    /// The reporting node's district time.
     pub at: Instant,
-    /// Its own logs: how far each goes, and how far the centre has it.
+    /// The node's own logs, each with its last sequence and the last sequence that the centre has.
     pub logs: Vec<(LogId, Sequence, Sequence)>,
-    /// The attempts of which it has news.
+    /// The attempts for which the node has news.
     pub sightings: Vec<(AttemptKey, Sighting)>,
 }
 
-/// What was seen of the devices of one attempt.
+/// A node's latest contacts with the devices of one attempt.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sighting {
-    /// When the page that holds the attempt last made a request.
+    /// When the page at the attempt's current device last made a request.
     pub heard: Option<Instant>,
-    /// How many answers it still had, by its last heartbeat.
+    /// The number of answers that the page had not yet delivered, according to its last heartbeat.
     pub unsent: Option<u16>,
-    /// Other devices that have asked for the attempt, each with the last time.
+    /// Other devices that have asked to take the attempt over, each with the time of its last request.
     pub waiting: Vec<(DeviceTag, Instant)>,
 }
 
-/// What a node says to a bundle that it is offered.
+/// A node's response to the offer of a bundle.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BundleAnswer {
-    /// The opener is to send the whole file, as messages of plain bytes, and finish the stream. Another answer follows.
+    /// The opener should send the whole file, as messages of raw bytes, and finish the stream. Another answer follows.
     Wanted = 0,
-    /// The node has all that the bundle holds, or something newer.
+    /// The node already has everything in the bundle, or something newer.
     Held = 1,
-    /// The node cannot take it; why, in words for people.
+    /// The node refuses the bundle. The text explains why, for people.
     Refused(String) = 2,
 }
 
-/// How a node looks from another one.
+/// The response to [`Open::Look`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seen {
-    /// The version of the program that looked.
+    /// The program version of the responding node.
     pub version: String,
-    /// Why the port of the exam page cannot be reached from there.
+    /// Why the responding node cannot reach the port of the opener's exam page, or `None` if it can.
     pub page_trouble: Option<String>,
 }
 
-/// A practice exam for simulated candidates that the nodes of a district hold by themselves.
+/// A practice exam with simulated candidates, which a site's nodes run without the centre.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drill {
-    /// Its number, see [`SittingId::is_drill`].
+    /// The drill's sitting id, for which [`SittingId::is_drill`] is true.
     pub sitting: SittingId,
-    /// When it began.
+    /// When the drill began.
     pub opens: Instant,
-    /// What its candidates' access codes are made of.
+    /// The secret from which the simulated candidates' access codes are derived.
     pub secret: Hash,
-    /// How far it is.
+    /// The drill's current stage.
     pub stage: DrillStage,
 }
 
-/// How far a drill is.
+/// The stage of a drill.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DrillStage {
-    /// Its candidates may sit.
+    /// The simulated candidates may sit.
     Sitting = 0,
-    /// They sit, and the node does without the centre.
+    /// The simulated candidates may sit, and the node works without its link to the centre.
     LineCut = 1,
-    /// It is over.
+    /// The drill is over.
     Over = 2,
 }
 
 /// A frame to be copied.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CopyFrame {
-    /// One frame, unchanged bytes.
+    /// The frame's exact bytes.
     pub frame: Bytes,
 }
 
-/// The copy is on disk up to here.
+/// Acknowledges that the copy of a log is durable up to a watermark.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Copied {
     /// The last durable sequence of the copy, and its frame's hash.
     pub watermark: Watermark,
 }
 
-/// The logs a node holds and how far.
+/// The logs that a node or the centre has, and how far.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Logs {
-    /// Each log once.
+    /// Each log, listed once with the end of the copy.
     pub logs: Vec<(LogId, Watermark)>,
 }

@@ -1,4 +1,5 @@
-//! What a node tells the centre of how it is prepared for an exam, beyond its [health](super::centre::Health).
+//! A node's report to the centre on how well it is prepared for an exam, in addition to its
+//! [health](super::centre::Health).
 
 use serde::{Deserialize, Serialize};
 
@@ -8,27 +9,30 @@ use crate::{
     time::Instant,
 };
 
-/// Bytes of [`DrillOutcome::failed`].
+/// The maximum length of [`DrillOutcome::failed`].
 pub const FAILED_BYTES_MAX: usize = 200;
 
-/// Nodes of one [`DrillOutcome`].
+/// The maximum number of nodes in one [`DrillOutcome`].
 pub const DRILLED_NODES_MAX: usize = 64;
 
-/// A machine whose own clock is off by less has the right time.
+/// A machine counts as having the right time if its own clock is off by less than this.
 pub const CLOCK_OFF_MS_MAX: u64 = 60_000;
 
-/// Sent as [`super::centre::Up::Preparation`]. The default is a node that has nothing.
+/// How well a node is prepared, sent as [`super::centre::Up::Preparation`]. The default means that nothing is prepared.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Preparation {
-    /// The sittings that have not closed and whose candidates it has, each with the
-    /// [`accommodations`](crate::gate::SittingGate::accommodations) that they fit. At most [`super::centre::HEALTH_SITTINGS_MAX`].
+    /// The sittings that have not closed and whose candidates the node has, each with the
+    /// [`accommodations`](crate::gate::SittingGate::accommodations) hash that those candidates match. At most
+    /// [`super::centre::HEALTH_SITTINGS_MAX`].
     pub rosters: Vec<(SittingId, Hash)>,
-    /// When the certificate ends that it shows browsers; `None` where it has only the one that the cluster's own CA issued.
+    /// When the node's browser-trusted certificate expires, or `None` if it has only the certificate from the cluster's
+    /// own CA.
     pub web_certificate_ends: Option<Instant>,
-    /// Whether its time is measured, and the machine's own clock agrees. After a power cut without a line, it has only that clock.
+    /// Whether the node has measured district time and the machine's own clock agrees with it. After a power cut
+    /// without a connection, the node has only that clock.
     pub has_right_time: bool,
-    /// The last drill that was led from this node. Its peers do not repeat it.
+    /// The last drill that this node led. The peers that took part do not report it.
     pub drill: Option<DrillOutcome>,
 }
 
@@ -36,18 +40,18 @@ pub struct Preparation {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DrillOutcome {
-    /// When it began.
+    /// When the drill began.
     pub at: Instant,
     /// The nodes that took part.
     pub nodes: Vec<NodeId>,
-    /// The first step that failed, in words; `None` if it has passed.
+    /// The first step that failed, in words, or `None` if the drill passed.
     pub failed: Option<String>,
-    /// Whether every step could be tried. Stopping a node takes the package's service.
+    /// Whether every step could be tried. The step that stops a node requires it to run as the package's service.
     pub is_whole: bool,
 }
 
 impl DrillOutcome {
-    /// Cuts what is beyond the bounds, and drops control characters.
+    /// Creates an outcome, truncating `nodes` and `failed` to their limits and removing control characters.
     pub fn new(at: Instant, mut nodes: Vec<NodeId>, failed: Option<&str>, is_whole: bool) -> Self {
         nodes.truncate(DRILLED_NODES_MAX);
         let shown = |text: &str| {
@@ -64,7 +68,7 @@ impl DrillOutcome {
         }
     }
 
-    /// The same within the bounds, for one that was received.
+    /// Applies the limits of [`Self::new`] to an outcome that was received.
     #[must_use]
     pub fn bounded(self) -> Self {
         Self::new(self.at, self.nodes, self.failed.as_deref(), self.is_whole)

@@ -1,15 +1,15 @@
-//! A look at the way to the centre, by a machine that may have no certificate and a wrong clock. It changes nothing there, and spends no
-//! token.
+//! A probe of the connection to the centre, by a machine that may have no certificate and a wrong clock. It changes
+//! nothing at the centre, and does not use up a join token.
 
 use serde::{Deserialize, Serialize};
 
 use super::join::Newcomer;
 use crate::{hash::Hash, time::Instant};
 
-/// What is asked.
+/// A probe's request.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Probe {
-    /// A token that is to be looked at: whose it is, and the hash of its secret.
+    /// A join token to check, given as its newcomer and the hash of its secret.
     pub token: Option<(Newcomer, Hash)>,
 }
 
@@ -18,17 +18,17 @@ pub struct Probe {
 pub struct ProbeAnswer {
     /// The centre's time.
     pub now: Instant,
-    /// The version of its program.
+    /// The coordinator's program version.
     pub version: String,
-    /// What the token is good for, or why it is not.
+    /// The result of checking the token, with the reason if it is invalid. `None` if the probe had no token.
     pub token: Option<Result<GoodToken, String>>,
 }
 
-/// A token that can be used.
+/// A join token that is valid.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GoodToken {
-    /// Who joins with it, in words.
+    /// The machine that the token is for, in words.
     pub whose: String,
-    /// For a coordinator: by what the right cluster key is recognised.
+    /// For a coordinator's token, the check value by which the right cluster key is recognised.
     pub key_check: Option<Hash>,
 }

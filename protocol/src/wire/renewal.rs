@@ -1,6 +1,6 @@
-//! A new certificate in the place of one that ends, or has ended. A member asks without showing a certificate, as a newcomer does: an
-//! expired one would not get through the handshake. Each signing request proves the possession of the key, and what comes back is good
-//! for that key alone: whoever repeats what another sent gains nothing.
+//! Renewal of a certificate that is expiring or has expired. Like a newcomer, the member connects without a
+//! certificate, because an expired one would fail the handshake. Each signing request proves possession of the key, and
+//! the new certificate is valid only for that key, so replaying a request gains nothing.
 
 use numbered::numbered;
 use schemars::JsonSchema;
@@ -8,32 +8,33 @@ use serde::{Deserialize, Serialize};
 
 use crate::{hash::Hash, time::Instant};
 
-/// With so many days left, the end of a certificate is an alarm: it should have been renewed long before.
+/// A certificate with at most this many days left raises an alarm, because it should have been renewed long before.
 pub const ALARM_DAYS: i64 = 60;
 
-/// With so many it is urgent.
+/// With at most this many days left, the alarm is urgent.
 pub const URGENT_DAYS: i64 = 14;
 
 /// The certificates that a machine uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CertificatesInUse {
-    /// When the link's ends.
+    /// When the certificate for links between machines expires.
     pub link_ends: Instant,
-    /// When that for HTTPS ends.
+    /// When the HTTPS certificate expires.
     pub https_ends: Instant,
-    /// The fingerprint of the CA that issued the link's.
+    /// The fingerprint of the CA that issued the link certificate.
     pub link_issuer: Hash,
-    /// The same for HTTPS; none where others issued it.
+    /// The fingerprint of the CA that issued the HTTPS certificate. Null if an outside CA issued it.
     pub https_issuer: Option<Hash>,
 }
 
 impl CertificatesInUse {
-    /// Whole days until the first of them ends; negative once it has.
+    /// Returns the whole days until the first of the two certificates expires. Negative once it has expired.
     pub fn days_left(&self, now: Instant) -> i64 {
         days_until(self.link_ends.min(self.https_ends), now)
     }
 
-    /// What a person must be told when one ends soon. `remedy` is that for a machine that does not renew.
+    /// Returns the alarm message if a certificate expires within [`ALARM_DAYS`]. `remedy` is the advice to append if
+    /// the link certificate is not being renewed.
     pub fn alarm(&self, now: Instant, remedy: &str) -> Option<String> {
         let ends = match self.days_left(now) {
             ..0 => "HAS ENDED".to_owned(),
@@ -55,34 +56,34 @@ impl CertificatesInUse {
     }
 }
 
-/// Whole days until then; negative once it has passed.
+/// Returns the whole days from `now` until `then`, rounded down. Negative once `then` has passed.
 pub fn days_until(then: Instant, now: Instant) -> i64 {
     then.since_ms(now).div_euclid(24 * 3_600_000)
 }
 
-/// A certificate, and the proof that its key is the asker's.
+/// A certificate to renew, with proof that the requester has its key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldCertificate {
-    /// As the cluster's CA issued it, PEM; of a chain the first counts.
+    /// The certificate in PEM, as the cluster's CA issued it. In a chain, it is the first certificate.
     pub certificate: String,
     /// A certificate signing request for the same key, PEM.
     pub signing_request: String,
 }
 
-/// A request or its answer as a file that somebody carries is smaller than this. The file is the message as JSON.
+/// The size limit for a renewal request or response that is carried as a file. The file contains the message as JSON.
 pub const CARRIED_BYTES_MAX: usize = 64 * 1024;
 
 /// A member's certificates, with proofs that it has their keys.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
 pub struct RenewalRequest {
-    /// For the link.
+    /// The certificate for links between machines.
     pub link: HeldCertificate,
-    /// The certificate of its HTTPS listener, if that is to be renewed too.
+    /// The member's HTTPS certificate, if it is to be renewed too.
     pub https: Option<HeldCertificate>,
 }
 
-/// What it gets.
+/// The response to a [`RenewalRequest`].
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
@@ -90,16 +91,16 @@ pub struct RenewalRequest {
 pub enum RenewalAnswer {
     /// The new certificates.
     Renewed(Renewed) = 0,
-    /// Not so; why, and what to do.
+    /// The request was refused. The text explains why, and what to do.
     Refused(String) = 1,
 }
 
 /// New certificates for the same names and keys, PEM.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Renewed {
-    /// For the link.
+    /// The new certificate for links between machines.
     pub link_certificate: String,
-    /// For HTTPS; none where the cluster's CA did not issue what was shown.
+    /// The new HTTPS certificate. Null if the request had none that the cluster's CA issued.
     pub https_certificate: Option<String>,
     /// The cluster CA's certificate.
     pub ca_certificate: String,

@@ -1,9 +1,10 @@
-//! A candidate who comes to the wrong exam centre is told the right one. The node holds nothing of other sites, so it asks the centre.
+//! Tells a candidate who has come to the wrong venue where to go. A node knows nothing about other sites, so it asks
+//! the centre.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Where somebody sits their nearest sitting. A text is empty where nothing is known.
+/// Where a candidate sits their nearest sitting. A field is empty if it is not known.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Whereabouts {
@@ -11,9 +12,9 @@ pub struct Whereabouts {
     pub district: String,
     /// The exam centre's name.
     pub venue: String,
-    /// Its postal address.
+    /// The exam centre's postal address.
     pub address: String,
-    /// The room in it.
+    /// The room within the exam centre.
     pub hall: String,
     /// The seat's label.
     pub seat: String,

@@ -1,5 +1,5 @@
-//! A directory's names made durable (a created or renamed file exists after a power cut only when its directory was synced),
-//! and directories copied.
+//! Helpers that fsync, create and copy directories. A created or renamed file survives a power cut only if its
+//! directory was fsynced.
 
 use std::{
     fs::{self, File},
@@ -7,12 +7,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Syncs a directory's entries.
+/// Fsyncs a directory, which makes its entries durable.
 pub(crate) fn sync(dir: &Path) -> io::Result<()> {
     File::open(dir)?.sync_all()
 }
 
-/// The directory above, also for a relative path of one part.
+/// Returns the parent directory, which is `.` for a relative path with one component.
 pub(crate) fn parent(dir: &Path) -> PathBuf {
     match dir.parent() {
         Some(parent) if parent.as_os_str().is_empty() => PathBuf::from("."),
@@ -21,7 +21,7 @@ pub(crate) fn parent(dir: &Path) -> PathBuf {
     }
 }
 
-/// Creates a directory with those above it, and makes each new name durable.
+/// Creates a directory and its missing parents, and fsyncs the parent of each new directory.
 pub(crate) fn create(dir: &Path) -> io::Result<()> {
     if dir.is_dir() {
         return Ok(());
@@ -35,7 +35,7 @@ pub(crate) fn create(dir: &Path) -> io::Result<()> {
     sync(&above)
 }
 
-/// Copies a file, or a directory with all that is in it. What is not there is not there in the copy either.
+/// Copies a file, or a directory recursively. A missing source is skipped without an error.
 pub(crate) fn copy(from: &Path, to: &Path) -> io::Result<()> {
     match fs::metadata(from) {
         Ok(entry) if entry.is_dir() => {

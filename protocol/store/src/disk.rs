@@ -1,6 +1,8 @@
-//! How full a disk is, and the reserve that gets a daemon over its end. The node refuses new answers, the coordinator uploads, while
-//! what was accepted can still be written, read and passed on. Each has a task that tends it once a second; whoever writes may look
-//! before that.
+//! Monitors a disk's free space, and keeps a reserve so that a daemon survives a full disk. When space is low, a node
+//! refuses new answers and a coordinator refuses uploads, while data that was already accepted can still be written,
+//! read and forwarded.
+//!
+//! Each daemon has a task that calls [`Disk::tend`] once a second. A writer may also check just before it writes.
 
 mod ballast;
 
@@ -18,32 +20,32 @@ use serde::{Deserialize, Serialize};
 
 use self::ballast::{Ballast, Step, step};
 
-/// How often a disk should be tended: what comes in a second is far less than the reserve.
+/// The interval at which to call [`Disk::tend`]. Far less than the reserve is written in that time.
 pub const TEND_EVERY: Duration = Duration::from_secs(1);
 
-/// How often a writer that waits for room looks again.
+/// The interval at which a writer that waits for space polls the disk.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
-/// A writer that waits for room says so once in so many looks.
+/// A writer that waits for space logs an error once in this many polls.
 const SAY_EVERY: u32 = 150;
 
-/// With fewer files to be made on the disk than this, a next start is in doubt: it makes some dozen.
+/// With fewer free inodes than this, the next start may fail, since it creates a few dozen files.
 const FREE_FILES_MIN: u64 = 500;
 
-/// What is kept back on a disk, and what it is kept for.
+/// The settings for a disk's reserve of free space.
 #[derive(Debug, Clone, Copy)]
 pub struct Reserve {
-    /// Below so many free bytes the daemon refuses what it need not take.
+    /// With fewer free bytes than this, the daemon refuses new work.
     pub high_water: u64,
-    /// Bytes of a file that is given back when the disk is as good as full.
+    /// The size of the ballast file, which is deleted to free space when the disk is almost full.
     pub ballast: u64,
-    /// The ballast takes at most this part of the disk: one of so many.
+    /// The ballast takes at most `1 / part_of_disk` of the disk's total size.
     pub part_of_disk: u64,
-    /// What is refused then, for the log: "new answers".
+    /// What the daemon refuses below `high_water`, for the log message. For example, "new answers".
     pub refused: &'static str,
 }
 
-/// The disk below a directory. Clones are the same.
+/// Monitors the disk that contains a directory. Clones share the same state.
 #[derive(Debug, Clone)]
 pub struct Disk {
     shared: Arc<Shared>,
@@ -53,43 +55,44 @@ pub struct Disk {
 struct Shared {
     path: PathBuf,
     free_bytes: AtomicU64,
-    /// Files that can still be made; the greatest number where the file system does not count them.
+    /// The number of free inodes, or `u64::MAX` if the file system does not count them.
     free_files: AtomicU64,
     reserve: Reserve,
     ballast: Mutex<Ballast>,
-    /// Beside the lock, which is held for as long as the ballast is written: no other write waits for that.
+    /// This and `ballast_held` are outside the `ballast` lock, which is held while the file is written, so that other
+    /// writers do not wait for it.
     ballast_wanted: u64,
     ballast_held: AtomicU64,
     is_closing: AtomicBool,
 }
 
-/// How the disk's room is, for status pages.
+/// A disk's free space, for status pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Space {
     /// Free bytes, as last measured.
     pub free_bytes: u64,
-    /// Below so many free bytes new things are refused.
+    /// With fewer free bytes than this, new work is refused.
     pub high_water: u64,
-    /// Bytes of ballast that can still be given back.
+    /// The current size of the ballast file, which can still be freed.
     pub ballast: u64,
-    /// In a word.
     pub state: SpaceState,
 }
 
-/// How the disk's room is, in a word.
+/// A summary of a disk's free space.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SpaceState {
-    /// There is room.
+    /// There is enough space.
     Ample,
-    /// What need not be taken is refused.
+    /// Free space is below `high_water`, so new work is refused.
     Full,
-    /// The last of the room is being used, and the ballast was given back.
+    /// Free space is below a quarter of `high_water`, at which point the ballast is deleted.
     Critical,
 }
 
 impl Disk {
-    /// Measures the disk that holds `directory`, and gives the ballast back if nothing could be opened there otherwise.
+    /// Measures the disk that contains `directory`. If it is almost full, this deletes the ballast, so that the stores
+    /// can be opened.
     pub fn open(directory: &Path, reserve: Reserve) -> Self {
         let total =
             rustix::fs::statvfs(directory).map_or(0, |stat| stat.f_blocks.saturating_mul(stat.f_frsize));
@@ -110,24 +113,23 @@ impl Disk {
         disk
     }
 
-    /// Free bytes, as last measured.
+    /// Returns the free bytes, as last measured.
     pub fn free_bytes(&self) -> u64 {
         self.shared.free_bytes.load(Ordering::Relaxed)
     }
 
-    /// The free bytes when there are too few of them for anything new.
+    /// Returns the free bytes if they are below `high_water`, and `None` if there is enough space.
     pub fn too_full(&self) -> Option<u64> {
         Some(self.free_bytes()).filter(|free| *free < self.shared.reserve.high_water)
     }
 
-    /// How many files the disk can still hold when they are so few that the daemon may not start again. What is open needs
-    /// no new file and goes on.
+    /// Returns the number of free inodes if there are so few that the daemon may not start again. The running daemon is
+    /// not affected, because its files are already open.
     pub fn few_files(&self) -> Option<u64> {
         let free = self.shared.free_files.load(Ordering::Relaxed);
         Some(free).filter(|free| *free < FREE_FILES_MIN)
     }
 
-    /// How the room is.
     pub fn space(&self) -> Space {
         let ballast = self.shared.ballast_held.load(Ordering::Relaxed);
         let state = match self.too_full() {
@@ -143,20 +145,22 @@ impl Disk {
         }
     }
 
-    /// Looks before something is written that was accepted: gives the ballast back when only that makes room for it.
+    /// Measures the disk, and deletes the ballast if it is almost full. Call it before writing data that was already
+    /// accepted.
     pub fn make_room(&self) {
         if self.sample() == Step::Release {
             self.carry_out(Step::Release);
         }
     }
 
-    /// Measures, and keeps the ballast in place. Blocks; called every [`TEND_EVERY`].
+    /// Measures the disk, and creates or deletes the ballast as needed. Blocks. Call it every [`TEND_EVERY`].
     pub fn tend(&self) {
         let step = self.sample();
         self.carry_out(step);
     }
 
-    /// Waits until so many bytes can be written, for what must not fail; `false` once [`Self::close`] was called.
+    /// Blocks until at least `bytes` are free, for a write that must not fail. Returns `false` if [`Self::close`] ends
+    /// the wait.
     pub fn wait_for(&self, bytes: u64) -> bool {
         let has_room = || {
             self.make_room();
@@ -165,7 +169,7 @@ impl Disk {
             }
             self.free_bytes() >= bytes
         };
-        // Nearly always: one question to the operating system.
+        // Usually there is room, and this costs a single `statvfs` call.
         let mut looks = 0;
         while !has_room() {
             if self.shared.is_closing.load(Ordering::Relaxed) {
@@ -181,7 +185,7 @@ impl Disk {
         true
     }
 
-    /// Nobody waits for room any more: the daemon stops.
+    /// Ends all waits for space, because the daemon is stopping.
     pub fn close(&self) {
         self.shared.is_closing.store(true, Ordering::Relaxed);
     }
@@ -206,7 +210,7 @@ impl Disk {
         self.sample();
     }
 
-    /// Measures, tells of a change, and says what the ballast should do.
+    /// Measures the disk, logs if it crossed `high_water`, and returns what to do with the ballast.
     fn sample(&self) -> Step {
         let shared = &self.shared;
         let was_full = self.too_full().is_some();

@@ -1,9 +1,9 @@
-//! Rows in a sled tree that are on the disk when [`Durable::commit`] returns. Used by the frame logs and by the
-//! coordinator's state machine. It must never acknowledge what was not synced, and never retry after a failure.
+//! A sled tree whose rows are on disk when [`Durable::commit`] returns. The frame logs and the coordinator's state
+//! machine use it. It must never acknowledge data that was not fsynced, and never retry after a failure.
 //!
-//! sled's `flush()` alone is not durable on Linux (it ends in `sync_file_range`, which leaves the disk's cache and the
-//! file's length out): each commit is one `insert` or `apply_batch`, `flush()`, then `fdatasync` on an own handle to
-//! sled's file. Concurrent flushes hang sled: commits stand behind one mutex.
+//! sled's `flush()` alone is not durable on Linux: it ends in `sync_file_range`, which neither flushes the disk's cache
+//! nor persists the file's length. So each commit is one `insert` or `apply_batch`, then `flush()`, then `fdatasync` on
+//! our own handle to sled's file. Concurrent flushes hang sled, so a mutex serialises commits.
 
 mod batch;
 mod deleted;
@@ -28,7 +28,8 @@ pub use rows::Rows;
 pub(crate) use self::opening::{LOCK_ATTEMPTS, LOCK_PAUSE};
 use crate::{OpenError, Settings, StoreError, SyncMode};
 
-/// With this, a scan of 800 MB takes 94 MB instead of 770 MB, and no more time.
+/// [`Durable::copy_out`] makes one extra cache access per this many bytes of a value. With it, a scan of 800 MB uses 94
+/// MB of memory instead of 770 MB, and is no slower.
 const BYTES_PER_ACCESS: usize = 1024;
 
 /// An open store. Clones share it: any may read, commits are serialised. The directory stays locked until the last clone
@@ -40,7 +41,7 @@ struct Inner {
     dir: PathBuf,
     tree: sled::Db,
     file: File,
-    /// What sled's own settings file holds.
+    /// The contents of sled's own `conf` file, kept so that it can be restored if it is deleted.
     settings: Vec<u8>,
     sync: SyncMode,
     committing: Mutex<()>,
@@ -54,8 +55,9 @@ impl std::fmt::Debug for Durable {
 }
 
 impl Durable {
-    /// Opens a directory, or creates it. Damage that sled itself notices is [`OpenError::Doubt`]; rows that are missing
-    /// without sled's noticing are the caller's to find. Blocks, for at most the settings' limit.
+    /// Opens or creates a store. Damage that sled detects is reported as [`OpenError::Doubt`]. The caller must detect
+    /// rows that are missing without sled noticing. Blocks, up to the timeout in `settings` plus time for sled's
+    /// recovery.
     pub fn open(dir: &Path, settings: &Settings) -> Result<Self, OpenError> {
         opening::open(dir, settings)
     }
@@ -72,12 +74,10 @@ impl Durable {
         }))
     }
 
-    /// Where it lies.
     pub fn dir(&self) -> &Path {
         &self.0.dir
     }
 
-    /// The value stored under this key, if there is one.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
         self.guarded(|| {
             let value = self.0.tree.get(key)?;
@@ -85,8 +85,9 @@ impl Durable {
         })
     }
 
-    /// Copies a value that was read, and makes sled's cache notice its size. Each of the cache's 256 shards evicts only at every 64th
-    /// access, and a scan accesses a leaf once. So 16,384 leaves would stay in memory, which for frames is 5 GB.
+    /// Copies a value that was read, and accesses its key repeatedly so that sled's cache evicts in proportion to its
+    /// size. Each of the cache's 256 shards evicts only at every 64th access, and a scan accesses a leaf once.
+    /// Otherwise 16,384 leaves would stay in memory, which for frames is 5 GB.
     fn copy_out(&self, key: &[u8], value: &[u8]) -> Result<Bytes, sled::Error> {
         for _ in 0..value.len() / BYTES_PER_ACCESS {
             self.0.tree.contains_key(key)?;
@@ -94,24 +95,24 @@ impl Durable {
         Ok(Bytes::copy_from_slice(value))
     }
 
-    /// The rows whose keys begin with `prefix`, in order of keys, from both ends. Not a snapshot: a commit meanwhile may
-    /// be seen.
+    /// Iterates over the rows whose keys begin with `prefix`, in key order. This is not a snapshot: it may see
+    /// concurrent commits.
     pub fn prefix(&self, prefix: &[u8]) -> Rows {
         Rows::new(self.clone(), self.0.tree.scan_prefix(prefix))
     }
 
-    /// The rows from a key on (inclusive), in order of keys. Not a snapshot.
+    /// Iterates over the rows from the key `from` on (inclusive), in key order. This is not a snapshot.
     pub fn range_from(&self, from: &[u8]) -> Rows {
         Rows::new(self.clone(), self.0.tree.range(from..))
     }
 
-    /// The rows from the first key to `to` (inclusive); read it from the back for what lies at or before a key.
+    /// Iterates over the rows up to the key `to` (inclusive). Read it from the back to find the row at or before a key.
     pub fn range_to(&self, to: &[u8]) -> Rows {
         Rows::new(self.clone(), self.0.tree.range(..=to))
     }
 
-    /// Writes the batch whole and returns when it is on the disk. Blocks: call it from a thread that may. After an
-    /// `Err` of [`StoreError::Failed`] nothing more is accepted; the other errors wrote nothing.
+    /// Writes the batch atomically, and blocks until it is on disk. After [`StoreError::Failed`] the store accepts
+    /// nothing more. After any other error, nothing was written.
     pub fn commit(&self, batch: Batch) -> Result<(), StoreError> {
         if let Some((key_bytes, value_bytes)) = batch.too_large {
             return Err(StoreError::TooLarge {
@@ -137,12 +138,12 @@ impl Durable {
         })
     }
 
-    /// Bytes of sled's file.
+    /// Returns the size of sled's database file.
     pub fn bytes_on_disk(&self) -> u64 {
         self.0.file.metadata().map_or(0, |file| file.len())
     }
 
-    /// Runs something on sled; an error or a panic of it poisons the store for good.
+    /// Runs an operation on sled. If it fails or panics, the store is poisoned permanently.
     fn guarded<T>(&self, run: impl FnOnce() -> Result<T, sled::Error>) -> Result<T, StoreError> {
         self.check()?;
         let why = match catch_unwind(AssertUnwindSafe(run)) {
@@ -163,7 +164,7 @@ impl Durable {
         }
     }
 
-    /// Poisons the store: every later call answers with the first failure.
+    /// Poisons the store, so that every later call returns the first failure.
     pub(crate) fn fail(&self, why: String) -> StoreError {
         let why = self.0.failure.get_or_init(|| why).clone();
         tracing::error!(dir = %self.0.dir.display(), why, "the store has failed and takes nothing more");

@@ -1,5 +1,5 @@
-//! What can go wrong with a store. Opening tells three things apart: somebody else has it ([`OpenError::InUse`]), the
-//! machine refuses ([`OpenError::Io`]), or the data cannot be trusted ([`Doubt`]): only the last may lead to a
+//! The store's errors. Opening distinguishes three cases: another process has the store ([`OpenError::InUse`]), the
+//! machine failed ([`OpenError::Io`]), or the data cannot be trusted ([`Doubt`]). Only the last may lead to a
 //! quarantine.
 
 use std::{
@@ -12,27 +12,23 @@ use protocol::{
     watermark::{Continuity, Watermark},
 };
 
-/// Why a directory is not trusted. The data is kept: put the directory into quarantine, take a new incarnation, refetch.
+/// Why a log's directory cannot be trusted. The data is kept: the caller should quarantine the directory, start a new
+/// incarnation, and refetch the frames.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Doubt {
-    /// The head file is missing: the log was never finished creating, or the file was removed.
+    /// The head file is missing: the log's creation never finished, or the file was removed.
     #[error("the log has no head file: it was not created completely, or the file was removed")]
     HeadMissing,
-    /// Neither slot of the head file carries its checksum.
+    /// Neither slot of the head file has a valid checksum.
     #[error("neither slot of the head file is intact")]
     HeadUnreadable,
-    /// The directory holds another log than the one that belongs there.
+    /// The directory contains a different log than expected.
     #[error("the directory holds log {found} where {expected} belongs")]
-    OtherLog {
-        /// What belongs there.
-        expected: LogId,
-        /// What lies there.
-        found: LogId,
-    },
-    /// sled reported damage, panicked, or did not come back.
+    OtherLog { expected: LogId, found: LogId },
+    /// sled reported damage or panicked, or its files are missing.
     #[error("the database does not open: {0}")]
     Database(String),
-    /// Opening made no progress within its limit.
+    /// Opening made no progress for this many seconds.
     #[error("opening made no progress for {0} s")]
     Hung(u64),
     /// A stored frame is damaged.
@@ -40,32 +36,30 @@ pub enum Doubt {
     Damaged {
         /// The sequence that the frame is stored under.
         at: Sequence,
-        /// What is wrong with it.
         why: String,
     },
-    /// The chain is broken: a frame is missing, or is of another history.
+    /// The hash chain is broken: a frame is missing, or belongs to a different history.
     #[error("the chain breaks after sequence {after}: {why}")]
     Broken {
         /// The last sequence that was good.
         after: Sequence,
-        /// What is wrong.
         why: String,
     },
-    /// Frames that the head names are gone: truncated, or restored from an older copy.
+    /// The log ends before the sequence in its head file, because it was truncated or restored from an older copy.
     #[error("the log ends at sequence {found}, its head says {expected}: frames are missing")]
     Short {
-        /// Where the frames end.
+        /// The last sequence that was found.
         found: Sequence,
-        /// Where the head says they end.
+        /// The sequence that the log should have reached.
         expected: Sequence,
     },
-    /// The frame at the head has another hash than the head says.
+    /// The frame at the head file's sequence has a different hash than the head file records.
     #[error("the frame that ends at sequence {0} is not the one that the head names")]
     OtherHistory(Sequence),
 }
 
 impl Doubt {
-    /// A short word for a directory's name.
+    /// Returns a short label for the name of the quarantine directory.
     pub fn slug(&self) -> &'static str {
         match self {
             Self::HeadMissing => "head-missing",
@@ -81,41 +75,34 @@ impl Doubt {
     }
 }
 
-/// Why a store does not open.
+/// Why a store cannot be opened or created.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// Nothing is there.
+    /// The directory does not exist.
     #[error("there is no log in {0}; create it first")]
     Missing(PathBuf),
-    /// Something is there where a new log should be created.
+    /// The directory for a new log is not empty.
     #[error("{0} exists already; a new log needs a directory of its own")]
     Exists(PathBuf),
-    /// Another process, or another handle of this one, has it open.
+    /// Another process, or another handle in this process, has the store open.
     #[error("{0} is in use by another process; stop that one first")]
     InUse(PathBuf),
-    /// The operating system refuses.
+    /// The operating system reported an error.
     #[error(
         "{dir} cannot be opened: {source}; check that the disk has room and that this user may write there"
     )]
     Io {
-        /// The store's directory on disk.
         dir: PathBuf,
-        /// What it says.
         #[source]
         source: io::Error,
     },
     /// The data cannot be trusted.
     #[error("{dir} cannot be trusted: {doubt}; it is kept, put it into quarantine and fetch the data anew")]
-    Doubt {
-        /// The store's directory on disk.
-        dir: PathBuf,
-        /// What was found wrong with the directory.
-        doubt: Doubt,
-    },
+    Doubt { dir: PathBuf, doubt: Doubt },
 }
 
 impl OpenError {
-    /// What the operating system says of this directory.
+    /// Returns a function that wraps an I/O error for the store in `dir`.
     pub(crate) fn io(dir: &Path) -> impl Fn(io::Error) -> Self + Copy {
         move |source| Self::Io {
             dir: dir.to_path_buf(),
@@ -124,44 +111,39 @@ impl OpenError {
     }
 }
 
-/// Why a store does not answer.
+/// Why an operation on an open store failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum StoreError {
-    /// A commit or a read failed, now or before. Nothing is retried: the process must end, reopen and verify.
+    /// A commit or a read failed, now or earlier. Nothing is retried: the process must exit, and then reopen and verify
+    /// the store.
     #[error(
         "the store in {dir} has failed ({why}); acknowledge nothing more, end the process, open it again"
     )]
     Failed {
-        /// The store's directory on disk.
         dir: PathBuf,
-        /// What the first failure was.
+        /// The message of the first failure.
         why: String,
     },
-    /// A key or a value is larger than sled keeps in its log; larger ones would become files that it never syncs.
+    /// A key or value exceeds its limit. sled would store larger ones in separate files that it never fsyncs.
     #[error("a row of {key_bytes} + {value_bytes} bytes is over the limit; split it")]
-    TooLarge {
-        /// Length of the key.
-        key_bytes: usize,
-        /// Length of the value.
-        value_bytes: usize,
-    },
-    /// A batch is larger than one commit may be.
+    TooLarge { key_bytes: usize, value_bytes: usize },
+    /// A batch has this many bytes, which exceeds the limit for one commit.
     #[error("a batch of {0} bytes is over the limit; commit in several")]
     BatchTooLarge(usize),
-    /// The frame does not follow. Nothing was written.
+    /// The frame does not continue the log. Nothing was written.
     #[error("the frame at sequence {first} does not follow sequence {}: {continuity:?}", head.sequence)]
     Discontinuous {
-        /// Where the frame begins.
+        /// The frame's first sequence.
         first: Sequence,
-        /// Where the log stands.
+        /// The current end of the log.
         head: Watermark,
-        /// How it stands to it.
+        /// How the frame relates to `head`.
         continuity: Continuity,
     },
-    /// The frame is of another log. Nothing was written.
+    /// The frame belongs to another log. Nothing was written.
     #[error("a frame of log {frame} was given to log {log}")]
     OtherLog {
-        /// The log that this store holds.
+        /// The log that this store contains.
         log: LogId,
         /// The log that the frame names.
         frame: LogId,

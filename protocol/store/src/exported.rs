@@ -1,5 +1,5 @@
-//! Going through a file of exported logs piece by piece, whatever its length: for whoever checks one and whoever sends it
-//! on. It checks places and signatures; it cannot read what is in the frames, and changes nothing.
+//! Streams through a file of exported logs piece by piece, whatever its size, for code that verifies or forwards it. It
+//! checks positions and signatures, but cannot decrypt the frames, and changes nothing.
 
 use std::{
     fs::File,
@@ -12,39 +12,35 @@ use protocol::export::{
 };
 use protocol::ids::Sequence;
 
-/// Why a file cannot be gone through to its end.
+/// Why an exported file cannot be read to its end.
 #[derive(Debug, thiserror::Error)]
 pub enum ExportedError {
-    /// The system does not give its bytes.
     #[error("the file cannot be read: {0}")]
     Io(#[from] io::Error),
-    /// It is not what a node wrote.
+    /// The file's content is invalid.
     #[error(transparent)]
     Export(#[from] ExportError),
 }
 
-/// What comes next in a file.
+/// The next element of an exported file.
 #[derive(Debug)]
 pub enum Step {
-    /// A log begins.
+    /// The header that begins a log.
     Log {
-        /// What the file says of it.
         header: Box<ExportHeader>,
-        /// The header's bytes.
+        /// The header's raw bytes.
         bytes: Vec<u8>,
     },
-    /// A sealed frame.
+    /// An encrypted frame.
     Frame {
-        /// Its place among the log's pieces.
+        /// The piece's index within its log.
         index: u64,
-        /// Its first sequence.
         first: Sequence,
-        /// Its last sequence.
         last: Sequence,
-        /// The piece's bytes.
+        /// The piece's raw bytes.
         bytes: Vec<u8>,
     },
-    /// The log is whole.
+    /// The end piece of a log, which shows that the log is complete.
     End(Extent),
 }
 
@@ -60,7 +56,7 @@ pub struct Exported<R = File> {
 }
 
 impl Exported {
-    /// Opens a file to read it; says its length too.
+    /// Opens a file for reading, and also returns its length.
     pub fn open(path: &Path) -> io::Result<(Self, u64)> {
         let file = File::open(path)?;
         let bytes = file.metadata()?.len();
@@ -69,7 +65,7 @@ impl Exported {
 }
 
 impl<R: Read> Exported<R> {
-    /// Reads from the beginning of a file.
+    /// Reads from `from`, which must be at the start of an exported file.
     pub fn new(from: R) -> Self {
         Self {
             from,
@@ -81,7 +77,7 @@ impl<R: Read> Exported<R> {
         }
     }
 
-    /// What comes next; `None` after the last log's end. After an error nothing more is to be asked.
+    /// Returns the next element, or `None` after the end of the last log. Do not call it again after an error.
     pub fn next_step(&mut self) -> Result<Option<Step>, ExportedError> {
         self.fill()?;
         let Some(reader) = &mut self.log else {
@@ -108,7 +104,7 @@ impl<R: Read> Exported<R> {
         Ok(Some(step))
     }
 
-    /// The signed bytes of the last [`Step::End`].
+    /// Returns the signed bytes of the latest [`Step::End`].
     pub fn end_piece(&self) -> &[u8] {
         &self.end_piece
     }
@@ -128,7 +124,7 @@ impl<R: Read> Exported<R> {
         Ok(Some(step))
     }
 
-    /// Has at least one whole header or piece in the buffer, unless the file ends before.
+    /// Fills the buffer with at least one whole header or piece, unless the file ends first.
     fn fill(&mut self) -> io::Result<()> {
         let wanted = PIECE_BYTES_MAX.max(HEADER_BYTES_MAX + 8);
         while self.buffer.len() < wanted && !self.is_read {

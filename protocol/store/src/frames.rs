@@ -1,12 +1,13 @@
-//! One log of frames in one directory: `<dir>/sled` holds the frames, `<dir>/head` says how far they went. A node's own
-//! log and its copies of its peers' logs are these. Owned by one committer thread; [`FrameReader`]s read beside it.
+//! One log of frames in one directory. `<dir>/sled` stores the frames, and `<dir>/head` records how far they go. A node
+//! stores its own log and its copies of its peers' logs this way. One committer thread owns the log, and
+//! [`FrameReader`]s read it concurrently.
 //!
-//! A frame is one sled value under its first sequence (big-endian). The head is written beside each commit and synced
-//! every [`HEAD_SYNC_FRAMES`] frames and at each checkpoint: what that costs and why it is so stands in
-//! `docs/decisions/0007`, and `tests/bench/run` measures it again. What it means: after a kill the head is exact; after a
-//! power cut it may lag by that many frames, and frames behind it that chain correctly are accepted.
+//! Each frame is one sled value, keyed by its first sequence (big-endian). The head file is written after each commit,
+//! and fsynced every [`HEAD_SYNC_FRAMES`] frames and at each checkpoint. So the head is exact after the process is
+//! killed, but may lag by that many frames after a power cut. Frames beyond the head are accepted if they chain
+//! correctly. `docs/decisions/0007` gives the cost and the reasons, and `tests/bench/run` measures the cost.
 //!
-//! It must never delete a frame, and never accept one that does not follow.
+//! A log must never delete a frame, and never accept a frame that does not continue it.
 
 mod audit;
 #[cfg(test)]
@@ -53,10 +54,10 @@ use crate::{
     durable::{Batch, Durable},
 };
 
-/// Frames after which the head is synced without being asked.
+/// The head file is fsynced automatically after this many frames.
 pub const HEAD_SYNC_FRAMES: u32 = 64;
 
-/// Bytes that are copied at a time when a complete log is opened again.
+/// The batch size for copying a complete log's frames back into a database, when it is reopened for appending.
 const AGAIN_BYTES: usize = 4 * 1024 * 1024;
 
 const DATABASE: &str = "sled";
@@ -73,31 +74,27 @@ pub struct FrameLog {
     published: Published,
 }
 
-/// How an opening ended.
+/// The result of opening a log.
 #[derive(Debug)]
 pub enum OpenOutcome {
-    /// Every frame up to the head, and those after it, were verified and visited.
+    /// All frames, including any beyond the head file's watermark, were verified and visited.
     Opened {
-        /// The log, ready for appending and reading.
         log: FrameLog,
-        /// How far it goes.
+        /// The end of the log.
         head: Watermark,
     },
-    /// The directory cannot be trusted. What was visited must be thrown away.
-    Doubt {
-        /// What was found wrong with the directory.
-        reason: Doubt,
-    },
+    /// The directory cannot be trusted. The caller must discard the frames that it has visited.
+    Doubt { reason: Doubt },
 }
 
-/// How far an opening has come.
+/// The progress of opening a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Progress {
     /// Frames visited so far.
     pub frames: u64,
     /// The last sequence visited.
     pub sequence: Sequence,
-    /// Where the head says that the log ends (it may go on a little).
+    /// The last sequence according to the head file. The log may extend a little beyond it.
     pub expected: Sequence,
 }
 
@@ -110,7 +107,7 @@ impl FrameLog {
             return Err(OpenError::Exists(dir.to_path_buf()));
         }
         let store = Durable::open(&dir.join(DATABASE), settings)?;
-        // The head comes last: a directory without one was never finished, and nothing was acknowledged from it.
+        // Create the head file last. A directory without it was never finished, and so never acknowledged anything.
         let head = HeadFile::create(&dir.join(HEAD), log, settings.sync).map_err(refuse)?;
         directory::sync(dir).map_err(refuse)?;
         directory::sync(&directory::parent(dir)).map_err(refuse)?;
@@ -121,9 +118,11 @@ impl FrameLog {
         }))
     }
 
-    /// Opens the log in `dir`, which must be `expected` where one is expected: verifies the whole chain and shows every
-    /// frame to `visit`, in order. `Err` when it is missing, in use, or the machine refuses: none of these is a reason
-    /// for a quarantine. Blocks while it reads; `progress` is called about every hundred frames.
+    /// Opens the log in `dir`, verifies the whole chain, and calls `visit` for every frame in order. If `expected` is
+    /// given, the directory must contain that log. Blocks while it reads, and calls `progress` about every hundred
+    /// frames.
+    ///
+    /// Returns `Err` if the log is missing or in use, or on an I/O error. None of these is a reason for a quarantine.
     pub fn open(
         dir: &Path,
         expected: Option<LogId>,
@@ -146,7 +145,7 @@ impl FrameLog {
             Err(error) => return Err(error),
         };
         let mut log = Self::new(verified);
-        // What lay after the head is acknowledged from now on: the head must cover it.
+        // Frames beyond the old head count as acknowledged from now on, so the head file must cover them.
         log.head
             .write(log.mark)
             .and_then(|()| log.head.sync())
@@ -156,7 +155,7 @@ impl FrameLog {
         Ok(OpenOutcome::Opened { log, head })
     }
 
-    /// Opens a log that was complete, so that more can be appended.
+    /// Reopens a complete log for appending, by copying its frames from the plain file back into a database.
     fn open_again(
         dir: &Path,
         expected: Option<LogId>,
@@ -189,7 +188,7 @@ impl FrameLog {
             Ok(opened) => opened,
             Err(reason) => return Ok(OpenOutcome::Doubt { reason }),
         };
-        // From here on the database counts.
+        // Removing the plain file makes the database authoritative.
         fs::remove_file(dir.join(packed::PACKED)).map_err(refuse)?;
         directory::sync(dir).map_err(refuse)?;
         let mark = reader.head();
@@ -197,8 +196,8 @@ impl FrameLog {
         Ok(OpenOutcome::Opened { log, head: mark })
     }
 
-    /// Puts the frames of a log that is complete into a plain file, which costs nothing while nobody reads it. Where the disk
-    /// has no room for that, it stays a database. Blocks on the disk.
+    /// Moves the frames of a finished log into a plain file, which costs no memory while nobody reads it. If that
+    /// fails, as on a full disk, the log stays a database. Blocks on the disk.
     pub fn complete(mut self) -> FrameReader {
         let (dir, reader) = (directory::parent(self.store.dir()), self.reader());
         let synced = self.sync_head().map_err(io::Error::other);
@@ -234,7 +233,7 @@ impl FrameLog {
         }
     }
 
-    /// A reader of this log, for any thread.
+    /// Returns a reader of this log, which any thread may use.
     pub fn reader(&self) -> FrameReader {
         FrameReader {
             source: Source::Database(self.store.clone()),
@@ -243,7 +242,7 @@ impl FrameLog {
         }
     }
 
-    /// Bytes that the log takes on the disk.
+    /// Returns the size of the log's database file.
     pub fn bytes_on_disk(&self) -> u64 {
         self.store.bytes_on_disk()
     }
@@ -292,12 +291,14 @@ impl FrameStore for FrameLog {
 
 impl Drop for FrameLog {
     fn drop(&mut self) {
-        // Best effort: an unsynced head only makes the next opening's check weaker. A failure is in the log already.
+        // Best effort: an unsynced head only weakens the check at the next opening. `sync_head` has already logged any
+        // failure.
         let _ = self.sync_head();
     }
 }
 
-/// Opens a complete log that lies in plain files ([`is_complete`]): verifies it whole and shows every frame to `visit`, in order.
+/// Opens a complete log that is stored in plain files ([`is_complete`]). Verifies all of it, and calls `visit` for
+/// every frame in order.
 pub fn open_complete(
     dir: &Path,
     expected: Option<LogId>,
@@ -311,7 +312,7 @@ pub fn open_complete(
     }))
 }
 
-/// Whether the frame is the log's next one.
+/// Checks that `frame` belongs to `log` and directly continues `head`.
 pub(crate) fn follows(log: LogId, head: Watermark, frame: &Frame) -> Result<(), StoreError> {
     if frame.log() != log {
         return Err(StoreError::OtherLog {
@@ -333,7 +334,7 @@ fn key(first: Sequence) -> [u8; 8] {
     first.0.to_be_bytes()
 }
 
-/// The frame in a row, verified; else where, and what is wrong.
+/// Parses and verifies the frame in a database row. On failure, returns the row's sequence and a description.
 fn frame_at(log: LogId, key: &[u8], value: Bytes) -> Result<Frame, (Sequence, String)> {
     let Ok(at) = key.try_into().map(|key| Sequence(u64::from_be_bytes(key))) else {
         return Err((Sequence(0), format!("a key has {} bytes", key.len())));

@@ -1,5 +1,5 @@
-//! The ballast: a file that only takes room. When the disk is as good as full it is given back, so that what was accepted
-//! already, the log's end and a restart still find room; when there is room again it is made anew. Used by `disk`.
+//! The ballast: a file whose only purpose is to occupy space. It is deleted when the disk is almost full, so that
+//! accepted data, the end of the log and a restart still have room. It is recreated once there is space again.
 
 use std::{
     fs::{self, File},
@@ -9,10 +9,10 @@ use std::{
 
 use rustix::fs::{FallocateFlags, fallocate};
 
-/// Its name, in the directory whose disk it is.
+/// The ballast file's name in the monitored directory.
 const FILE: &str = "ballast";
 
-/// What is written at a time where the file system cannot reserve room by itself.
+/// The zeros that are written repeatedly if the file system does not support `fallocate`.
 static CHUNK: [u8; 64 * 1024] = [0; 64 * 1024];
 
 #[derive(Debug)]
@@ -29,7 +29,7 @@ pub(super) enum Step {
     Make,
 }
 
-/// Decides by the free bytes. Pure.
+/// Decides what to do with the ballast from the `free` bytes. `held` is its current size, and `wanted` its target size.
 pub(super) fn step(free: u64, high_water: u64, held: u64, wanted: u64) -> Step {
     let plenty = wanted.saturating_mul(2).saturating_add(high_water);
     if held > 0 && free < high_water / 4 {
@@ -42,7 +42,7 @@ pub(super) fn step(free: u64, high_water: u64, held: u64, wanted: u64) -> Step {
 }
 
 impl Ballast {
-    /// The ballast of this directory: as many bytes as are wanted, but no more than the disk gives.
+    /// Describes the ballast in `directory`, with a target size of `wanted` bytes, capped at `most`.
     pub(super) fn of(directory: &Path, wanted: u64, most: u64) -> Self {
         Self {
             path: directory.join(FILE),
@@ -50,17 +50,17 @@ impl Ballast {
         }
     }
 
-    /// How many bytes it shall have.
+    /// Returns the target size in bytes.
     pub(super) fn wanted(&self) -> u64 {
         self.bytes
     }
 
-    /// How many bytes it has.
+    /// Returns the file's current size, or 0 if it does not exist.
     pub(super) fn held(&self) -> u64 {
         fs::metadata(&self.path).map_or(0, |metadata| metadata.len())
     }
 
-    /// Makes it. Blocks; what cannot be finished is taken back.
+    /// Creates the file. Blocks. A partly written file is removed.
     pub(super) fn make(&self) -> io::Result<()> {
         let made = self.write();
         if made.is_err() {
@@ -82,7 +82,7 @@ impl Ballast {
         file.sync_all()
     }
 
-    /// Gives its room back.
+    /// Deletes the file, to free its space.
     pub(super) fn release(&self) -> io::Result<()> {
         match fs::remove_file(&self.path) {
             Err(error) if error.kind() != ErrorKind::NotFound => Err(error),

@@ -1,13 +1,13 @@
-//! Rows that are committed together: all of them, or none.
+//! A batch of rows that are committed atomically.
 
-/// Longest key in bytes.
+/// The maximum length of a key.
 pub const KEY_BYTES_MAX: usize = 256;
 
-/// Longest value in bytes. sled keeps at most 17 values in a leaf, and a leaf over a quarter of a segment (2 MiB)
-/// becomes a file that sled never syncs: 17 values and keys of the greatest length stay below that.
+/// The maximum length of a value. sled keeps at most 17 values in a leaf, and stores a leaf over a quarter of a segment
+/// (2 MiB) in a separate file that it never fsyncs. 17 keys and values of the maximum length stay below that.
 pub const VALUE_BYTES_MAX: usize = 112 * 1024;
 
-/// Most bytes in one commit; sled holds them all in memory until they are written.
+/// The maximum size of one commit. sled keeps the whole batch in memory until it is written.
 pub const BATCH_BYTES_MAX: usize = 32 * 1024 * 1024;
 
 /// Rows to be written or removed in one commit.
@@ -19,7 +19,8 @@ pub struct Batch {
 }
 
 impl Batch {
-    /// Sets a row. One over [`KEY_BYTES_MAX`] or [`VALUE_BYTES_MAX`] makes the commit refuse the batch.
+    /// Inserts or replaces a row. If it exceeds [`KEY_BYTES_MAX`] or [`VALUE_BYTES_MAX`], the commit refuses the whole
+    /// batch.
     pub fn put(&mut self, key: &[u8], value: &[u8]) {
         self.count(key.len(), value.len());
         self.rows.push((key.into(), Some(value.into())));
@@ -31,13 +32,13 @@ impl Batch {
         self.rows.push((key.into(), None));
     }
 
-    /// Bytes of keys and values so far.
+    /// Returns the total size of the keys and values added so far.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// Writes the rows to sled's buffers. One row alone goes without a batch: sled writes a batch's manifest by itself, with
-    /// a wait for the disk of its own.
+    /// Writes the rows to sled's buffers. A single row bypasses sled's batch, because sled writes a batch's manifest
+    /// separately, which costs an extra wait for the disk.
     pub(super) fn apply(self, tree: &sled::Tree) -> Result<(), sled::Error> {
         if let [(key, value)] = self.rows.as_slice() {
             return match value {
@@ -54,8 +55,8 @@ impl Batch {
             }
         }
         tree.apply_batch(rows)?;
-        // sled frees replaced pages a few at a time, as calls begin, and a whole batch is one call. Without these reads, a thread that
-        // only writes batches keeps 4 KB for each row.
+        // sled frees a few replaced pages at the start of each call, and a whole batch is one call. Without these extra
+        // reads, a thread that only writes batches retains 4 KB for each row.
         self.rows
             .iter()
             .try_for_each(|(key, _)| tree.contains_key(key).map(drop))

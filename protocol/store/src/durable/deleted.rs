@@ -1,5 +1,6 @@
-//! Somebody deletes the files of a store that is open: "the disk is full, delete the logs". While this process lives the
-//! database can still be read, and is written anew from there. Nothing is acknowledged into a file that is gone.
+//! Recovers from the deletion of an open store's files, as when somebody deletes the logs to free a full disk. While
+//! this process lives it can still read the database through its open handle, and rewrites the files from that. Writes
+//! to a deleted file are never acknowledged.
 
 use std::{
     fs::File,
@@ -15,12 +16,12 @@ pub(super) const DATABASE_FILE: &str = "db";
 pub(super) const SETTINGS_FILE: &str = "conf";
 
 impl Durable {
-    /// Whether the database has no name any more: what is written now is gone with this process.
+    /// Returns whether the database file was unlinked, so that its data would be lost when this process ends.
     pub fn is_deleted(&self) -> bool {
         self.0.file.metadata().is_ok_and(|file| file.nlink() == 0)
     }
 
-    /// Writes a deleted database anew. This store takes nothing more: open it again.
+    /// Recreates the files of a deleted database. This handle accepts nothing afterwards, so open the store again.
     pub fn put_back(&self) -> io::Result<()> {
         let _one = self.0.committing.lock().unwrap_or_else(PoisonError::into_inner);
         if self.check().is_ok() {

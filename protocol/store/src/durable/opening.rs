@@ -1,6 +1,6 @@
-//! Opens a sled directory without trusting it: on a thread of its own, under `catch_unwind`, with a time limit. On
-//! damaged files sled panics (in the caller or in its own threads), hangs, or opens with rows missing; the first two end
-//! here as [`Doubt`], the third is found by whoever verifies the rows.
+//! Opens a sled directory defensively: on a separate thread, under `catch_unwind`, and with a timeout. On damaged files
+//! sled may panic (in the caller or in its own threads), hang, or open with rows missing. The first two are reported as
+//! a [`Doubt`]. The caller must detect the third by verifying the rows.
 
 use std::{
     any::Any,
@@ -19,19 +19,20 @@ use super::{
 };
 use crate::{Doubt, OpenError, Settings, directory, page_cache};
 
-/// Never change it: sled cannot read a directory of another size. A page over a quarter of a segment becomes a file that
-/// sled never syncs; with 8 MiB no page comes near (see [`super::VALUE_BYTES_MAX`]).
+/// sled's segment size. Never change it: sled cannot open a directory that was written with another size. A page over a
+/// quarter of a segment becomes a separate file that sled never fsyncs, and with 8 MiB no page is that large (see
+/// [`super::VALUE_BYTES_MAX`]).
 const SEGMENT_BYTES: usize = 8 * 1024 * 1024;
 
-/// Read at once when a file is read through.
+/// The buffer size for [`read_through`].
 const READ_BYTES: usize = 1024 * 1024;
 
-/// How often a lock that is held is asked for again: sled lets go of a closed database's file only when its own
-/// threads have noticed.
+/// The number of attempts to take sled's file lock. sled releases the lock of a closed database only once its own
+/// threads have noticed the close.
 pub(crate) const LOCK_ATTEMPTS: u32 = 100;
 pub(crate) const LOCK_PAUSE: Duration = Duration::from_millis(30);
 
-/// Opens or creates; the caller waits here for at most the limit.
+/// Opens or creates a store on a separate thread, and waits for it up to the timeout.
 pub(super) fn open(dir: &Path, settings: &Settings) -> Result<Durable, OpenError> {
     let limit = settings.open_limit() + recovery_time(dir);
     let (sender, receiver) = sync_channel(1);
@@ -50,13 +51,13 @@ pub(super) fn open(dir: &Path, settings: &Settings) -> Result<Durable, OpenError
     }
 }
 
-/// What sled's own recovery may take beyond the limit: one second for each 8 MiB.
+/// Returns the time allowed for sled's recovery in addition to the timeout: one second for each 8 MiB of the database.
 pub(crate) fn recovery_time(dir: &Path) -> Duration {
     let bytes = fs::metadata(dir.join(DATABASE_FILE)).map_or(0, |file| file.len());
     Duration::from_secs(bytes / SEGMENT_BYTES as u64)
 }
 
-/// Opens on the calling thread, panics caught. Only for a caller that has its own time limit.
+/// Opens a store on the calling thread, catching panics. The caller must enforce its own timeout.
 pub(crate) fn open_here(dir: &Path, settings: &Settings) -> Result<Durable, OpenError> {
     let refuse = OpenError::io(dir);
     directory::create(dir).map_err(refuse)?;
@@ -69,15 +70,15 @@ pub(crate) fn open_here(dir: &Path, settings: &Settings) -> Result<Durable, Open
         .cache_capacity(settings.cache_bytes);
     read_through(&dir.join(DATABASE_FILE)).map_err(refuse)?;
     let tree = open_when_free(dir, &config)?;
-    // What sled just read may lie only in the page cache (a process killed between write and sync): make it durable
-    // before anybody is told of it.
+    // The data that sled just read may exist only in the page cache, if a process was killed between write and fsync.
+    // Make it durable before anybody can read it.
     let files = sync_all(dir).map_err(refuse)?;
     Ok(Durable::new(dir.to_path_buf(), tree, files, settings.sync))
 }
 
-/// Reads the file once before sled does: what sled cannot read it takes for empty and goes on from there (measured with
-/// a disk that answers reads with `EIO`: a log of 600 answers opened with none, and was put into quarantine). From the disk, not
-/// from what the machine remembers of it.
+/// Reads the whole file before sled does, to surface I/O errors. sled treats unreadable data as empty and carries on:
+/// on a disk that answered reads with `EIO`, a log of 600 answers opened with none and was quarantined. It evicts the
+/// page cache first, so that the disk itself is read.
 fn read_through(file: &Path) -> io::Result<()> {
     match File::open(file) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
@@ -106,7 +107,8 @@ fn is_locked(error: &sled::Error) -> bool {
     matches!(error, sled::Error::Io(error) if error.to_string().contains("could not acquire lock"))
 }
 
-/// Only what the machine refuses is an [`OpenError::Io`]; everything else is about the data.
+/// Classifies sled's error. Only a failure of the machine is an [`OpenError::Io`]. Everything else casts doubt on the
+/// data.
 fn classify(dir: &Path, error: sled::Error) -> OpenError {
     use io::ErrorKind::{OutOfMemory, PermissionDenied, QuotaExceeded, ReadOnlyFilesystem, StorageFull};
     match error {
@@ -122,8 +124,8 @@ fn classify(dir: &Path, error: sled::Error) -> OpenError {
     }
 }
 
-/// `EIO`, `EMFILE` and `ENFILE` have no kind of their own. A disk that cannot be read now is no reason to put a good log
-/// aside: the next start may read it.
+/// Returns whether the error is `EIO`, `EMFILE` or `ENFILE`, which have no `ErrorKind` of their own. A disk that cannot
+/// be read now is no reason to quarantine a good log, because the next start may read it.
 fn is_the_machines(error: &io::Error) -> bool {
     matches!(error.raw_os_error(), Some(EIO | 23 | 24))
 }
@@ -131,10 +133,11 @@ fn is_the_machines(error: &io::Error) -> bool {
 const EIO: i32 = 5;
 const ENOSPC: i32 = 28;
 
-/// How these read where only sled's words are left of them.
+/// The messages of I/O errors, with their codes, for recognising them when sled reports only a string.
 const MACHINES_WORDS: [(&str, i32); 2] = [("Input/output error", EIO), ("No space left on device", ENOSPC)];
 
-/// What a failure in sled's words means: the disk could not be read or is full, or the data is in doubt.
+/// Classifies a failure that sled reported only as text: an I/O error if the disk is unreadable or full, and otherwise
+/// a [`Doubt`].
 pub(crate) fn unusable(dir: &Path, why: String) -> OpenError {
     if let Some((_, code)) = MACHINES_WORDS.iter().find(|(words, _)| why.contains(words)) {
         return OpenError::io(dir)(io::Error::from_raw_os_error(*code));
@@ -142,7 +145,8 @@ pub(crate) fn unusable(dir: &Path, why: String) -> OpenError {
     doubt(dir, Doubt::Database(why))
 }
 
-/// Syncs the database, its settings, its directory and the one above; returns the handle that commits sync, and the settings.
+/// Fsyncs the database, its settings file, its directory and the parent directory. Returns the file handle that commits
+/// will fsync, and the contents of the settings file.
 fn sync_all(dir: &Path) -> io::Result<(File, Vec<u8>)> {
     let file = OpenOptions::new()
         .read(true)
@@ -162,7 +166,7 @@ fn doubt(dir: &Path, doubt: Doubt) -> OpenError {
     }
 }
 
-/// What a panic said.
+/// Describes a panic, including its message if it has one.
 pub(crate) fn panic_text(panic: &(dyn Any + Send)) -> String {
     let text = panic
         .downcast_ref::<&str>()

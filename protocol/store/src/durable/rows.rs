@@ -1,11 +1,11 @@
-//! Rows read in order of their keys, from either end.
+//! An iterator over rows in key order, from either end.
 
 use bytes::Bytes;
 
 use super::Durable;
 use crate::StoreError;
 
-/// An iterator over rows; keeps the store open while it lives. An error is its last item.
+/// An iterator over rows, which keeps the store open while it lives. It ends after the first error.
 pub struct Rows {
     store: Durable,
     iterator: sled::Iter,

@@ -1,5 +1,6 @@
-//! Verifying a log's directory without touching it: sled writes when it opens, so a copy is opened, elsewhere. Where that
-//! fails, the raw files say how far intact frames follow each other. For `pariksha-node log verify`.
+//! Verifies a log's directory without modifying it, for `pariksha-node log verify`. sled writes when it opens a
+//! database, so this opens a copy. If the copy is not sound, it scans the raw files to find how far the intact frames
+//! go.
 
 use std::{fs, io, path::Path, thread};
 
@@ -15,30 +16,29 @@ use crate::{
     durable::{LOCK_ATTEMPTS, LOCK_PAUSE},
 };
 
-/// What was found.
+/// The result of verifying a log's directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Audit {
-    /// Every frame is there, unaltered, in order, up to the head.
+    /// Every frame up to the head is present, unaltered and in order.
     Sound {
-        /// The log that the directory holds.
         log: LogId,
-        /// How many frames.
+        /// The number of frames.
         frames: u64,
         /// The last sequence, and its frame's hash.
         head: Watermark,
     },
     /// Something is damaged, missing or out of order.
     Doubtful {
-        /// What the opening found first.
+        /// The first problem that opening the log found.
         doubt: Doubt,
-        /// How far intact frames follow each other from the beginning, by the raw files: after this sequence the first
-        /// altered, missing or reordered frame is due.
+        /// The end of the unbroken chain of intact frames in the raw files. The frame after this sequence is altered,
+        /// missing or out of order.
         intact_up_to: Sequence,
     },
 }
 
 impl Audit {
-    /// The first sequence that is altered, missing or reordered.
+    /// Returns the first sequence that is altered, missing or out of order, or `None` for a sound log.
     pub fn first_wrong(&self) -> Option<Sequence> {
         let Self::Doubtful {
             doubt, intact_up_to, ..
@@ -59,9 +59,11 @@ impl Audit {
     }
 }
 
-/// Verifies the log in `dir` by a copy in `scratch`, which must not exist and is removed afterwards. Blocks while it
-/// reads and shows each frame to `visit`, in order; what was visited counts only if the log is sound. `dir` is only read.
-/// A log that is in use is refused: a copy of it would be torn.
+/// Verifies the log in `dir` by opening a copy in `scratch`, which must not exist and is removed afterwards. `dir` is
+/// only read. A log that is in use is refused, because its copy would be inconsistent.
+///
+/// Blocks while it reads, and calls `visit` for each frame in order. The visited frames are valid only if the log is
+/// sound.
 pub fn audit(
     dir: &Path,
     scratch: &Path,
@@ -82,7 +84,7 @@ pub fn audit(
     let opened = copy(dir, scratch)
         .map_err(refuse)
         .and_then(|()| FrameLog::open(scratch, None, settings, &mut count, progress));
-    // Closed again before its directory is removed.
+    // Close the log before its directory is removed.
     let found = opened.map(|outcome| match outcome {
         OpenOutcome::Opened { log, head } => Ok((log.id(), head)),
         OpenOutcome::Doubt { reason } => Err(reason),
@@ -99,8 +101,8 @@ pub fn audit(
     })
 }
 
-/// The last sequence of the longest chain of intact frames from the beginning. A directory holds one log; of two frames
-/// that claim one place, the one that follows counts.
+/// Returns the last sequence of the unbroken chain of intact frames from the log's start. Of two frames with the same
+/// sequence, the one that continues the chain is used.
 fn intact_up_to(salvage: &Salvage) -> Sequence {
     let mut mark = Watermark::default();
     for frame in salvage.frames() {
@@ -111,7 +113,8 @@ fn intact_up_to(salvage: &Salvage) -> Sequence {
     mark.sequence
 }
 
-/// sled locks its file while it is open, and for a moment after it was dropped; whoever can lock it too is alone.
+/// Fails if the database is open elsewhere. sled locks its file while it is open and for a moment after it is dropped,
+/// so this retries the lock for a while.
 fn refuse_in_use(dir: &Path) -> Result<(), OpenError> {
     let path = dir.join(DATABASE).join("db");
     let Ok(file) = fs::File::open(&path) else {
@@ -127,7 +130,8 @@ fn refuse_in_use(dir: &Path) -> Result<(), OpenError> {
     Err(OpenError::InUse(dir.to_path_buf()))
 }
 
-/// What makes a log: its head and its database. What is missing is found missing in the copy.
+/// Copies a log's head file, database and plain frames file. A missing part is skipped, and opening the copy then
+/// detects it.
 fn copy(from: &Path, to: &Path) -> io::Result<()> {
     fs::create_dir_all(to)?;
     for name in [HEAD, DATABASE, PACKED] {
@@ -174,7 +178,7 @@ mod tests {
         let dir = temp.path().join("log");
         let chain = frames(30, 3);
         written(&dir, &chain);
-        // Everywhere it lies: sled keeps older versions of a page for a while.
+        // Damage every copy of the frame, because sled keeps older versions of a page for a while.
         let path = dir.join(DATABASE).join("db");
         let database = fs::read(&path).unwrap();
         let wanted = chain[17].bytes();

@@ -26,7 +26,7 @@ pub(crate) fn log() -> LogId {
     }
 }
 
-/// Small caches and a short limit: many logs are opened, some hang.
+/// Returns settings with a small cache and a short timeout, because the tests open many logs and some of them hang.
 pub(crate) fn settings() -> Settings {
     Settings {
         open_limit_seconds: 5,
@@ -35,7 +35,7 @@ pub(crate) fn settings() -> Settings {
     .with_cache_bytes(4 * 1024 * 1024)
 }
 
-/// The frame after `head`, with `records` answers of the candidate.
+/// Builds the frame that follows `head`, with `records` answers by `candidate`.
 pub(crate) fn frame_after(head: Watermark, records: u32, candidate: u32) -> Frame {
     let mut builder = FrameBuilder::new(log(), head.sequence.next(), head.hash);
     for seq in 0..records {
@@ -63,7 +63,7 @@ pub(crate) fn frame_after(head: Watermark, records: u32, candidate: u32) -> Fram
     builder.finish().unwrap()
 }
 
-/// A chain of frames from the beginning, `records` in each.
+/// Builds a log's first `count` frames, each with `records` records.
 pub(crate) fn frames(count: u32, records: u32) -> Vec<Frame> {
     let mut head = Watermark {
         sequence: Sequence(0),
@@ -78,7 +78,7 @@ pub(crate) fn frames(count: u32, records: u32) -> Vec<Frame> {
     chain
 }
 
-/// A new log with these frames, closed again.
+/// Creates a log in `dir` with the frames `chain`, and closes it.
 pub(crate) fn written(dir: &Path, chain: &[Frame]) {
     let mut log = FrameLog::create(dir, log(), &settings()).unwrap();
     for frame in chain {
@@ -86,7 +86,7 @@ pub(crate) fn written(dir: &Path, chain: &[Frame]) {
     }
 }
 
-/// Opens a log and returns what was visited.
+/// Opens a log, and returns the outcome with the visited frames.
 pub(crate) fn opened(dir: &Path) -> Result<(OpenOutcome, Vec<Frame>), OpenError> {
     let mut visited = Vec::new();
     let outcome = FrameLog::open(
@@ -99,7 +99,6 @@ pub(crate) fn opened(dir: &Path) -> Result<(OpenOutcome, Vec<Frame>), OpenError>
     Ok((outcome, visited))
 }
 
-/// Copies a directory whole.
 pub(crate) fn copy_directory(from: &Path, to: &Path) {
     crate::directory::copy(from, to).unwrap();
 }

@@ -1,5 +1,5 @@
-//! Real damage to real files: whatever happened to them, a log opens with every frame it ever acknowledged, or it is
-//! doubted. It never opens short.
+//! Tests that damage real files. Whatever the damage, a log either opens with every frame that it ever acknowledged, or
+//! is reported as doubtful. It never opens with frames missing.
 
 use std::{fs::OpenOptions, os::unix::fs::FileExt, path::Path};
 
@@ -8,7 +8,8 @@ use super::{
     *,
 };
 
-/// Opens the damaged log: whether it was doubted. Opening with other frames than these fails the test.
+/// Opens a damaged log, and returns whether it was reported as doubtful. Panics if it opens with frames other than
+/// `chain`.
 fn is_doubted(dir: &Path, chain: &[Frame], what: &str) -> bool {
     match opened(dir).unwrap_or_else(|error| panic!("{what}: {error}")) {
         (OpenOutcome::Doubt { reason }, _) => {
@@ -32,7 +33,7 @@ fn reason(dir: &Path) -> Doubt {
     }
 }
 
-/// A small generator, so that a failing run can be repeated from its printed seed.
+/// Returns a deterministic random number generator, so that a failing run can be repeated from its printed seed.
 fn numbers(seed: u64) -> impl FnMut() -> u64 {
     let mut counter = seed;
     move || {
@@ -187,7 +188,7 @@ fn a_torn_head_slot_costs_nothing_and_two_cost_the_trust() {
         let head = OpenOptions::new().write(true).open(copy.join(HEAD)).unwrap();
         head.write_all_at(&[0xff; 40], slot + 60).unwrap();
         assert!(!is_doubted(&copy, &chain, name));
-        // That opening wrote a new head into the torn slot, so the other may be torn now.
+        // Opening wrote a new head into the torn slot, so the log now survives tearing the other slot.
         head.write_all_at(&[0xff; 40], (4096 - slot) + 60).unwrap();
         assert!(!is_doubted(&copy, &chain, name));
         head.write_all_at(&[0xff; 40], slot + 60).unwrap();

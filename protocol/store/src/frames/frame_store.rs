@@ -1,21 +1,22 @@
-//! What a committer needs of a log, so that it runs on the disk and on a twin that can crash.
+//! The interface that a committer needs from a log, so that it can run on the disk or on a test double that simulates
+//! crashes.
 
 use protocol::{frame::Frame, ids::LogId, watermark::Watermark};
 
 use crate::StoreError;
 
-/// A log that frames are appended to. One owner, one thread.
+/// A log to which frames are appended. It has a single owner, on a single thread.
 pub trait FrameStore: Send {
-    /// Which log it is.
     fn id(&self) -> LogId;
 
-    /// How far it goes, durably.
+    /// Returns the end of the durable part of the log.
     fn head(&self) -> Watermark;
 
-    /// Appends the next frame and returns when it is on the disk. After [`StoreError::Failed`] nothing is accepted any
-    /// more; after any other error nothing was written.
+    /// Appends the next frame, and returns once it is on disk. After [`StoreError::Failed`] the log accepts nothing
+    /// more. After any other error, nothing was written.
     fn append(&mut self, frame: &Frame) -> Result<(), StoreError>;
 
-    /// Makes the head itself durable outside the database: with each checkpoint, when the log falls idle, before a stop.
+    /// Fsyncs the head file, which is outside the database. Call it at each checkpoint, when the log becomes idle, and
+    /// before stopping.
     fn checkpoint(&mut self) -> Result<(), StoreError>;
 }

@@ -1,8 +1,8 @@
-//! The head of a log, kept outside sled: how far the log went when it was last known good. sled may lose its tail
-//! without noticing; this file is how that is noticed. Written by [`super::FrameLog`] only, after the frame is durable.
+//! A log's head file, which records outside sled how far the log is known to go. sled may silently lose its tail, and
+//! this file detects that. It is written only after the frame that it names is durable.
 //!
-//! Two slots, each on a page of its own, each with a generation and a checksum. A write always goes to the slot that was
-//! not synced last, so at every moment one synced slot is whole:
+//! The file has two slots on separate pages, each with a generation and a checksum. A write always goes to the slot
+//! that was not fsynced last, so one fsynced slot is intact at every moment. A slot's layout is:
 //!
 //! ```text
 //! 0   8  magic "PKHEAD" and the format version (two bytes)
@@ -32,10 +32,10 @@ use crate::{Doubt, SyncMode};
 const MAGIC: [u8; 8] = *b"PKHEAD\x00\x01";
 const SLOT_BYTES: usize = 100;
 const CHECKED_BYTES: usize = SLOT_BYTES - 32;
-/// Slots lie this far apart, so that no write to one ever touches the page of the other.
+/// The offset between the two slots, so that a write to one never touches the other's page.
 const SLOT_DISTANCE: u64 = 4096;
 
-/// A head as it was written.
+/// The contents of one slot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Head {
     pub(super) log: LogId,
@@ -43,7 +43,6 @@ pub(super) struct Head {
     generation: u64,
 }
 
-/// The open head file.
 #[derive(Debug)]
 pub(super) struct HeadFile {
     file: File,
@@ -55,7 +54,7 @@ pub(super) struct HeadFile {
 }
 
 impl HeadFile {
-    /// Creates the file with an empty log's head, durable but for its name, which the caller makes durable.
+    /// Creates and fsyncs the file, with the head of an empty log. The caller must fsync the directory.
     pub(super) fn create(path: &Path, log: LogId, sync: SyncMode) -> io::Result<Self> {
         let file = OpenOptions::new()
             .read(true)
@@ -63,7 +62,7 @@ impl HeadFile {
             .create_new(true)
             .open(path)?;
         file.set_len(2 * SLOT_DISTANCE)?;
-        // As if slot 1 had been synced last: the first head goes to slot 0.
+        // Pretend that slot 1 was fsynced last, so that the first head goes to slot 0.
         let mut head = Self {
             file,
             sync,
@@ -78,8 +77,8 @@ impl HeadFile {
         Ok(head)
     }
 
-    /// Opens the file and says the newest head that is intact. It is made durable first: it may have been read from the
-    /// page cache of a process that was killed before it synced.
+    /// Opens the file and returns the newest intact head. It fsyncs the file first, because a killed process may have
+    /// left that head only in the page cache.
     pub(super) fn open(path: &Path, sync: SyncMode) -> io::Result<Result<(Self, Head), Doubt>> {
         let file = match OpenOptions::new().read(true).write(true).open(path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Err(Doubt::HeadMissing)),
@@ -110,12 +109,11 @@ impl HeadFile {
         }))
     }
 
-    /// Whose head it is.
     pub(super) fn log(&self) -> LogId {
         self.log
     }
 
-    /// Writes a head without syncing it: it survives the process, not yet a power cut.
+    /// Writes a head without fsyncing it. It then survives a crash of the process, but not yet a power cut.
     pub(super) fn write(&mut self, mark: Watermark) -> io::Result<()> {
         self.generation += 1;
         let slot = encode(&Head {
@@ -158,7 +156,7 @@ fn encode(head: &Head) -> Vec<u8> {
     slot
 }
 
-/// The head in a slot, when it is whole; what is too short or torn is none. A disk that cannot be read is an error.
+/// Reads the head in a slot. Returns `None` if the slot is truncated or torn, and an error if the disk cannot be read.
 fn read_slot(file: &File, slot: u64) -> io::Result<Option<Head>> {
     let mut bytes = [0; SLOT_BYTES];
     match file.read_exact_at(&mut bytes, slot * SLOT_DISTANCE) {
@@ -167,7 +165,8 @@ fn read_slot(file: &File, slot: u64) -> io::Result<Option<Head>> {
     }
 }
 
-/// The log and the end that a slot's bytes name; `None` unless they are a whole slot. For tools and tests.
+/// Decodes the log and watermark from one slot's bytes, or returns `None` unless they are an intact slot. For tools and
+/// tests.
 pub fn head_in(bytes: &[u8]) -> Option<(LogId, Watermark)> {
     let head = decode(bytes.try_into().ok()?)?;
     Some((head.log, head.mark))

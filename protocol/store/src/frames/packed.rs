@@ -1,7 +1,9 @@
-//! A log that is complete, in plain files: `<dir>/head` as before, and `<dir>/frames` with every frame after its length (4 bytes,
-//! big-endian). It costs nothing while nobody reads it, where an open database takes 8 MiB of memory and as much of the disk.
+//! A complete (finished) log in plain files: the usual `<dir>/head`, and `<dir>/frames`, in which each frame follows
+//! its length (4 bytes, big-endian). It costs no memory while nobody reads it, whereas an open database takes 8 MiB of
+//! memory and as much disk space.
 //!
-//! While `frames` is there it counts, whatever is left of a database beside it: it gets its name last, and loses it last.
+//! If `frames` exists it is authoritative, whatever remains of a database beside it. It is renamed into place only once
+//! it is complete, and removed only once a database has all its frames again.
 
 use std::{
     fs::File,
@@ -24,18 +26,19 @@ use crate::{Doubt, OpenError, StoreError, SyncMode, directory, page_cache};
 
 pub(super) const PACKED: &str = "frames";
 
-/// Bytes before each frame.
+/// The size of the length prefix before each frame.
 const LENGTH_BYTES: usize = 4;
 
-/// Of so many frames the place of one is remembered.
+/// The sparse index stores the file offset of one frame in this many.
 const REMEMBERED: u64 = 32;
 
-/// So many files stay open, so that one that somebody deletes can be written anew. Beyond that a process runs out of them.
+/// The maximum number of these files that are kept open, so that the process does not run out of file descriptors. A
+/// file that is kept open can be restored if somebody deletes it.
 const OPEN_MAX: usize = 200;
 
 static OPEN: AtomicUsize = AtomicUsize::new(0);
 
-/// The file of a complete log.
+/// The `frames` file of a complete log, with a sparse index from sequence to file offset.
 #[derive(Debug)]
 pub(super) struct Packed {
     path: PathBuf,
@@ -44,7 +47,7 @@ pub(super) struct Packed {
     bytes: u64,
 }
 
-/// A file that counts among the open ones.
+/// An open file that counts against [`OPEN_MAX`].
 #[derive(Debug)]
 struct Held(File);
 
@@ -62,20 +65,21 @@ impl Drop for Held {
     }
 }
 
-/// What verifying found.
+/// A complete log that has been verified.
 pub(super) struct Verified {
     pub(super) packed: Packed,
     pub(super) log: LogId,
     pub(super) head: Watermark,
 }
 
-/// Whether a directory holds a complete log in plain files.
+/// Returns whether `dir` contains a complete log in plain files.
 pub fn is_complete(dir: &Path) -> bool {
     dir.join(PACKED).is_file()
 }
 
-/// Reads a complete log through, as [`super::FrameLog::open`] does: every frame in the file, and each shown. A head that was damaged
-/// may name an earlier end than the file has: the frames after it count when they follow, and the head is written anew.
+/// Verifies every frame of a complete log and calls `visit` for each, as [`super::FrameLog::open`] does. After damage,
+/// the head file may name an earlier end than the `frames` file has. The later frames are then accepted if they chain
+/// correctly, and the head file is rewritten.
 pub(super) fn verify(
     dir: &Path,
     expected: Option<LogId>,
@@ -153,7 +157,7 @@ fn next(reader: &mut impl Read) -> io::Result<Bytes> {
     Ok(bytes.into())
 }
 
-/// Remembers places while frames pass.
+/// Builds the sparse index of file offsets while the frames are read or written.
 #[derive(Default)]
 pub(super) struct Places {
     remembered: Vec<(Sequence, u64)>,
@@ -181,7 +185,8 @@ impl Places {
 }
 
 impl Packed {
-    /// The frames from the one that holds `from` on, up to `bytes_max` together but at least one.
+    /// Reads frames, starting with the frame that contains the sequence `from`. Their total size is at most
+    /// `bytes_max`, except that one frame is always allowed.
     pub(super) fn read(&self, from: Sequence, bytes_max: usize) -> Result<Vec<Frame>, StoreError> {
         let failed = |why: String| StoreError::Failed {
             dir: directory::parent(&self.path),
@@ -220,13 +225,13 @@ impl Packed {
         }
     }
 
-    /// Whether somebody deleted it; known only of a file that stayed open.
+    /// Returns whether the file was deleted. This can be detected only if the file was kept open.
     pub(super) fn is_deleted(&self) -> bool {
         let open = self.open.as_ref();
         open.is_some_and(|held| held.0.metadata().is_ok_and(|file| file.nlink() == 0))
     }
 
-    /// Writes a deleted file anew.
+    /// Recreates a deleted file from its open handle.
     pub(super) fn put_back(&self) -> io::Result<()> {
         let Some(held) = &self.open else { return Ok(()) };
         directory::create(&directory::parent(&self.path))?;
@@ -245,7 +250,7 @@ impl Packed {
     }
 }
 
-/// Reads a file that others read too.
+/// Reads a byte range of a file with positional reads, so that concurrent readers do not share a cursor.
 struct Part<'a> {
     file: &'a File,
     next: u64,
@@ -356,7 +361,8 @@ mod tests {
                 "slot at {slot}"
             );
             assert_eq!(open().unwrap().read(Sequence(1), usize::MAX).unwrap(), frames);
-            // Damaged as well, each byte of the file counts: what cannot be read must be fetched or salvaged.
+            // Even with a damaged head slot, a flipped byte anywhere in the file must be detected, so that the frames
+            // are refetched or salvaged.
             for at in (0..file.len()).step_by(31) {
                 fs::write(dir.join(HEAD), &damaged).unwrap();
                 let mut flipped = file.clone();

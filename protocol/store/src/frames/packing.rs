@@ -1,4 +1,4 @@
-//! Puts a log that is complete into a plain file ([`super::packed`]) and removes the database that it was.
+//! Moves a complete log into a plain file ([`super::packed`]), and removes its database.
 
 use std::{
     fs::{self, File},
@@ -14,10 +14,10 @@ use super::{
 };
 use crate::directory;
 
-/// Frames that are copied at a time.
+/// The number of bytes of frames that are copied at a time.
 const COPY_BYTES: usize = 1024 * 1024;
 
-/// Writes the frames of a log into one file beside its database, which can be removed then.
+/// Writes a log's frames into one file beside its database. The database can be removed afterwards.
 pub(super) fn write(dir: &Path, reader: &FrameReader) -> io::Result<Packed> {
     let unnamed = dir.join("frames.new");
     let mut file = BufWriter::new(File::create(&unnamed)?);
@@ -43,7 +43,7 @@ pub(super) fn write(dir: &Path, reader: &FrameReader) -> io::Result<Packed> {
     Ok(places.packed(path, File::open(dir.join(PACKED))?))
 }
 
-/// Removes the database, whole or not, that a complete log does not need.
+/// Removes a complete log's database, or whatever remains of it.
 pub(super) fn forget_database(dir: &Path) -> io::Result<()> {
     match fs::remove_dir_all(dir.join(DATABASE)) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(error),

@@ -1,5 +1,5 @@
-//! What needs a process of its own: to be killed, or to meet a limit. The child is this test binary again, running the
-//! same test: where the environment names a directory, a test plays the child's part.
+//! Tests that need a separate process, to kill it or to give it a resource limit. The child is this test binary running
+//! the same test, which acts as the child if the environment names a directory.
 
 use std::{
     io::{BufRead, BufReader},
@@ -14,7 +14,8 @@ use super::{
 
 const DIRECTORY: &str = "STORE_TEST_DIRECTORY";
 
-/// In the child: appends for ever and prints each sequence once it is acknowledged. Says whether this is the child.
+/// In the child process, appends frames until one fails, printing each acknowledged sequence. Returns `false` at once
+/// in the parent.
 fn is_child() -> bool {
     let Some(dir) = std::env::var_os(DIRECTORY).map(PathBuf::from) else {
         return false;
@@ -33,7 +34,7 @@ fn is_child() -> bool {
     }
 }
 
-/// Starts this binary as the child of one of the tests below, after the shell has done what stands `before`.
+/// Starts this binary as the child for `test`, after running the shell commands in `before`.
 fn child(dir: &Path, before: &str, test: &str) -> std::process::Child {
     let this = std::env::current_exe().unwrap();
     let command = format!("{before} exec \"$0\" --exact --nocapture frames::process_tests::{test}");
@@ -99,7 +100,7 @@ fn a_disk_that_takes_no_more_fails_the_log_for_good_and_keeps_what_was_acknowled
     }
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path().join("log");
-    // A limit on the length of files stands for the full disk; without the signal the write fails.
+    // A file size limit simulates a full disk. With `SIGXFSZ` ignored, the write fails instead of killing the process.
     let mut child = child(
         &dir,
         "trap '' XFSZ; ulimit -f 40000;",

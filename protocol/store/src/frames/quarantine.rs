@@ -1,6 +1,8 @@
-//! Putting a doubted directory aside. Nothing is deleted: a person may still need every byte. What it cannot keep: sled's
-//! recovery zeroes the segments that it cannot read before anybody can object (measured: one flipped byte in a file of
-//! 40 MiB, 4 MiB overwritten), so what lay behind the damage comes back from the peer and the centre, not from here.
+//! Quarantine: moves a doubtful directory aside. Nothing is deleted, because a person may still need every byte.
+//!
+//! It cannot preserve what sled has already destroyed. sled's recovery zeroes the segments that it cannot read
+//! (measured: one flipped byte in a 40 MiB file led to 4 MiB being overwritten). So the frames after the damage must
+//! come from elsewhere, such as the peer or the centre.
 
 use std::{
     io,
@@ -11,11 +13,12 @@ use protocol::time::Instant;
 
 use crate::{Doubt, directory};
 
-/// How many quarantines of one directory in one millisecond are told apart.
+/// The maximum number of quarantines of one directory within the same millisecond.
 const SAME_TIME_MAX: u32 = 1000;
 
-/// Renames the directory to `<dir>.quarantine-<ms since the epoch>-<reason>` and says the new name. The log must not be
-/// open in this process any more (a hung opening may be: it then writes into the quarantine).
+/// Renames the directory to `<dir>.quarantine-<ms since the epoch>-<reason>`, and returns the new path. The log must no
+/// longer be open in this process. A hung opening may still have it open, and then writes into the quarantined
+/// directory.
 pub fn quarantine(dir: &Path, doubt: &Doubt, now: Instant) -> io::Result<PathBuf> {
     let stem = format!("{}.quarantine-{}-{}", dir.display(), now.0, doubt.slug());
     let target = (0..SAME_TIME_MAX)

@@ -114,7 +114,7 @@ fn change(
     let districts = if request.districts.is_empty() && !venues.is_empty() {
         BTreeSet::new()
     } else if request.districts.is_empty() || request.districts == [districts::ALL] {
-        usual_districts(service, &sitting)?
+        default_districts(service, &sitting)?
     } else {
         districts::find_all(service, &request.districts)?
     };
@@ -156,7 +156,7 @@ fn change(
 
 /// Returns the districts to which a change applies if it names none. For a reserve, these are only the districts that
 /// sit it. Cancelled districts are left out, unless all are cancelled.
-fn usual_districts(service: &Service, sitting: &Sitting) -> Result<BTreeSet<DistrictId>, ServiceError> {
+fn default_districts(service: &Service, sitting: &Sitting) -> Result<BTreeSet<DistrictId>, ServiceError> {
     service.centre.read(|state| {
         let meant = state
             .district_terms(sitting)

@@ -219,7 +219,7 @@ pub(crate) async fn await_confirmations(service: &Service, is_wanted: impl Fn(Si
 /// Explains why a node's disk may have answers that the centre lacks, or returns `None` if it cannot have any. It may
 /// have some while its site has not delivered a sitting that has ended, and while the node is disconnected during a
 /// sitting.
-pub(crate) async fn why_needed(service: &Service, node: NodeId) -> Option<String> {
+pub(crate) async fn why_disk_is_needed(service: &Service, node: NodeId) -> Option<String> {
     let site = service
         .centre
         .read(|state| state.member(node).and(state.site_of_node(node)))?;

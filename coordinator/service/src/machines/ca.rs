@@ -34,7 +34,7 @@ impl Handler for ReplaceCa {
         if authorities.overlap() {
             return Err(ServiceError::conflict("the CA is being replaced already").remedy(Remedy::CheckCa));
         }
-        all_follow(&service, &authorities)?;
+        require_all_machines_ready(&service, &authorities)?;
         let ca = authority::opened(&cluster, &service.cluster_key).map_err(ServiceError::fault)?;
         let next = ca
             .successor(&cluster.name, authority::system_time(service.now()))
@@ -53,7 +53,7 @@ impl Handler for FinishCaReplacement {
         if !authorities.overlap() {
             return current(&service);
         }
-        all_follow(&service, &authorities)?;
+        require_all_machines_ready(&service, &authorities)?;
         change(
             &service,
             &caller,
@@ -109,7 +109,7 @@ fn current(service: &Service) -> Result<CaState, ServiceError> {
 }
 
 /// Fails if the next step of a CA replacement would lock any machine out.
-fn all_follow(service: &Service, authorities: &Authorities) -> Result<(), ServiceError> {
+fn require_all_machines_ready(service: &Service, authorities: &Authorities) -> Result<(), ServiceError> {
     let machines = state_of(service, authorities).machines.into_iter();
     let late: Vec<String> = machines
         .filter(|one| one.waits_for.is_some())

@@ -75,7 +75,7 @@ impl Handler for RemoveNode {
         }
         if !self.undelivered
             && self.replacing != Some(true)
-            && let Some(why) = deliveries::why_needed(&service, node).await
+            && let Some(why) = deliveries::why_disk_is_needed(&service, node).await
         {
             return Err(ServiceError::conflict(format!(
                 "nothing was removed: the exam servers where {name} stands may hold answers that the main server lacks. In {why}. Give them a line, or carry their logs. If {name} must go first, remove it all the same and keep its disk: the main server goes on waiting for it"
@@ -149,7 +149,7 @@ impl Handler for RemoveCoordinator {
             ))
             .remedy(Remedy::InviteCoordinator));
         }
-        can_do_without(&service, id).await?;
+        require_majority_without(&service, id).await?;
         service
             .propose(&caller, Command::RemoveCoordinator { id })
             .await?;
@@ -166,7 +166,7 @@ impl Handler for RemoveCoordinator {
 }
 
 /// Fails if removing coordinator `id` would leave the centre without a responding majority.
-async fn can_do_without(service: &Service, id: CoordinatorId) -> Result<(), ServiceError> {
+async fn require_majority_without(service: &Service, id: CoordinatorId) -> Result<(), ServiceError> {
     let own = service.centre.id();
     let others = service.centre.sessions_of_others().await;
     let answer = |member: CoordinatorId| {

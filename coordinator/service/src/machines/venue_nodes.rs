@@ -55,7 +55,7 @@ impl Handler for InviteVenueNodes {
             .await?;
         // Validate all invitations before proposing any.
         let (sites, new) = service.centre.read(|state| {
-            let venues = venues_meant(state, district, asked.venue.as_deref())?;
+            let venues = requested_venues(state, district, asked.venue.as_deref())?;
             let mut taken = state.nodes().map(|(_, row)| row.name.to_lowercase()).collect();
             let mut new: Vec<_> = venues
                 .iter()
@@ -139,7 +139,7 @@ fn check_names(asked: &VenuesToInvite) -> Result<(), ServiceError> {
     Err(ServiceError::bad_request(why))
 }
 
-fn venues_meant<'a>(
+fn requested_venues<'a>(
     state: &'a State,
     district: protocol::ids::DistrictId,
     name: Option<&str>,

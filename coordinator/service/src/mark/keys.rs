@@ -229,7 +229,7 @@ fn compare(
     };
     if preview.is_hidden {
         // Even reporting whether the file changes anything would reveal the right answers.
-        preview.changes = vec![unsealed::not_yet()];
+        preview.changes = vec![unsealed::sealed_key_placeholder()];
     } else {
         preview.changes = effect::changes(texts, before, after);
         preview.sittings = effect::effects(service, paper, before, after)?;
@@ -245,7 +245,7 @@ async fn held(service: &Service, caller: &Caller, paper: PaperRef) -> Result<Hel
     if let Some(why) = service.centre.read(|state| state.sealed_by_exam(paper)) {
         return Err(ServiceError::forbidden(why));
     }
-    verdicts::require_known_hand(service, paper)?;
+    verdicts::require_not_secret_draw(service, paper)?;
     let is_open = verdicts::is_open(service, caller, paper).await?;
     let found = service.centre.read(|state| {
         let row = state.paper(paper)?;

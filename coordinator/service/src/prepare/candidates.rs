@@ -96,7 +96,7 @@ impl Handler for RemoveCandidate {
             };
             service.propose(&caller, command).await?;
         }
-        once_all(&service, candidate, &lists, |one| one.is_removed).await
+        wait_for_record(&service, candidate, &lists, |one| one.is_removed).await
     }
 }
 
@@ -111,7 +111,7 @@ impl Handler for RestoreCandidate {
             };
             service.propose(&caller, command).await?;
         }
-        once_all(&service, candidate, &lists, |one| !one.is_removed).await
+        wait_for_record(&service, candidate, &lists, |one| !one.is_removed).await
     }
 }
 
@@ -134,7 +134,7 @@ fn lists(
 }
 
 /// Waits until `is_changed` is true of the candidate in all `lists` on this coordinator, and returns their record.
-async fn once_all(
+async fn wait_for_record(
     service: &Service,
     id: CandidateId,
     lists: &[Option<ExamId>],

@@ -45,7 +45,7 @@ impl Handler for ImportVenues {
             let is_first = seen.insert((venue.district, Venue::key(&venue.name)));
             service.centre.read(|state| {
                 if let Some(held) = state.venue(venue.district, &venue.name) {
-                    keep_unsaid(&mut venue, held, self.keep_accessible);
+                    keep_omitted_fields(&mut venue, held, self.keep_accessible);
                 }
                 let twice = (!is_first)
                     .then(|| format!("{} stands here twice; give all its halls together", venue.name));
@@ -111,7 +111,7 @@ impl Handler for RemoveVenue {
     }
 }
 
-fn keep_unsaid(venue: &mut Venue, held: &Venue, keeps_accessible: bool) {
+fn keep_omitted_fields(venue: &mut Venue, held: &Venue, keeps_accessible: bool) {
     if venue.address.is_empty() {
         venue.address.clone_from(&held.address);
     }

@@ -154,7 +154,7 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Amen
     service.centre.read(|state| {
         let mut rows: BTreeMap<_, _> = state
             .district_terms(&sitting)
-            .map(|terms| (terms.district, sitting_detail::nobody_yet(state, &terms)))
+            .map(|terms| (terms.district, sitting_detail::row_without_counts(state, &terms)))
             .collect();
         for candidate in resit
             .candidates

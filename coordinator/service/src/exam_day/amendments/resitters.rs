@@ -48,7 +48,7 @@ pub(super) async fn of(
         return Err(ServiceError::not_found(message).remedy(Remedy::FindCandidate));
     }
     if let Some(status) = request.status {
-        found = &found & &having(service, original, status, absent).await?;
+        found = &found & &candidates_with_status(service, original, status, absent).await?;
     }
     found.extend(&request.candidates);
     if found.is_empty() {
@@ -100,7 +100,7 @@ fn at_places(
 
 /// Returns the candidates with `status`. Before the exam is closed, only absence can be queried, because any other
 /// status would leak the answer key.
-async fn having(
+async fn candidates_with_status(
     service: &Service,
     original: &Sitting,
     status: Status,

@@ -35,7 +35,7 @@ impl Handler for GetBundle {
         let district = districts::find(&service, &self.district)?;
         let site = service
             .centre
-            .read(|state| site_meant(state, district, self.venue.as_deref()))?;
+            .read(|state| requested_site(state, district, self.venue.as_deref()))?;
         let keys = evidence::keys(&service.centre, &service.cluster_key).await?;
         let secrets = Secrets {
             signing: evidence::signing_secret(&keys, &service.cluster_key)?,
@@ -60,7 +60,7 @@ impl Handler for GetBundle {
     }
 }
 
-fn site_meant(state: &State, district: DistrictId, venue: Option<&str>) -> Result<Site, ServiceError> {
+fn requested_site(state: &State, district: DistrictId, venue: Option<&str>) -> Result<Site, ServiceError> {
     let Some(venue) = venue.map(str::trim).filter(|venue| !venue.is_empty()) else {
         return Ok(district.into());
     };

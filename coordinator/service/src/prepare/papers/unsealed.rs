@@ -26,7 +26,7 @@ use crate::{
 const FIRST_KEY: KeyVersion = KeyVersion(1);
 
 /// Returns the placeholder that a key correction's preview shows while the key is still sealed.
-pub(crate) fn not_yet() -> KeyChange {
+pub(crate) fn sealed_key_placeholder() -> KeyChange {
     KeyChange {
         what: "the answer key".to_owned(),
         question: String::new(),
@@ -78,7 +78,7 @@ impl Handler for ExportPaper {
 impl Handler for ComparePaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
-        verdicts::require_known_hand(&service, paper)?;
+        verdicts::require_not_secret_draw(&service, paper)?;
         let import = ImportPaper {
             // The file is not published, so any title will do.
             title: Some("compared".to_owned()),

@@ -285,7 +285,7 @@ pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: Candida
 }
 
 /// Fails for a drawn paper that is not released yet, so that a setter cannot learn whether it contains their question.
-pub(crate) fn require_known_hand(service: &Service, paper: PaperRef) -> Result<(), ServiceError> {
+pub(crate) fn require_not_secret_draw(service: &Service, paper: PaperRef) -> Result<(), ServiceError> {
     if service.centre.read(|state| state.is_hand_secret(paper)) {
         return Err(ServiceError::forbidden(format!(
             "paper {paper} was drawn from a bank, so nothing is said of its questions before its release"

@@ -127,7 +127,11 @@ impl Handler for GetProgress {
         let whole = service
             .caches
             .progress
-            .get(original.id, service.tick_version(), course(&service, &original))
+            .get(
+                original.id,
+                service.tick_version(),
+                compute_progress(&service, &original),
+            )
             .await?;
         let scope = caller.scope(Permission::Status);
         if scope.is_whole_state() {
@@ -187,7 +191,7 @@ impl Handler for GetProgress {
 
 /// Computes a sitting's progress in all its districts. Unless the sitting has notices, this reads no attempt, so the
 /// deadlines are those that the nodes have recorded.
-async fn course(service: &Service, original: &Sitting) -> Result<Progress, ServiceError> {
+async fn compute_progress(service: &Service, original: &Sitting) -> Result<Progress, ServiceError> {
     let (scope, now) = (Scope::default(), service.now());
     let (amendments, census) = (
         amendments(service, original, &scope),
@@ -260,7 +264,7 @@ fn counted_rows(
                 amendment,
                 ..state.terms(original, *site)
             };
-            (*site, nobody_yet(state, &terms))
+            (*site, row_without_counts(state, &terms))
         };
         amendments.iter().map(row).collect()
     });
@@ -343,7 +347,7 @@ fn deadline(
 }
 
 /// Returns a site's row with all counts at zero.
-pub(crate) fn nobody_yet(state: &State, terms: &Terms<'_>) -> DistrictState {
+pub(crate) fn row_without_counts(state: &State, terms: &Terms<'_>) -> DistrictState {
     DistrictState {
         terms: query::district_terms(state, terms),
         counts: SittingCounts::default(),

@@ -51,7 +51,7 @@ pub(super) fn add(service: &Service, sheets: &Sheets, decisions: &mut Decisions)
         for some in sheets.table.entries().chunks(CANDIDATES_AT_ONCE) {
             service.centre.read(|state| {
                 for entry in some.iter().filter(|entry| !entry.removed) {
-                    name_if_concerned(state, (original.id, &missing), entry, decisions);
+                    flag_if_answers_missing(state, (original.id, &missing), entry, decisions);
                 }
             });
         }
@@ -90,7 +90,7 @@ fn list_sites(
 
 /// Adds a candidate to `not_received` or `incomplete`, if answers that may be missing from this sitting would count for
 /// them.
-fn name_if_concerned(
+fn flag_if_answers_missing(
     state: &State,
     (original, missing): (SittingId, &Missing),
     entry: &Entry,

@@ -1,8 +1,9 @@
-//! The importer's messages advise flags of the command line. This puts what helps in the console in their place.
+//! Replaces the command-line flags that the importer's messages recommend with advice that fits the console.
 
 use crate::texts::t;
 
-/// A message ends with its advice, after a semicolon. Only flags that the importer names count, since it also quotes people's cells.
+/// Rewrites the advice that follows the semicolon in an importer's message. Only the importer's own phrases are
+/// matched, because a message can also quote users' cells.
 pub(crate) fn for_console(message: &str) -> String {
     let by_flag = [
         ("add --names", t("advice.names")),

@@ -1,4 +1,4 @@
-//! Several downloads as one ZIP file, made while it is sent. Only one chunk is in memory at a time.
+//! Streams several downloads as one ZIP file. Only one chunk is in memory at a time.
 
 use std::{
     collections::VecDeque,
@@ -14,19 +14,21 @@ use zip::{
     write::{SimpleFileOptions, StreamWriter},
 };
 
-/// What the writer has made and nobody has taken yet. It lends its output to nobody, so the two share this.
+/// A buffer for the bytes that the ZIP writer has produced and that are not sent yet. It is shared because the writer
+/// gives no access to its output.
 #[derive(Clone, Default)]
 struct Output(Arc<Mutex<Vec<u8>>>);
 
 struct Archive {
-    /// `None` after the end or an error. A file that broke off never gets its directory, so no program takes it for whole.
+    /// `None` after the end or an error. An interrupted archive never gets its central directory, so no program
+    /// mistakes it for complete.
     writer: Option<ZipWriter<StreamWriter<Output>>>,
     output: Output,
     current: Option<Download>,
     waiting: VecDeque<(String, Download)>,
 }
 
-/// Each file comes with its path in the archive.
+/// Streams `files` as one ZIP archive. Each download is paired with its path in the archive.
 pub(crate) fn zipped(files: Vec<(String, Download)>) -> Download {
     let output = Output::default();
     let archive = Archive {
@@ -39,7 +41,7 @@ pub(crate) fn zipped(files: Vec<(String, Download)>) -> Download {
 }
 
 impl Archive {
-    /// Writes one chunk, the header of the next file, or the directory.
+    /// Writes the next piece: a chunk of the current file, the header of the next file, or the central directory.
     fn advance(&mut self, mut writer: ZipWriter<StreamWriter<Output>>) -> Result<(), ChunkError> {
         if let Some(chunk) = self.current.as_mut().and_then(|file| file.chunks.next()) {
             writer.write_all(&chunk?)?;

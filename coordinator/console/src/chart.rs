@@ -1,8 +1,8 @@
-//! The geometry of charts. They are SVG with attributes, because the content policy allows no inline styles.
+//! The geometry of charts. They are SVG with attributes, because the Content Security Policy allows no inline styles.
 
 use std::{borrow::Borrow, collections::BTreeMap};
 
-/// More would be too thin to point at.
+/// The maximum number of columns in a chart. More would be too thin to point at.
 const COLUMNS_MAX: i64 = 60;
 
 /// A part of a bar, in per cent of its length.
@@ -16,11 +16,11 @@ pub(crate) struct Segment {
 pub(crate) struct Chart {
     pub(crate) columns: Vec<(String, Vec<Segment>)>,
     pub(crate) max: u64,
-    /// Spread evenly under the columns, from the left edge to the right.
+    /// The axis labels, spread evenly under the columns from the left edge to the right.
     pub(crate) ticks: Vec<String>,
 }
 
-/// Such as `12.5%`. It is empty if there is no whole.
+/// Formats `part` as a percentage of `whole`, such as `12.5%`. Returns an empty string if `whole` is 0.
 pub(crate) fn percent(part: impl Borrow<u32>, whole: impl Borrow<u32>) -> String {
     match *whole.borrow() {
         0 => String::new(),
@@ -28,7 +28,7 @@ pub(crate) fn percent(part: impl Borrow<u32>, whole: impl Borrow<u32>) -> String
     }
 }
 
-/// One bar that the parts fill.
+/// Returns the segments of one full-length bar. Each of `parts` is a CSS class and a count.
 pub(crate) fn split(parts: &[(&'static str, u64)]) -> Vec<Segment> {
     stack(parts, parts.iter().map(|(_, count)| count).sum())
 }
@@ -44,7 +44,8 @@ pub(crate) fn stack(parts: &[(&'static str, u64)], max: u64) -> Vec<Segment> {
         .collect()
 }
 
-/// The edges of equal ranges that cover `from` to `to`. Their width is a multiple of `unit`, and their number one of four.
+/// Returns the edges of equal ranges that cover `from` to `to`. The width of a range is a multiple of `unit`, and the
+/// number of ranges is a multiple of four.
 pub(crate) fn edges(from: i64, to: i64, unit: i64) -> Vec<i64> {
     let width = ((to - from).max(0) / unit / COLUMNS_MAX + 1) * unit;
     let columns = ((to - from).max(0) / width / 4 + 1) * 4;
@@ -59,7 +60,7 @@ pub(crate) fn ticks(edges: &[i64], label: impl Fn(i64) -> String) -> Vec<String>
         .collect()
 }
 
-/// How many have a value within each range; `None` without values.
+/// Builds a histogram from `values`, which maps each value to its count. Returns `None` if `values` is empty.
 pub(crate) fn histogram(
     values: &BTreeMap<i64, u32>,
     label: impl Fn(i64, i64, u64) -> String,

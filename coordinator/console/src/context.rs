@@ -1,4 +1,4 @@
-//! All that a page has: who asks, what they sent, and the operations.
+//! The context of a page's handler: the caller, the submitted form, and access to the operations.
 
 use ops_api::{Call, Permission};
 use service::{Caller, Handler, Service, ServiceError};
@@ -6,7 +6,7 @@ use service::{Caller, Handler, Service, ServiceError};
 use crate::form::Form;
 
 pub(crate) struct Context {
-    /// Private, so that no page reads the state past the permissions.
+    /// This field is private, so that no page can read the state without a permission check.
     service: Service,
     caller: Caller,
     pub(crate) form: Form,
@@ -25,7 +25,8 @@ impl Context {
         self.service.call(self.caller.clone(), request).await
     }
 
-    /// For a part of a page that only some roles have, and that the page can do without.
+    /// Calls an operation for an optional part of a page. Returns `None` if the caller lacks the permission, if it
+    /// needs a leader and there is none, or if the call fails.
     pub(crate) async fn call_if_allowed<O: Handler>(&self, request: O) -> Option<O::Output> {
         let permission = O::SPEC.permission;
         if !self.may(permission) || !(permission.works_without_majority() || self.has_leader()) {
@@ -34,7 +35,8 @@ impl Context {
         self.call(request).await.ok()
     }
 
-    /// Decides only what is offered. The service checks each call.
+    /// Returns whether the caller has `permission`. This only decides what a page offers: the service checks each call
+    /// itself.
     pub(crate) fn may(&self, permission: Permission) -> bool {
         self.caller.has(permission)
     }
@@ -43,7 +45,7 @@ impl Context {
         self.caller.profile().map_or("", |profile| &profile.name)
     }
 
-    /// The caller as the audit log names them.
+    /// Returns the caller's name as the audit log records it.
     pub(crate) fn audit_name(&self) -> String {
         self.caller.audit_name()
     }
@@ -52,12 +54,12 @@ impl Context {
         self.service.now().0
     }
 
-    /// A page may speak of rosters and batches only if this holds.
+    /// Returns whether the installation uses sittings by batch. Only then may a page mention rosters and batches.
     pub(crate) fn has_batches(&self) -> bool {
         self.service.has_batches()
     }
 
-    /// Whether this page's list leaves out what is long over.
+    /// Returns whether this page's list omits older entries: some exist, and the request did not ask for them.
     pub(crate) fn omits_older(&self) -> bool {
         !self.form.has("older") && self.service.has_older_sittings()
     }
@@ -71,7 +73,7 @@ impl Context {
     }
 }
 
-/// Work of many operations must not hold up the other requests, so each yields first.
+/// Yields before each operation, so that a task of many operations does not starve other requests.
 impl<O: Handler> Call<O, ServiceError> for Context {
     async fn run(&self, request: O) -> Result<O::Output, ServiceError> {
         tokio::task::yield_now().await;

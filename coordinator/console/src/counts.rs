@@ -1,4 +1,5 @@
-//! The candidates of a sitting in numbers that add up. An old number is never counted as a current one.
+//! Counts a sitting's candidates by state, in categories that add up. A stale count is reported as not known, never as
+//! current.
 
 use ops_api::{SittingCounts, SittingRow, exam_day::overview::Overview};
 
@@ -10,14 +11,14 @@ pub(crate) struct Counts {
     pub(crate) sitting: u64,
     pub(crate) handed_in: u64,
     pub(crate) waiting: u64,
-    /// Those who have not signed in, and still can. Nobody is absent before the close.
+    /// The number who have not signed in, and still can. Nobody counts as absent before the sitting closes.
     pub(crate) not_begun: u64,
     pub(crate) absent: u64,
     pub(crate) not_known: u64,
 }
 
 impl Counts {
-    /// Adds a district. A hand-in that has arrived stays true when the district is no longer heard.
+    /// Adds one district's counts. Hand-ins that have arrived still count when the district is no longer connected.
     pub(crate) fn add(
         &mut self,
         overview: &Overview,
@@ -29,7 +30,8 @@ impl Counts {
         if terms.is_some_and(|terms| terms.cancelled.is_some()) {
             return;
         }
-        // The row's own close is that of the last district, so the planned one is worked back from any change.
+        // `sitting.closes` is the close of the last district, so the planned close is derived by undoing any one
+        // change.
         let planned = sitting
             .changed
             .iter()
@@ -59,7 +61,8 @@ impl Counts {
         } else {
             old_part(overview, sitting, district)
         };
-        // A site that has not delivered may be old too. The two counts may have been made a moment apart.
+        // A site can be both undelivered and stale, so leave the undelivered out of both counts. Saturate, because the
+        // two counts may have been made a moment apart.
         let delivered = |of: SittingCounts| {
             (
                 of.open - of.open_undelivered,
@@ -93,7 +96,8 @@ impl Counts {
     }
 }
 
-/// The counts of a district's exam centres that are not heard, while others there are.
+/// Returns the stale part of a district's counts: that of its exam centres that are out of contact while others are
+/// connected.
 fn old_part(overview: &Overview, sitting: &SittingRow, district: &str) -> SittingCounts {
     let found = overview.status.districts.iter().find(|one| one.name == district);
     let mut rows = overview.old_counts.iter();

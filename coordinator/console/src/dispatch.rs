@@ -1,4 +1,5 @@
-//! Serves every address of the console the same way: refuse other sites, admit the caller, read the form, call the page, send its reply.
+//! Serves every route of the console in the same way: refuse cross-site requests, authorise the caller, read the form,
+//! call the page's handler, and send its reply.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -27,16 +28,17 @@ use crate::{assets, layout, prelude::*, reply::for_excel};
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; \
                       base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
-/// The console's script sets it to `form`, or for a poll to `live` or `resume`. Another site cannot set it: that takes a CORS preflight, which is never granted.
+/// The request header that the console's script sets to `form`, or for a poll to `live` or `resume`. It guards against
+/// CSRF: another site would need a CORS preflight to set it, which is never granted.
 const SCRIPT: HeaderName = HeaderName::from_static("pariksha-console");
-/// Where the script goes next.
+/// The response header that tells the script which address to open next.
 const LOCATION: HeaderName = HeaderName::from_static("pariksha-location");
-/// Tells the script that a poll was answered although the session is idle.
+/// The response header that tells the script that a poll was answered although the session is idle.
 const IDLE: HeaderName = HeaderName::from_static("pariksha-idle");
 
-/// The page that keeps updating in an idle session: it hangs on the wall of a control room.
+/// The one page that keeps updating in an idle session, because it is shown on the wall of a control room.
 const WATCHED_PATH: &str = "/today";
-/// The script loads this by itself after a poll, so it is no action either.
+/// The script loads this path by itself after a poll, so like a poll it does not count as user activity.
 const OUTCOME_PATH: &str = "/requests/outcome";
 
 /// One listener of the console.
@@ -44,11 +46,12 @@ const OUTCOME_PATH: &str = "/requests/outcome";
 pub(crate) struct Site {
     pub(crate) service: Service,
     pub(crate) read_timeout: Duration,
-    /// `None` under HTTPS.
+    /// The port of a plain HTTP listener. `None` for HTTPS.
     pub(crate) plain_port: Option<u16>,
 }
 
-/// An address. `spec` has its own method, path and kind of body, and the name and permission of the operation that it stands for.
+/// A route of the console. `spec` has the route's own method, path and kind of body, and the name and permission of the
+/// operation that it stands for.
 #[derive(Clone)]
 pub(crate) struct Route {
     pub(crate) spec: Spec,
@@ -101,7 +104,8 @@ async fn secure(mut response: Response) -> Response {
 }
 
 impl Site {
-    /// Keeps the session's idle time around [`Self::answer`].
+    /// Wraps [`Self::answer`] with the session's idle timeout: it sends an idle session to the sign-in page, and renews
+    /// the cookie on user activity.
     async fn serve(self, route: Route, request: Request) -> Response {
         let (head, body) = request.into_parts();
         let (path, is_poll) = (route.spec.path, is_poll(&head));
@@ -125,7 +129,7 @@ impl Site {
                 .await;
         }
         if is_idle && path != "/sign-out" && !(is_poll && path == WATCHED_PATH) {
-            // The cookie stays, because another tab may be watching with it.
+            // Keep the cookie, because another tab may be using it to poll `WATCHED_PATH`.
             return go_to(&head, "/sign-in");
         }
         let response = self.answer(route, head, body, Some(&token)).await;
@@ -164,7 +168,7 @@ impl Site {
         };
         match outcome.await {
             Ok(response) => response,
-            // A poll is answered late, so the browser may have a new session by then.
+            // Do not clear the cookie here: a poll is answered late, so the browser may have a new session by then.
             Err(error) if error.kind == ErrorKind::TokenInvalid && is_poll(&head) => go_to(&head, "/sign-in"),
             Err(error) if error.kind == ErrorKind::TokenInvalid => {
                 (self.cookie(""), go_to(&head, "/sign-in")).into_response()
@@ -224,7 +228,8 @@ impl Site {
         })
     }
 
-    /// An error stands in the form that caused it, or on a page with the caller's own menu.
+    /// Renders an error: as a box for the form that caused it if the script sent the request, and otherwise as a page
+    /// with the caller's menu.
     async fn explain(
         &self,
         head: &Parts,
@@ -257,7 +262,8 @@ impl Site {
             .map(|(_, value)| value)
     }
 
-    /// Cookies do not tell ports apart. With the port in the name, one browser can be two officers of a local system.
+    /// Returns the session cookie's name. Browsers share cookies between ports, so the name for plain HTTP includes the
+    /// port. One browser can then be signed in as two officers of a local system.
     fn cookie_name(&self) -> String {
         self.plain_port
             .map_or_else(|| "__Host-pariksha".into(), |port| format!("pariksha-{port}"))
@@ -275,7 +281,8 @@ impl Site {
     }
 }
 
-/// `live` waits for new numbers. `resume` is the first poll of a tab that was hidden, and does not.
+/// Returns whether the request is a poll by the script. A `live` poll waits for new numbers. A `resume` poll is the
+/// first of a tab that was hidden, and is answered at once.
 fn is_poll(head: &Parts) -> bool {
     let purpose = head.headers.get(SCRIPT);
     purpose.is_some_and(|purpose| purpose == "live" || purpose == "resume")

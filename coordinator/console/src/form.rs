@@ -1,4 +1,4 @@
-//! What a request says in its path, its query and its multipart body.
+//! The fields and files of a request, from its path, its query and its multipart body.
 
 use std::convert::Infallible;
 
@@ -13,17 +13,17 @@ use service::ServiceError;
 
 use crate::{format, texts::t};
 
-/// A resit's list of candidates has the most.
+/// The maximum number of fields and files in a form. The largest form is a resit's list of candidates.
 const FIELDS_MAX: usize = 5_000;
 
 #[derive(Clone, Default)]
 pub(crate) struct Form {
-    /// Those of the path come first, and the first of a name counts.
+    /// The text fields. Path parameters come first, and if a name repeats, its first value is used.
     fields: Vec<(String, String)>,
     files: Vec<(String, Bytes)>,
     /// The name of the field that each of `files` came in.
     file_fields: Vec<String>,
-    /// An upload holds its permit for as long as this lives.
+    /// The raw body. Keeping it alive keeps an upload's permit for as long as the form exists.
     _body: Bytes,
 }
 
@@ -79,12 +79,12 @@ impl Form {
             .map_or("", |(_, value)| value)
     }
 
-    /// Trimmed, and empty if it is missing.
+    /// Returns a field's trimmed text, or an empty string if the field is missing.
     pub(crate) fn text(&self, name: &str) -> String {
         self.raw(name).trim().to_owned()
     }
 
-    /// Not trimmed: a blank may be part of a password.
+    /// Returns a field as a secret. It is not trimmed, because spaces may be part of a password.
     pub(crate) fn secret(&self, name: &str) -> Secret {
         Secret(self.raw(name).to_owned())
     }
@@ -93,12 +93,14 @@ impl Form {
         !self.raw(name).trim().is_empty()
     }
 
-    /// The text of a field, if it is not what the hidden field `NAME_before` says. The rest may have been changed since the page was loaded.
+    /// Returns a field's text if the user edited it, so that it differs from the hidden field `NAME_before`. An
+    /// unedited field must not be saved, because somebody else may have changed its value since the page was loaded.
     pub(crate) fn edited(&self, name: &str) -> Option<String> {
         Some(self.text(name)).filter(|text| *text != self.text(&format!("{name}_before")))
     }
 
-    /// An empty field counts as missing, which only an `Option` allows.
+    /// Parses a field. An empty field counts as missing, which is an error unless `T` has a default, as `Option` and
+    /// `bool` do.
     pub(crate) fn get<T: Parameter>(&self, name: &str) -> Result<T, ServiceError> {
         let parsed = if self.has(name) {
             T::parse(&self.text(name))
@@ -114,7 +116,7 @@ impl Form {
         })
     }
 
-    /// The values of a group of checkboxes.
+    /// Returns all values of a field, such as those of a group of checkboxes.
     pub(crate) fn all(&self, name: &str) -> Vec<String> {
         self.fields
             .iter()
@@ -123,7 +125,8 @@ impl Form {
             .collect()
     }
 
-    /// A district and a venue, from an option that has a tab between the two. `*` is everywhere, and a district alone is all of it.
+    /// Parses a field of the form `district<TAB>venue`. A district alone means the whole district, and `*` or an empty
+    /// field means everywhere.
     pub(crate) fn place(&self, name: &str) -> (Option<String>, Option<String>) {
         match (self.raw(name), self.raw(name).split_once('\t')) {
             ("" | "*", _) => (None, None),
@@ -132,13 +135,13 @@ impl Form {
         }
     }
 
-    /// A date and time in India, as milliseconds since 1970.
+    /// Parses a field as a date and time in India, and returns milliseconds since 1970.
     pub(crate) fn time(&self, name: &str) -> Result<i64, ServiceError> {
         format::parse_time(&self.text(name))
             .ok_or_else(|| ServiceError::bad_request(t("form.field_name_needs_date").with("name", name)))
     }
 
-    /// The lines of a text area that are not empty.
+    /// Returns the non-empty lines of a text area, trimmed.
     pub(crate) fn lines(&self, name: &str) -> Vec<String> {
         self.text(name)
             .lines()
@@ -148,25 +151,25 @@ impl Form {
             .collect()
     }
 
-    /// The filled fields whose names begin so, by the rest of their names.
+    /// Returns the non-empty fields whose names start with `prefix`, as pairs of the rest of the name and the value.
     pub(crate) fn with_prefix(&self, prefix: &str) -> impl Iterator<Item = (&str, &str)> {
         let filled = self.fields.iter().filter(|(_, value)| !value.is_empty());
         filled.filter_map(move |(key, value)| Some((key.strip_prefix(prefix)?, value.as_str())))
     }
 
-    /// The names and contents of all uploaded files.
+    /// Returns the names and contents of all uploaded files.
     pub(crate) fn files(&self) -> &[(String, Bytes)] {
         &self.files
     }
 
-    /// Removes the file of one field from the uploaded files, and gives its content.
+    /// Removes the file that was uploaded in `field`, and returns its content.
     pub(crate) fn take_file(&mut self, field: &str) -> Option<Bytes> {
         let place = self.file_fields.iter().position(|own| own == field)?;
         self.file_fields.remove(place);
         Some(self.files.remove(place).1)
     }
 
-    /// The name and content of the uploaded file.
+    /// Returns the name and content of the last uploaded file. Fails if there is none.
     pub(crate) fn file(&self) -> Result<(String, Bytes), ServiceError> {
         self.files
             .last()

@@ -1,4 +1,4 @@
-//! Numbers, times and sentences as the board reads them: Indian groups of digits, and India's time without seconds.
+//! Formats numbers, times and sentences for the board: Indian digit grouping, and Indian time without seconds.
 
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
 use ops_api::close::differences::Attention;
@@ -11,7 +11,7 @@ fn offset() -> Offset {
     Offset::from_seconds(india::OFFSET_SECONDS).expect("5.5 hours are a valid offset")
 }
 
-/// Reads what [`Millis::input`] writes.
+/// Parses the format of [`Millis::input`] into milliseconds since 1970.
 pub(crate) fn parse_time(text: &str) -> Option<i64> {
     Some(
         offset()
@@ -22,7 +22,7 @@ pub(crate) fn parse_time(text: &str) -> Option<i64> {
 }
 
 pub(crate) trait Grouped: ToString {
-    /// Such as `12,36,000`.
+    /// Formats the number with Indian digit grouping, such as `12,36,000`.
     fn grouped(&self) -> String {
         let mut digits = self.to_string();
         for at in (1..digits.len().saturating_sub(2)).rev().step_by(2) {
@@ -36,7 +36,7 @@ impl Grouped for u32 {}
 impl Grouped for u64 {}
 impl Grouped for usize {}
 
-/// Milliseconds: since 1970, or of a length of time.
+/// Formatting for a number of milliseconds, which is either a time since 1970 or a duration.
 pub(crate) trait Millis: Copy + TryInto<i64> {
     fn formatted(self, format: &str) -> String {
         let at = self
@@ -59,7 +59,7 @@ pub(crate) trait Millis: Copy + TryInto<i64> {
         self.formatted("%-d %b %Y, %H:%M")
     }
 
-    /// With its day only if that is not the day of `other`.
+    /// Formats the time of day, and adds the date only if it differs from the date of `other`.
     fn near(self, other: impl std::borrow::Borrow<i64>) -> String {
         if self.day() == other.borrow().day() {
             self.clock()
@@ -68,12 +68,12 @@ pub(crate) trait Millis: Copy + TryInto<i64> {
         }
     }
 
-    /// The value of a `datetime-local` field.
+    /// Formats the time as the value of a `datetime-local` input.
     fn input(self) -> String {
         self.formatted("%Y-%m-%dT%H:%M")
     }
 
-    /// A minute that has begun counts.
+    /// Formats a duration, rounded up to whole minutes. From 48 hours on it shows whole days.
     fn length(self) -> String {
         let minutes = self
             .try_into()
@@ -97,7 +97,8 @@ impl Millis for u32 {}
 impl Millis for u64 {}
 
 pub(crate) trait Words: AsRef<str> {
-    /// The label of a changed field. Its name is stored and signed, so it keeps the code's word.
+    /// Returns the label for the name of a changed field. The names are stored and signed in the code's terms, so
+    /// `venue` is translated here.
     fn field_label(&self) -> String {
         match self.as_ref() {
             "venue" | "centre" => t("candidates.exam_centre").into(),
@@ -105,7 +106,7 @@ pub(crate) trait Words: AsRef<str> {
         }
     }
 
-    /// The service words its messages as clauses.
+    /// Capitalises the first letter. The service's messages begin in lower case.
     fn capitalised(&self) -> String {
         let mut signs = self.as_ref().chars();
         signs
@@ -117,7 +118,7 @@ pub(crate) trait Words: AsRef<str> {
     }
 
     fn sentence(&self) -> String {
-        // The service quotes and advises as a terminal does.
+        // The service's messages are written for a terminal, with backticks and advice on flags.
         let message = advice::for_console(self.as_ref());
         let quoted = message
             .capitalised()
@@ -133,7 +134,7 @@ pub(crate) trait Words: AsRef<str> {
             }
     }
 
-    /// As one segment of a path, or one value of a query.
+    /// Percent-encodes the text for use as one segment of a path, or one value of a query.
     fn percent_encoded(&self) -> String {
         utf8_percent_encode(self.as_ref(), NON_ALPHANUMERIC).to_string()
     }
@@ -141,7 +142,7 @@ pub(crate) trait Words: AsRef<str> {
 
 impl Words for str {}
 
-/// The heading above the changes during an exam that need this attention.
+/// Returns the heading for the changes during an exam that have this `attention`.
 pub(crate) fn attention_title(attention: impl std::borrow::Borrow<Attention>) -> crate::texts::Text {
     match attention.borrow() {
         Attention::AfterStart => t("differences.count_after_start"),
@@ -157,7 +158,7 @@ pub(crate) fn gigabytes(bytes: impl std::borrow::Borrow<u64>) -> String {
     format!("{:.1} GB", *bytes.borrow() as f64 / 1e9)
 }
 
-/// Says how current a continuous backup is.
+/// Describes how up to date a continuous backup is.
 pub(crate) fn backed_up(
     backup: &ops_api::machines::backups::BackupStatus,
     now: impl std::borrow::Borrow<i64>,

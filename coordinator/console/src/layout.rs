@@ -1,4 +1,4 @@
-//! What stands around every page: the menu, the trail, the clock, and the requests that wait. Also how an error looks.
+//! The frame around every page: the menu, the breadcrumbs, the clock, and the pending requests. It also renders errors.
 
 use axum::http::Uri;
 use ops_api::access::approvals::{ListRequests, PendingRequest};
@@ -48,7 +48,8 @@ pub(crate) async fn wrap(cx: &Context, address: &Uri, page: &Page) -> Result<Str
     })
 }
 
-/// What has become a request for a second officer has not failed, whichever form sent it. Other errors stay errors.
+/// Turns the error `AwaitsApproval` from any form into a notice, because creating a request for a second officer is not
+/// a failure. Other errors are passed on.
 pub(crate) fn first_approval(error: ServiceError) -> PageResult {
     if error.kind == ErrorKind::AwaitsApproval {
         Reply::fragment(&FirstApproval { why: error.message })
@@ -76,7 +77,8 @@ pub(crate) fn error_page(error: &ServiceError) -> PageResult {
     )
 }
 
-/// The page on which somebody can do what would help. The other remedies are for a terminal, or the form is the place for them.
+/// Returns the address and label of the page on which the error's remedy can be carried out. Returns `None` for
+/// remedies that are for a terminal, or that belong in the form itself.
 fn remedy(error: &ServiceError) -> Option<(String, Text)> {
     Some(match error.remedy.as_ref()? {
         Remedy::CheckStatus => ("/today".into(), t("layout.see_what_is_wrong")),

@@ -1,8 +1,8 @@
-//! The board's console: the [`service`] as pages. Like the ops API it is an adapter. It calls operations, decides nothing, and
-//! keeps nothing between two requests, so any coordinator serves any page.
+//! The board's console: the [`service`] as web pages. Like the ops API it is an adapter. It calls operations, decides
+//! nothing, and keeps no state between requests, so any coordinator can serve any page.
 //!
-//! `routes` lists the addresses, `dispatch` serves them, and `pages` has the handlers, in the same groups as the service. The templates
-//! are grouped likewise. They are beside `src`, with the texts, styles and scripts.
+//! `routes` lists the addresses, `dispatch` serves them, and `pages` has the handlers, in the same groups as the
+//! service. The templates are grouped likewise. They are beside `src`, with the texts, styles and scripts.
 
 mod advice;
 mod archive;

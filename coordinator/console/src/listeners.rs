@@ -1,4 +1,5 @@
-//! The console's own ports. With them browsers cannot use up the connections of the ops API, and it can have another certificate.
+//! The console's own listeners. Separate ports keep browsers from using up the connections of the ops API, and let the
+//! console have another certificate.
 
 use std::{fs, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
@@ -30,9 +31,9 @@ pub struct ConsoleSettings {
     pub plain_address: String,
     /// A certificate chain that browsers trust, as PEM. Empty for the certificate of the ops API.
     pub certificate_file: PathBuf,
-    /// Its private key. Both files are read again when they change.
+    /// The private key of that certificate. Both files are reloaded when they change.
     pub key_file: PathBuf,
-    /// Connections served at once. An open console has one to six. Default 1,024.
+    /// The maximum number of connections served at once. An open console uses one to six. Default 1,024.
     pub connections_max: usize,
 }
 
@@ -48,7 +49,8 @@ impl Default for ConsoleSettings {
     }
 }
 
-/// A console that cannot be served is logged. It keeps no coordinator from taking answers.
+/// Starts the console's listeners. A failure to listen is only logged, so that it never keeps a coordinator from
+/// accepting answers.
 pub fn start(
     service: &Service,
     settings: &ConsoleSettings,
@@ -111,7 +113,8 @@ pub fn start(
     }
 }
 
-/// The board's certificate as it was last readable, and the coordinator's own until then.
+/// Returns a TLS source that serves the last valid version of the configured certificate, and the coordinator's `own`
+/// certificate until one has been loaded.
 fn certificate(settings: ConsoleSettings, own: InUse, tasks: &Tasks) -> TlsSource {
     let (sender, trusted) = watch::channel(None::<Arc<ServerConfig>>);
     if !settings.certificate_file.as_os_str().is_empty() {

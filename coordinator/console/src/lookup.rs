@@ -1,4 +1,4 @@
-//! Finds one exam or sitting. Nearly always it is a recent one, which spares listing those of all years.
+//! Finds one exam or sitting. It searches the recent ones first, which nearly always avoids listing those of all years.
 
 use ops_api::{
     SittingRow,
@@ -25,7 +25,7 @@ pub(crate) async fn exam(cx: &Context, name: &str) -> Result<Option<ExamRow>, Se
     Ok(None)
 }
 
-/// The recent exams for a picker. An older one that the address names comes first.
+/// Returns the recent exams for a picker. If the exam `name` is older, it is added at the front.
 pub(crate) async fn exams_with(cx: &Context, name: &str) -> Result<Vec<ExamRow>, ServiceError> {
     let mut rows = cx.call(ListExams { recent: true }).await?;
     if !name.is_empty()

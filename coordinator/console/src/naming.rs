@@ -13,7 +13,7 @@ use results::summary::{EquatedMarks, EquatingEffect};
 use crate::texts::{Text, t};
 
 pub(crate) trait Named: Copy {
-    /// Begins with a capital.
+    /// Returns the label for display, which begins with a capital.
     fn name(self) -> Text;
 }
 
@@ -115,7 +115,7 @@ impl Named for Ground {
     }
 }
 
-/// Each status that anybody has before or after, with both counts.
+/// Returns each status that anybody has in `before` or `after`, with both counts.
 pub(crate) fn compared(before: &Counts, after: &Counts) -> Vec<(Status, u32, u32)> {
     let count = |counts: &Counts, status| counts.get(&status).copied().unwrap_or_default();
     let all = Status::ALL.map(|status| (status, count(before, status), count(after, status)));
@@ -124,7 +124,7 @@ pub(crate) fn compared(before: &Counts, after: &Counts) -> Vec<(Status, u32, u32
         .collect()
 }
 
-/// The largest gain and the largest loss by equating, each with its label.
+/// Returns the largest gain and the largest loss by equating, each with its label.
 pub(crate) fn largest_changes(effect: &EquatingEffect) -> [(Text, Option<EquatedMarks>); 2] {
     [
         (t("results.largest_gain"), effect.largest_gain),
@@ -132,7 +132,7 @@ pub(crate) fn largest_changes(effect: &EquatingEffect) -> [(Text, Option<Equated
     ]
 }
 
-/// Those whom equating takes over the pass mark and those whom it takes under it, each with their label.
+/// Returns the candidates who pass only by equating and the candidates who fail only by it, each group with its label.
 pub(crate) fn crossings(effect: &EquatingEffect) -> [(Text, &[protocol::ids::CandidateId]); 2] {
     [
         (t("results.pass_by_equating"), &effect.lifted),
@@ -140,7 +140,8 @@ pub(crate) fn crossings(effect: &EquatingEffect) -> [(Text, &[protocol::ids::Can
     ]
 }
 
-/// The part of an exam's address and the label of the link at which a blocker or a warning is mended.
+/// Returns the link at which the blocker or warning `finding` can be fixed, as the last segment of an exam's path and a
+/// label. It matches on words in the message.
 pub(crate) fn remedy(finding: &str) -> Option<(&'static str, Text)> {
     let by_word = [
         ("open case", "cases", t("cases.see_them")),

@@ -1,4 +1,5 @@
-//! The menu, and where a page stands below it. A page whose address names an exam, or one of its sittings, stands under that exam.
+//! The menu, and each page's position below it. A page whose address names an exam, or one of its sittings, is placed
+//! under that exam.
 
 use std::collections::HashMap;
 
@@ -10,15 +11,15 @@ const EXAMS: &str = "/exams";
 const BATCHES: &str = "/batches";
 const TODAY: &str = "/today";
 
-/// Where a page stands in the console.
+/// A page's position in the console's navigation.
 pub(crate) struct Position {
     /// The address of the menu's entry that the page belongs to.
     pub(crate) section: String,
-    /// The address and the name of each page above it, from the menu's entry down.
+    /// The breadcrumbs: the address and the name of each page above this one, from the menu's entry down.
     pub(crate) trail: Vec<(String, String)>,
 }
 
-/// The parts of the console that the caller has.
+/// Returns the menu entries that the caller may see, as pairs of path and label.
 pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
     let all = [
         (Permission::Status, TODAY, t("layout.today")),
@@ -35,13 +36,14 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
         .collect()
 }
 
-/// The menu's entry under which sittings are marked and scored, for an address that names no exam.
+/// Returns the menu entry under which sittings are marked and scored, for an address that names no exam.
 pub(crate) fn batches_or_exams(cx: &Context) -> &'static str {
     if cx.has_batches() { BATCHES } else { EXAMS }
 }
 
 impl Position {
-    /// `sitting` is for a page that belongs to a sitting which its address does not name.
+    /// Finds the position of the page at `address`. Pass `sitting` for a page that belongs to a sitting that its
+    /// address does not name.
     pub(crate) async fn of(cx: &Context, address: &Uri, sitting: Option<u32>) -> Self {
         let parts: Vec<_> = address.path().split('/').skip(1).collect();
         let Query(query) = Query::<HashMap<String, String>>::try_from_uri(address).unwrap_or_default();
@@ -107,7 +109,7 @@ impl Position {
     }
 }
 
-/// The menu's entry for a path that names no known exam or sitting.
+/// Returns the menu entry for a path that names no known exam or sitting.
 fn section_of(parts: &[&str]) -> String {
     match parts {
         ["sittings"] => TODAY.into(),

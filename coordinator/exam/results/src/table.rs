@@ -1,5 +1,5 @@
-//! The answer sheets that count, in memory and with only what a result depends on. They are parsed once, and scored as often as somebody
-//! tries a correction.
+//! The answer sheets that count, in memory and with only the fields that a result depends on. They are parsed once, and
+//! can be scored again each time somebody previews a correction.
 
 use std::{
     borrow::{Borrow, Cow},
@@ -18,10 +18,10 @@ use serde::Deserialize;
 
 use crate::{Error, parallel::map_chunks};
 
-/// Stands for `-` among the options 0 to 35 of a sheet's `choices`.
+/// The value for an unanswered question (`-` in a sheet's `choices`), after the options 0 to 35.
 pub(crate) const NO_CHOICE: u8 = 36;
 
-/// An exam's sheets, by ascending number.
+/// An exam's answer sheets, sorted by candidate number.
 #[derive(Debug, Default)]
 pub struct Table {
     entries: Vec<Entry>,
@@ -30,59 +30,58 @@ pub struct Table {
     titles: BTreeMap<SittingId, String>,
 }
 
-/// One sheet. `docs/reference/closing.md` explains the fields that it has of it.
+/// The fields of one answer sheet that a result depends on. `docs/reference/closing.md` explains them.
 #[derive(Debug, Clone)]
 pub struct Entry {
     /// The number on the admit card.
     pub candidate: CandidateId,
-    /// SHA-256 of the sheet's line. The line is salted, so this shows nothing.
+    /// The SHA-256 hash of the sheet's line. The line is salted, so the hash reveals nothing.
     pub sheet: Hash,
-    /// Where they were registered.
+    /// Where the candidate was registered to sit.
     pub registered: Location,
-    /// The one that they were to attend.
+    /// The sitting that the candidate was to attend.
     pub sitting: Option<SittingId>,
-    /// In the board's own words.
+    /// The candidate's category, in the board's own words.
     pub category: Arc<str>,
-    /// Whether they have a disability.
     pub disability: bool,
     /// Such as `1980-01-31`, or empty.
     pub date_of_birth: Box<str>,
-    /// Decides which key scores them.
+    /// The candidate's medium, which decides which key scores their answers.
     pub medium: Arc<str>,
-    /// Whether they were out of the exam at its closing.
+    /// Whether the candidate had been removed from the exam when it was closed.
     pub removed: bool,
-    /// In the order of their sittings. An absentee has none.
+    /// The candidate's attempts, in the order of their sittings. An absentee has none.
     pub attempts: Box<[Attempt]>,
 }
 
 /// A hall in a district.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Location {
-    /// 0 for none.
+    /// The district's number, or 0 for none.
     pub district: DistrictId,
-    /// The venue's name after [`exams::fold`].
+    /// The venue's name, as normalised by [`exams::fold`].
     pub venue: Arc<str>,
-    /// Likewise.
+    /// The hall's name, as normalised by [`exams::fold`].
     pub(crate) hall: Arc<str>,
 }
 
-/// What somebody gave in one sitting.
+/// One candidate's answers in one sitting.
 #[derive(Debug, Clone)]
 pub struct Attempt {
-    /// The manifest has its paper.
+    /// The attempt's sitting. The edition's manifest names its paper.
     pub sitting: SittingId,
     pub(crate) electives: Arc<Electives>,
-    /// From item 1 on, each at most [`NO_CHOICE`].
+    /// The chosen option of each item, starting with item 1, or [`NO_CHOICE`].
     choices: Box<[u8]>,
     pub(crate) other: BTreeMap<ItemNo, Vec<Option<Response>>>,
     pub(crate) working_seconds: Option<u32>,
-    /// Whether a person handed it in. Nothing can then have been answered later.
+    /// Whether a person handed the attempt in, and not the deadline. If so, no later answers can exist.
     pub is_handed_in_by_person: bool,
-    /// Where it was sat. `None` in format 1.
+    /// Where the attempt was sat. `None` in format 1.
     pub place: Option<Location>,
 }
 
-/// Parses sheets, and keeps one copy of the texts that they repeat.
+/// Parses sheets, and interns the strings that they repeat.
 #[derive(Debug, Default)]
 pub struct TableBuilder {
     entries: Vec<Entry>,
@@ -92,7 +91,7 @@ pub struct TableBuilder {
     electives: BTreeSet<Arc<Electives>>,
 }
 
-/// The fields of [`exams::sheet::Sheet`] that count. Skipping the hashes halves the time of parsing.
+/// The fields of [`exams::sheet::Sheet`] that a result needs. Skipping the hashes halves the parsing time.
 #[derive(Deserialize)]
 struct Line<'a> {
     candidate: CandidateId,
@@ -144,7 +143,7 @@ struct SeatLine<'a>(
 );
 
 impl Table {
-    /// Joins the parts, which may be in any order. No candidate may stand twice.
+    /// Merges the builders `parts`, which may be in any order. Fails if a candidate appears twice.
     pub fn new(parts: impl IntoIterator<Item = TableBuilder>) -> Result<Self, Error> {
         let (mut entries, mut venue_names) = (Vec::new(), BTreeMap::new());
         for part in parts {
@@ -171,7 +170,7 @@ impl Table {
         }
     }
 
-    /// Parses the sheets' lines, which have no line ends. Many lines are spread over several threads.
+    /// Parses the sheets' lines, which must not include line endings. A large input is parsed on several threads.
     pub fn from_lines<'a>(lines: impl IntoIterator<Item = &'a [u8]>) -> Result<Self, Error> {
         let lines: Vec<_> = lines.into_iter().collect();
         Self::new(map_chunks(&lines, |chunk| {
@@ -181,7 +180,7 @@ impl Table {
         })?)
     }
 
-    /// Takes the sittings' titles from an edition. They are only for people, and change no result.
+    /// Copies the sittings' titles from `edition`. They are only for display, and change no result.
     #[must_use]
     pub fn with_titles(self, edition: &exams::edition::Manifest) -> Self {
         Self {
@@ -194,12 +193,13 @@ impl Table {
         }
     }
 
-    /// What people call a sitting, if [`Self::with_titles`] has said.
+    /// Returns the title of `sitting`, if [`Self::with_titles`] has supplied it.
     pub fn title(&self, sitting: SittingId) -> Option<&str> {
         self.titles.get(&sitting).map(String::as_str)
     }
 
-    /// A copy in which the sheets of `newer` replace their candidates'. Nobody is added, so everybody keeps their place.
+    /// Returns a copy in which each candidate's sheet is replaced by their sheet in `newer`, if any. Nobody is added,
+    /// so all indices stay the same.
     #[must_use]
     pub fn with_replaced(&self, newer: &Self) -> Self {
         let newest = |one: &Entry| {
@@ -215,18 +215,18 @@ impl Table {
         }
     }
 
-    /// All sheets, by ascending number.
+    /// Returns all sheets, sorted by candidate number.
     pub fn entries(&self) -> &[Entry] {
         &self.entries
     }
 
-    /// The name of a location's venue as the sheets spell it. It is empty for somebody without a seat.
+    /// Returns the name of a location's venue as the sheets spell it. It is empty for a candidate without a seat.
     pub fn venue_name(&self, location: &Location) -> &str {
         let name = self.venue_names.get(&(location.district, location.venue.clone()));
         name.map_or("", |name| name)
     }
 
-    /// Where a candidate stands in [`Self::entries`], and in the rows of a result.
+    /// Returns the index of `candidate` in [`Self::entries`], which is also their index in the rows of a result.
     pub fn place_of(&self, candidate: CandidateId) -> Option<usize> {
         self.entries
             .binary_search_by_key(&candidate, |one| one.candidate)
@@ -235,7 +235,7 @@ impl Table {
 }
 
 impl TableBuilder {
-    /// Takes one sheet's line, without its line end.
+    /// Parses and adds one sheet's line, which must not include a line ending.
     pub fn push(&mut self, line: &[u8]) -> Result<(), Error> {
         let sheet: Line<'_> = serde_json::from_slice(line)
             .map_err(|error| Error(format!("a sheet cannot be read: {error}")))?;
@@ -291,12 +291,12 @@ impl TableBuilder {
 }
 
 impl Entry {
-    /// Their attempt in one sitting.
     pub fn attempt(&self, sitting: SittingId) -> Option<&Attempt> {
         self.attempts.iter().find(|one| one.sitting == sitting)
     }
 
-    /// Where they sat a sitting. Without an attempt in it, and in format 1, that is where they were registered.
+    /// Returns where the candidate sat `sitting`. Falls back to where they were registered if they have no attempt in
+    /// it, and in format 1.
     pub fn location(&self, sitting: Option<SittingId>) -> &Location {
         let own = sitting.and_then(|id| self.attempt(id)?.place.as_ref());
         own.unwrap_or(&self.registered)
@@ -310,20 +310,20 @@ impl Attempt {
         self.choices.get(place).copied().unwrap_or(NO_CHOICE)
     }
 
-    /// What was given for an item: nothing, one answer, or those of devices that disagree.
+    /// Returns the answers to `item`: none, one, or several if devices disagree.
     pub fn answers(&self, item: ItemNo) -> Cow<'_, [Option<Response>]> {
         let other = self.other.get(&item).map(|answers| answers.as_slice().into());
         other.unwrap_or_else(|| answers_of(self.choice(item)).into())
     }
 }
 
-/// What one character of `choices` says.
+/// Converts one value of `choices` to a list of answers, which is empty for [`NO_CHOICE`].
 pub(crate) fn answers_of(choice: u8) -> Vec<Option<Response>> {
     let chosen = (choice < NO_CHOICE).then_some(Some(Response::Choice(OptionId(choice))));
     chosen.into_iter().collect()
 }
 
-/// Folds each spelling of a name only once.
+/// Returns the folded form of `name`, and caches it in `known` so that each spelling is folded only once.
 fn folded(known: &mut BTreeMap<Box<str>, Arc<str>>, name: &str) -> Arc<str> {
     let found = known.get(name).cloned();
     found.unwrap_or_else(|| {

@@ -1,7 +1,8 @@
-//! Checks a publication without the centre, and trusts its signer with nothing: those who sign are those who could forge.
+//! Verifies a publication without the centre. It does not trust the signer at all, because the people who sign are the
+//! people who could forge.
 //!
-//! What binds the board is the closing that the observer took away, and its own earlier publications. Everything after those must be listed,
-//! and every result must follow.
+//! The board is bound by the closing that the observer took away, and by its own earlier publications. Every later
+//! change must be listed, and every result must follow from the sheets and the inputs.
 
 mod claims;
 mod differences;
@@ -26,21 +27,22 @@ use crate::{
     publication::{ListedEdition, Manifest, Publication, SignedFiles},
 };
 
-/// The auditor's set.
+/// The files of a publication that an auditor gets.
 #[derive(Debug, Clone)]
 pub struct AuditSet {
     /// The signed root and the inputs.
     pub files: SignedFiles,
     /// The text of `results.jsonl`.
     pub results: Vec<u8>,
-    /// In any order.
+    /// The files of the editions of the sheets, in any order.
     pub editions: Vec<EditionFiles>,
 }
 
-/// What the reader got earlier, or from somebody else than the board.
+/// The independent evidence that the person who verifies has: files from an earlier date, or from somebody other than
+/// the board.
 #[derive(Debug, Clone, Default)]
 pub struct Evidence {
-    /// What the observer kept. With sheets, a fault names the candidate.
+    /// The editions that the observer kept. If they include the sheets, a fault can name the candidate concerned.
     pub closing: Vec<EditionFiles>,
     /// Another publication of the exam, usually the one before.
     pub previous: Option<SignedFiles>,
@@ -48,7 +50,8 @@ pub struct Evidence {
     pub observers: Vec<String>,
 }
 
-/// Fails if the publication cannot even be opened. Otherwise it goes on after a fault, so that the report has all that can be found.
+/// Verifies an auditor's set. Fails if the publication cannot even be opened. Otherwise it goes on after a fault, so
+/// that the report has every fault that can be found.
 pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
     let (publication, root) = set.files.open()?;
     let Publication { manifest, inputs, .. } = &publication;
@@ -104,7 +107,7 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
     Ok(report.finish())
 }
 
-/// The same for one candidate's file.
+/// Verifies one candidate's proof file.
 pub fn candidate_file(text: &str, evidence: &Evidence) -> Result<Report, Error> {
     let file =
         ProofFile::parse(text).map_err(|why| Error(format!("this is not a candidate's file: {why}")))?;
@@ -149,7 +152,8 @@ pub fn candidate_file(text: &str, evidence: &Evidence) -> Result<Report, Error> 
     Ok(report.finish())
 }
 
-/// Compares the manifest with what the observer kept, and returns that.
+/// Checks the observers' signatures, and compares the manifest with the editions that the observer kept. Returns those
+/// editions.
 fn check_signers<'a>(
     report: &mut Report,
     manifest: &Manifest,
@@ -198,7 +202,8 @@ fn check_signers<'a>(
     Ok(kept)
 }
 
-/// The roots form a chain, so a later edition that fits vouches for those before it.
+/// Checks that the manifest lists the edition `kept` unchanged. The roots form a chain, so a later edition that matches
+/// vouches for the editions before it.
 fn check_listed(report: &mut Report, manifest: &Manifest, kept: &Edition<'_>) {
     let number = kept.number();
     match number.checked_sub(1).and_then(|place| manifest.editions.get(place as usize)) {

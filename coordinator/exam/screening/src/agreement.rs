@@ -16,26 +16,26 @@ pub const GROUP_MAX: usize = 5_000;
 pub struct Cluster {
     /// In ascending order, at least two.
     pub scripts: Vec<usize>,
-    /// Each one's strongest pair, the strongest first.
+    /// Each member's strongest pair, without duplicates and with the strongest first.
     pub pairs: Vec<Pair>,
 }
 
 /// Two candidates whose answers agree too well. The figures do not say who copied from whom.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Pair {
-    /// First the one whose ability explains the agreement less.
+    /// The indices of the two scripts. The first is the one whose ability explains the agreement less.
     pub scripts: [usize; 2],
-    /// Otherwise they shared only the venue.
+    /// Whether the two shared a hall. Otherwise they shared only the venue.
     pub is_same_hall: bool,
-    /// The questions that both answered.
+    /// The number of questions that both answered.
     pub compared: usize,
-    /// How many of them have the same answer.
+    /// The number of questions to which both gave the same answer.
     pub equal: usize,
-    /// How many would, on average, if the first had worked alone.
+    /// The expected value of `equal` if the first candidate had worked alone.
     pub expected: f64,
-    /// Wollack's index.
+    /// Wollack's index ω: the excess of `equal` over `expected`, in standard deviations.
     pub omega: f32,
-    /// The probability that one honest pair agrees at least so well.
+    /// The probability that one honest pair agrees at least this well.
     pub p_value: f64,
 }
 
@@ -46,10 +46,10 @@ pub(crate) struct ByDistance<T> {
     pub(crate) venue: T,
 }
 
-/// The scripts that are compared with each other.
+/// Groups of script indices. Scripts are compared only within their group.
 pub(crate) struct Groups(Vec<Vec<usize>>);
 
-/// The pairs found so far in one group, by the members' indices there.
+/// The suspicious pairs found so far in one group. Both vectors are indexed by a member's position in the group.
 struct Links {
     /// A disjoint-set forest.
     parents: Vec<usize>,
@@ -78,7 +78,7 @@ impl Groups {
         self.0.iter().map(Vec::len).sum()
     }
 
-    /// Each pair is tested twice, with either as the copier.
+    /// Counts the statistical tests. Each pair is tested twice, once with each member as the copier.
     pub(crate) fn tests(&self, sitting: &Sitting) -> ByDistance<u64> {
         let tests = |members: &[usize]| (members.len() * (members.len() - 1)) as u64;
         let mut all = ByDistance::default();
@@ -92,7 +92,7 @@ impl Groups {
         all
     }
 
-    /// The clusters of the pairs whose p-value is at most their threshold, the strongest first.
+    /// Returns the clusters of the pairs whose p-value is at most their threshold, the strongest first.
     pub(crate) fn clusters(&self, sitting: &Sitting, thresholds: ByDistance<f64>) -> Vec<Cluster> {
         let models = Models::fit(sitting);
         let found = self
@@ -108,7 +108,8 @@ impl Groups {
 fn compare(sitting: &Sitting, models: &Models<'_>, group: &[usize], thresholds: ByDistance<f64>) -> Links {
     let scripts: Vec<_> = group.iter().map(|index| &sitting.scripts[*index]).collect();
     let chosen: Vec<Vec<_>> = scripts.iter().map(|one| models.chosen(one).collect()).collect();
-    // Normal tails need an ω² of about -2 ln p. Only pairs that come near it are worth the exact sum.
+    // In the normal approximation, reaching a p-value p needs an ω² of about -2 ln p. The exact tail sum is computed
+    // only for pairs that come near that.
     let omega_min = (-0.7 * thresholds.hall.max(thresholds.venue).ln()).sqrt() as f32;
     let mut links = Links::new(group.len());
     for (first, block) in (0..).step_by(LANES).zip(scripts.chunks(LANES)) {
@@ -116,7 +117,7 @@ fn compare(sitting: &Sitting, models: &Models<'_>, group: &[usize], thresholds: 
         for (source, cells) in chosen.iter().enumerate() {
             for (lane, omega) in copiers.omegas(cells).into_iter().enumerate().take(block.len()) {
                 let copier = first + lane;
-                if omega < omega_min || copier == source || links.knows_better([copier, source], omega) {
+                if omega < omega_min || copier == source || links.is_redundant([copier, source], omega) {
                     continue;
                 }
                 let (trials, equal) = (copiers.trials(lane, cells), equal(block[lane], scripts[source]));
@@ -172,8 +173,9 @@ impl Links {
         self.strongest[member].is_some_and(|pair| pair.omega >= omega)
     }
 
-    /// Whether this pair would change nothing.
-    fn knows_better(&mut self, members: [usize; 2], omega: f32) -> bool {
+    /// Returns whether adding this pair would change nothing: its members are already linked, and each has a pair at
+    /// least as strong.
+    fn is_redundant(&mut self, members: [usize; 2], omega: f32) -> bool {
         members.iter().all(|member| self.has_stronger(*member, omega))
             && self.root(members[0]) == self.root(members[1])
     }

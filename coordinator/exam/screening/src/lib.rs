@@ -1,9 +1,11 @@
-//! Leads for a committee: candidates whose answers agree too well, and candidates who were implausibly fast. Never verdicts.
+//! Finds leads for a committee: candidates whose answers agree too well, and candidates who were implausibly fast. A
+//! lead is never a verdict.
 //!
-//! [`screen`] takes the number of false leads that the caller accepts in an honest exam, and divides it among all the comparisons that it
-//! makes (Bonferroni). Every threshold follows from that number. `docs/reference/screening.md` explains the method.
+//! [`screen`] takes the number of false leads that the caller accepts in an honest exam, and divides it among all the
+//! comparisons that it makes (Bonferroni). Every threshold follows from that number. `docs/reference/screening.md`
+//! explains the method.
 //!
-//! No clock, no I/O and no randomness.
+//! This crate uses no clock, no I/O and no randomness.
 
 mod agreement;
 mod model;

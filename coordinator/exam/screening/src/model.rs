@@ -6,19 +6,22 @@ use std::{collections::BTreeMap, ops::Range};
 
 use crate::sitting::{Script, Sitting};
 
-/// Abilities from -4 to 4. With 150 items, one is known to about a step.
+/// The number of grid points for abilities from -4 to 4. With 150 items, an ability is known to about one step of this
+/// grid.
 const POINTS: usize = 40;
 const STEP: f32 = 8.0 / (POINTS - 1) as f32;
 const EM_ROUNDS: usize = 12;
 
-/// More scripts hardly change the fit.
+/// The maximum number of scripts that are sampled for the fit. More hardly change it.
 const SAMPLE_MAX: usize = 5_000;
 
-/// Imaginary candidates who choose at random. They keep an option that nobody chose from being impossible.
+/// The weight of a prior of imaginary candidates who choose at random. It keeps an option that nobody chose from having
+/// probability 0.
 const UNIFORM_PRIOR: f32 = 1.0;
 
-/// Imaginary candidates who answer like the whole sitting. They stand in for a medium that has few of its own. With 30, the model
-/// learned a weak candidate's own mistakes, took them for weaker still, and 5 of 20 small honest exams named somebody.
+/// The weight of a prior of imaginary candidates who answer like the whole sitting. It stabilises a medium that has few
+/// candidates. With a weight of 30, the model overfitted a weak candidate's own mistakes and rated them weaker still,
+/// and 5 of 20 small honest exams gave a false lead.
 const MEDIUM_PRIOR: f32 = 150.0;
 
 /// How far the ability in one section may lie from the overall one, as a standard deviation. With one ability for all sections, two
@@ -30,7 +33,7 @@ type Grid = [f32; POINTS];
 /// The models of one sitting, one for each medium.
 pub(crate) struct Models<'a> {
     sitting: &'a Sitting,
-    /// For each item, its cells.
+    /// For each item, the index range of its cells.
     cells: Vec<Range<usize>>,
     by_medium: BTreeMap<u32, Model>,
 }
@@ -39,7 +42,7 @@ pub(crate) struct Models<'a> {
 struct Model {
     /// For each cell, its intercept and its slope.
     logits: Vec<(f32, f32)>,
-    /// For each cell, the logarithm of its probability at each ability.
+    /// For each cell, the logarithm of its probability at each grid point of ability.
     log_chances: Vec<Grid>,
 }
 
@@ -53,7 +56,7 @@ impl<'a> Models<'a> {
         let everybody: Vec<_> = sitting.scripts.iter().collect();
         let uniform = Model::uniform(&models.cells);
         let mut common = uniform.clone();
-        // The scores tell the first round who is able, so the key is not needed.
+        // The first round estimates abilities from the scores, so the answer key is not needed.
         common.maximise(
             &models.counts((&uniform, UNIFORM_PRIOR), &everybody, by_score(&everybody)),
             &models.cells,
@@ -78,14 +81,15 @@ impl<'a> Models<'a> {
         self.cells.last().map_or(0, |cells| cells.end)
     }
 
-    /// The cells that somebody chose.
+    /// Returns the cells that `script` chose.
     pub(crate) fn chosen(&self, script: &Script) -> impl Iterator<Item = usize> {
         script
             .answers()
             .map(|(item, option)| self.cells[item].start + option)
     }
 
-    /// For each cell, how likely this candidate was to choose it. 0 in the items that they left out.
+    /// Returns, for each cell, the probability that this candidate would choose it. It is 0 for the items that they did
+    /// not answer.
     pub(crate) fn chances(&self, script: &Script) -> Vec<f32> {
         let model = &self.by_medium[&script.medium];
         let mut sections = BTreeMap::<u16, Grid>::new();
@@ -127,7 +131,7 @@ impl<'a> Models<'a> {
         model
     }
 
-    /// The E step: for each cell, how many candidates of each ability chose it.
+    /// The E step: returns, for each cell, the expected number of candidates of each ability who chose it.
     fn counts(
         &self,
         (prior, prior_count): (&Model, f32),
@@ -191,7 +195,8 @@ fn sum_of<'a>(rows: impl IntoIterator<Item = &'a Grid>) -> Grid {
     sum
 }
 
-/// The change of one option's intercept and slope. It is damped and bounded, because the curvature vanishes for a rare option.
+/// Returns one Newton step for an option's intercept and slope. It is damped and bounded, because the curvature
+/// vanishes for a rare option.
 fn newton_step(chances: &Grid, chosen: &Grid, totals: &Grid) -> (f32, f32) {
     const DAMPING: f32 = 0.1;
     let (mut gradient, mut curvature) = ([0.0; 2], [DAMPING, 0.0, DAMPING]);
@@ -211,7 +216,7 @@ fn newton_step(chances: &Grid, chosen: &Grid, totals: &Grid) -> (f32, f32) {
     (intercept / scale, slope / scale)
 }
 
-/// An item has as many cells as the greatest option that anybody chose calls for.
+/// Assigns each item a range of cells, with one cell for each option up to the highest that anybody chose.
 fn cells_of(sitting: &Sitting) -> Vec<Range<usize>> {
     let mut options = vec![0; sitting.sections.len()];
     for (item, option) in sitting.scripts.iter().flat_map(Script::answers) {
@@ -247,7 +252,7 @@ fn add(sum: &mut Grid, row: &Grid) {
     sum.iter_mut().zip(row).for_each(|(sum, one)| *sum += one);
 }
 
-/// From logarithms to weights that add up to 1.
+/// Converts logarithms to weights that add up to 1.
 fn normalised(mut row: Grid) -> Grid {
     exponentiate(&mut row);
     row
@@ -263,7 +268,7 @@ fn softmax(logits: &[(f32, f32)], ability: f32, chances: &mut [f32]) {
 fn exponentiate(values: &mut [f32]) {
     let greatest = values.iter().copied().fold(f32::MIN, f32::max);
     for value in &mut *values {
-        // The floor keeps subnormal numbers out, with which processors are a hundred times slower.
+        // The floor avoids subnormal numbers, on which processors are a hundred times slower.
         *value = (*value - greatest).max(-30.0).exp();
     }
     let sum: f32 = values.iter().sum();

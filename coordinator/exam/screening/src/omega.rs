@@ -5,7 +5,7 @@
 
 use crate::{model::Models, sitting::Script};
 
-/// Copiers who are compared with a source at once, so that the compiler can use vector instructions.
+/// The number of copiers who are compared with one source at once, so that the compiler can use vector instructions.
 pub(crate) const LANES: usize = 16;
 
 type Lanes = [f32; LANES];
@@ -32,7 +32,7 @@ impl Copiers {
         Self { chances: all, terms }
     }
 
-    /// Each copier's ω against the source who chose these cells.
+    /// Returns each copier's ω against the source whose chosen cells are `source`.
     pub(crate) fn omegas(&self, source: &[usize]) -> Lanes {
         let (mut excess, mut variance) = ([0.0_f32; LANES], [0.0_f32; LANES]);
         for cell in source {
@@ -45,14 +45,16 @@ impl Copiers {
         std::array::from_fn(|lane| excess[lane] / variance[lane].max(f32::EPSILON).sqrt())
     }
 
-    /// For each item that both answered, how likely the copier was to agree.
+    /// Returns, for each item that both answered, the probability that the copier in `lane` would choose the source's
+    /// answer.
     pub(crate) fn trials(&self, lane: usize, source: &[usize]) -> Vec<f64> {
         let all = source.iter().map(|cell| f64::from(self.chances[lane][*cell]));
         all.filter(|chance| *chance > 0.0).collect()
     }
 }
 
-/// The probability that at least so many of these trials succeed. It is exact: thresholds lie so far out that ω is not normal there.
+/// Returns the probability that at least `successes` of the independent `trials` succeed. It is computed exactly,
+/// because the thresholds are so far out in the tail that ω is not normally distributed there.
 pub(crate) fn upper_tail(trials: &[f64], successes: usize) -> f64 {
     let Some(failures_max) = trials.len().checked_sub(successes) else {
         return 0.0;

@@ -6,10 +6,10 @@ use crate::{
     speed::{Fast, Times},
 };
 
-/// With so few false leads to expect, an honest exam names nobody in 19 of 20 cases.
+/// The default number of accepted false leads. With it, an honest exam gives no lead in 19 of 20 cases.
 pub const FALSE_LEADS_DEFAULT: f64 = 0.05;
 
-/// Fewer do not show which wrong answers are common, so a smaller sitting is not screened.
+/// The smallest sitting that is screened. Fewer candidates do not show which wrong answers are common.
 pub const CANDIDATES_MIN: usize = 100;
 
 /// Copying is likeliest within a hall, so those pairs get half of the accepted false leads.
@@ -17,41 +17,42 @@ const HALL_SHARE: f64 = 0.5;
 const VENUE_SHARE: f64 = 0.25;
 const SPEED_SHARE: f64 = 0.25;
 
-/// In a small exam, the false leads that a caller accepts could otherwise make ordinary work a lead.
+/// The upper limit on any p-value threshold. In a small exam, the false leads that a caller accepts could otherwise
+/// make ordinary work a lead.
 const THRESHOLD_MAX: f64 = 0.01;
 
 /// What was tested in an exam, and what was found.
 #[derive(Debug, Clone)]
 pub struct Screening {
-    /// The pairs who shared a hall. Each is two tests.
+    /// The tests of pairs who shared a hall. Each pair is tested twice.
     pub hall: Family,
-    /// The pairs who shared only a venue.
+    /// The tests of pairs who shared only a venue.
     pub venue: Family,
-    /// The working times.
+    /// The tests of working times.
     pub speed: Family,
-    /// In the order in which they were given.
+    /// The findings of each sitting, in the order in which the sittings were passed to [`screen`].
     pub sittings: Vec<Findings>,
 }
 
 /// Tests that share one threshold.
 #[derive(Debug, Clone, Copy)]
 pub struct Family {
-    /// In all sittings.
+    /// The number of tests in all sittings.
     pub tests: u64,
     /// The greatest p-value that is a lead.
     pub threshold: f64,
-    /// Its part of the accepted false leads.
+    /// This family's fraction of the accepted false leads.
     share: f64,
 }
 
 /// The leads of one sitting.
 #[derive(Debug, Clone, Default)]
 pub struct Findings {
-    /// The scripts that were compared with nobody: see [`CANDIDATES_MIN`] and [`crate::GROUP_MAX`].
+    /// The number of scripts that were compared with nobody: see [`CANDIDATES_MIN`] and [`crate::GROUP_MAX`].
     pub left_out: usize,
-    /// The strongest first.
+    /// The clusters of candidates with similar answers, the strongest first.
     pub clusters: Vec<Cluster>,
-    /// The least likely first.
+    /// The implausibly fast candidates, with the lowest p-value first.
     pub fast: Vec<Fast>,
 }
 
@@ -68,14 +69,14 @@ impl Family {
         }
     }
 
-    /// The fewest false leads that a caller must accept for this p-value to be a lead.
+    /// Returns the fewest false leads that a caller must accept for `p_value` to be a lead.
     pub fn false_leads_for(&self, p_value: f64) -> f64 {
         p_value * self.tests as f64 / self.share
     }
 }
 
 impl Screening {
-    /// How many leads an honest exam of this shape gives on average, at most.
+    /// Returns an upper bound on the average number of leads in an honest exam with the same numbers of tests.
     pub fn false_leads(&self) -> f64 {
         let families = [self.hall, self.venue, self.speed];
         families.iter().map(|one| one.tests as f64 * one.threshold).sum()

@@ -1,36 +1,38 @@
-//! Finds those who scored well in far less time than others of their medium.
+//! Finds the candidates who scored well in far less time than others of their medium.
 //!
-//! Somebody who gives up is fast too, so only the better half is compared. Their working times are taken to be log-normal. The end of the
-//! exam cuts the slow side off, so the curve is fitted to the fast side alone: through its 5th and 25th percentiles.
+//! Somebody who gives up is fast too, so only the better half is compared. Their working times are assumed to be
+//! log-normal. The end of the exam truncates the slow side, so the curve is fitted to the fast side alone: through its
+//! 5th and 25th percentiles.
 
 use std::collections::BTreeMap;
 
 use crate::sitting::Sitting;
 
-/// A smaller group has no 5th percentile to speak of.
+/// The smallest group whose times are compared. A smaller group has no meaningful 5th percentile.
 const TIMED_MIN: usize = 100;
 
-/// The two percentiles, each with its place on the standard normal curve.
+/// `LOW` and `HIGH` are the two percentiles of the fit, each as a fraction and its z-score.
 const LOW: (f64, f64) = (0.05, -1.645);
 const HIGH: (f64, f64) = (0.25, -0.674);
 
-/// Where nearly everybody works until the end, both percentiles lie there, and leaving ten minutes early would be a lead.
+/// A floor on the standard deviation of the log times. If nearly everybody works until the end, both percentiles are at
+/// the end, and without the floor leaving ten minutes early would be a lead.
 const DEVIATION_MIN: f64 = 0.15;
 
 /// Somebody who was implausibly fast.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Fast {
-    /// Their index in the sitting.
+    /// The index of the candidate's script in the sitting.
     pub script: usize,
-    /// Their working time.
+    /// The candidate's working time.
     pub seconds: u32,
-    /// The median of those with whom they were compared.
+    /// The median working time of the candidates with whom they were compared.
     pub usual_seconds: u32,
-    /// The probability that one honest candidate is at least so fast.
+    /// The probability that one honest candidate is at least this fast.
     pub p_value: f64,
 }
 
-/// For each medium, the working times that are compared in ascending order, each with its script.
+/// For each medium, the working times to be compared, in ascending order and each with its script's index.
 pub(crate) struct Times(Vec<Vec<(u32, usize)>>);
 
 impl Times {
@@ -56,7 +58,7 @@ impl Times {
         self.0.iter().map(Vec::len).sum::<usize>() as u64
     }
 
-    /// Those whose p-value is at most the threshold, the least likely first.
+    /// Returns the candidates whose p-value is at most `threshold`, with the lowest p-value first.
     pub(crate) fn fast(&self, threshold: f64) -> Vec<Fast> {
         let mut found = Vec::new();
         for times in &self.0 {

@@ -28,7 +28,7 @@ struct List<'a> {
     accounts: Vec<AccountRow>,
     tokens: Vec<AccountRow>,
     districts: Vec<DistrictRow>,
-    /// What the forms begin with.
+    /// The blank profile with which the forms are initialised.
     profile: Profile,
 }
 
@@ -58,7 +58,7 @@ struct Token {
 struct Audit<'a> {
     form: &'a Form,
     entries: Vec<AuditEntry>,
-    /// Where the page of older entries ends.
+    /// The value of `before` for the link to older entries, or `None` if this page is not full.
     older: Option<u64>,
 }
 

@@ -1,6 +1,7 @@
-//! The steps of every approval in the console. A form first gets its preview, and the button under that sends it again with `confirmed`.
+//! The steps of every approval in the console. Submitting a form first returns its preview, and the button under the
+//! preview submits the form again with `confirmed`.
 //!
-//! The second officer's page renders its preview by the same [`show`], so the two cannot differ.
+//! The second officer's page renders its preview with the same [`show`], so the two cannot differ.
 
 use ops_api::{
     Decided, access::approvals::ActPreview, close::closings::Confirmation, prepare::sittings::ListSittings,
@@ -36,7 +37,8 @@ struct Ask<'a> {
     shown: Shown,
 }
 
-/// Answers a form with its preview. Once it is confirmed, gives the approval and opens `to`, where an empty `to` is the same page.
+/// Answers a form with the result of `preview`. If the form is `confirmed`, it runs `act` instead and opens `to`. An
+/// empty `to` means the same page.
 pub(crate) async fn ask(
     cx: &Context,
     preview: impl Handler<Output: Into<ActPreview>>,
@@ -56,7 +58,7 @@ pub(crate) async fn offer(cx: &Context, preview: impl Into<ActPreview>) -> Resul
     render(&Ask { cx, shown })
 }
 
-/// Renders a preview for either officer. Its links lead into the exam of this name.
+/// Renders a preview for either officer. Its links point into the exam `exam_name`.
 pub(crate) async fn show(
     cx: &Context,
     exam_name: &str,
@@ -77,14 +79,14 @@ pub(crate) async fn show(
     Ok(Shown { preview, html })
 }
 
-/// The code from the officer's app, if they typed one.
+/// Returns the code from the officer's authenticator app, if they typed one.
 pub(crate) fn confirmation(form: &Form) -> Confirmation {
     Confirmation {
         code: form.has("code").then(|| form.secret("code")),
     }
 }
 
-/// A hash in groups of eight digits, so that two people can compare it aloud.
+/// Formats a hash in groups of eight digits, so that two people can compare it aloud.
 pub(crate) fn in_groups(hash: &str) -> String {
     let groups: Vec<_> = hash.as_bytes().chunks(8).map(String::from_utf8_lossy).collect();
     groups.join(" ")

@@ -1,4 +1,4 @@
-//! What equating does to the candidates of each paper, compared with counting their marks as scored.
+//! The effect of equating on the candidates of each paper, compared with counting their raw marks.
 
 use std::collections::BTreeMap;
 
@@ -11,23 +11,23 @@ use crate::{
     equating::{CANDIDATES_MIN, Totals},
 };
 
-/// A paper with more marks than this has a conversion table in larger steps.
+/// The maximum number of rows in a conversion table. A paper with more marks than this gets a table in larger steps.
 const TABLE_ROWS_MAX: i64 = 1_001;
 
-/// What equating does to those who are ranked on one paper. The withheld are among them.
+/// The effect of equating on the candidates who are ranked on one paper, including the withheld.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EquatingEffect {
     /// The paper that is equated, such as `2v1`.
     pub paper: String,
-    /// Null if nobody gains.
+    /// The total that gains most by equating. Null if nobody gains.
     pub largest_gain: Option<EquatedMarks>,
-    /// Null if nobody loses.
+    /// The total that loses most by equating. Null if nobody loses.
     pub largest_loss: Option<EquatedMarks>,
-    /// Everybody who passes, and would fail if the paper counted as scored.
+    /// The candidates who pass, and would fail with their raw marks.
     pub lifted: Vec<CandidateId>,
-    /// Everybody who fails, and would pass if the paper counted as scored.
+    /// The candidates who fail, and would pass with their raw marks.
     pub lowered: Vec<CandidateId>,
-    /// The conversion table: each whole total from 0 to the maximum, and what it is worth.
+    /// The conversion table: each whole total from 0 to the maximum, paired with its equated value.
     #[serde(default)]
     pub table: Vec<[OutOf; 2]>,
 }
@@ -37,13 +37,13 @@ pub struct EquatingEffect {
 pub struct EquatedMarks {
     /// The marks on the candidate's own paper.
     pub from: OutOf,
-    /// What they are worth on the common scale.
+    /// The equated marks on the common scale.
     pub to: OutOf,
-    /// The size of the gain or loss, in marks of that scale.
+    /// The size of the gain or loss, in marks of the common scale.
     pub by: Points,
 }
 
-/// One effect for each paper that is equated, with `9v1` before `10v1`.
+/// Returns the effect on each equated paper, in natural order (`9v1` before `10v1`).
 pub(super) fn effects(table: &Table, results: &Results, inputs: &Inputs) -> Vec<EquatingEffect> {
     let rules = inputs.current_rules();
     let blank = |group: &PaperGroup| {
@@ -87,7 +87,8 @@ pub(super) fn effects(table: &Table, results: &Results, inputs: &Inputs) -> Vec<
     all
 }
 
-/// Why each undecided paper is so, and what the rules must say.
+/// Returns a message for each paper whose treatment is undecided, which gives the cause and the change that the rules
+/// need.
 pub(super) fn blockers(results: &Results, rules: &Rules) -> impl Iterator<Item = String> {
     results.papers.iter().filter(|one| one.treatment.is_none()).map(|one| {
 let (name, count) = (one.name(), one.candidates);

@@ -1,4 +1,5 @@
-//! The result by sitting, before and after normalisation. Marks are only those that are declared, so no figure tells a withheld result.
+//! The result by sitting, before and after normalisation. Only declared marks are included, so no statistic reveals a
+//! withheld result.
 
 use std::collections::BTreeMap;
 
@@ -9,36 +10,36 @@ use serde::{Deserialize, Serialize};
 use super::equating::passes_as_scored;
 use crate::{Inputs, OutOf, Points, Results, Table};
 
-/// A curve divides the maximum into so many equal steps.
+/// The number of equal steps into which [`GroupMarks::at_least`] divides the maximum.
 pub const CURVE_STEPS: usize = 50;
 
-/// One sitting in figures.
+/// The statistics of one sitting's results.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SittingResult {
     /// The sitting's number.
     pub sitting: SittingId,
-    /// What people call it.
+    /// The sitting's title.
     pub title: String,
-    /// Such as `1v1`.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// How many were to sit it. A reserve has those who sat it.
+    /// The number of candidates who were to sit it. For a reserve, this is the number who did sit it.
     pub allotted: u32,
-    /// How many have an attempt in it.
+    /// The number of candidates who have an attempt in it.
     pub sat: u32,
-    /// How many of those attempts count and are declared. The marks below are theirs.
+    /// The number of those attempts that count and are declared. `before` and `after` are computed from them.
     pub counted: u32,
-    /// On their own paper. Null if no attempt counts.
+    /// The marks before normalisation. Null if no attempt counts.
     pub before: Option<GroupMarks>,
-    /// After normalisation. Null also while the rules leave the paper undecided.
+    /// The marks after normalisation. Null if no attempt counts, or while the rules leave the paper undecided.
     pub after: Option<GroupMarks>,
 }
 
 /// The marks of one sitting's candidates.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GroupMarks {
-    /// Without awards, to two places.
+    /// The mean marks without awards, to two decimal places.
     pub mean: OutOf,
-    /// How many pass, with their awards. Null without a pass mark.
+    /// The number of candidates who pass, with their awards. Null if there is no pass mark.
     pub passed: Option<u32>,
     /// How many have at least 0 %, 2 %, 4 % and so on of their maximum.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -118,7 +119,7 @@ impl GroupMarks {
 }
 
 impl SittingResult {
-    /// The means and then the pass rates as text, each before and after normalisation. What does not exist is a dash.
+    /// Formats the means and then the pass rates, each before and after normalisation. A missing value is a dash.
     pub fn cells(&self) -> [String; 4] {
         let [before, after] = [&self.before, &self.after].map(Option::as_ref);
         let mean = |marks: Option<&GroupMarks>| Some(format!("{:.2}", marks?.mean.total.decimal()));

@@ -8,7 +8,8 @@ use super::{
 };
 use crate::{Decisions, Error, Table, listed::all_of};
 
-/// `began_at` is only for an attempt that an edition has signed without a place. A later edition may have added the sheet's seat as one.
+/// Checks that `began_at` names only attempts that an edition first signed without a place. A later edition may have
+/// filled the place in from the sheet's seat.
 pub(super) fn check_places(
     report: &mut Report,
     decisions: &Decisions,
@@ -24,7 +25,8 @@ pub(super) fn check_places(
             break;
         }
         let table = Table::from_lines(lines(text))?;
-        // The first edition that has the attempt decides, so a later one cannot take its place away.
+        // The first edition that has the attempt decides, so that a later edition cannot remove the attempt's signed
+        // place.
         unfounded.retain(|&(sitting, id)| {
             let attempt = table
                 .place_of(id)
@@ -42,7 +44,8 @@ pub(super) fn check_places(
     Ok(())
 }
 
-/// Demands the names that the sheets prove, and lists those of which only the board's records can tell.
+/// Reports a fault for each candidate who must be named as lacking answers, according to their sheet, and is not.
+/// Candidates for whom only the board's logs could tell are listed as unchecked.
 pub(super) fn check_missing_answers(report: &mut Report, decisions: &Decisions, table: &Table) {
     if decisions.undelivered.is_empty() {
         return;

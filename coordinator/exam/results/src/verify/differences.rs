@@ -1,4 +1,5 @@
-//! Checks each edition's list of what changed during the exam, and lists it as the officers saw it, but without names.
+//! Checks each edition's list of changes during the exam, and adds it to the report as the officers saw it, but without
+//! names.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -56,7 +57,8 @@ pub(super) fn check(report: &mut Report, editions: &[Edition<'_>]) {
     }
 }
 
-/// Later editions count too, because an exception may have brought the log with a start.
+/// Returns when each candidate first began one of `sittings`. Later editions count too, because an exception may have
+/// admitted the log that has the start.
 fn first_starts(
     editions: &[Edition<'_>],
     sittings: &BTreeSet<SittingId>,

@@ -1,21 +1,21 @@
-//! The files of one edition of the sheets.
+//! Parses the files of one edition of the sheets, and verifies its signature.
 
 use exams::tree::Proof;
 
 use crate::Error;
 
-/// One edition of the sheets.
+/// The files of one edition of the sheets.
 #[derive(Debug, Clone)]
 pub struct EditionFiles {
     /// The text of its observer's file.
     pub proof: String,
-    /// The text of its sheets, if they are there.
+    /// The content of the edition's file of sheets, if that is present.
     pub sheets: Option<Vec<u8>>,
-    /// The text of its list of changes during the exam, if that is there.
+    /// The content of the edition's list of changes during the exam, if that is present.
     pub differences: Option<Vec<u8>>,
 }
 
-/// An edition whose signature holds.
+/// An edition whose signature has been verified.
 pub(super) struct Edition<'a> {
     pub(super) proof: Proof,
     pub(super) sheets: Option<&'a [u8]>,
@@ -23,7 +23,8 @@ pub(super) struct Edition<'a> {
 }
 
 impl<'a> Edition<'a> {
-    /// Checks each signature, and sorts them by the edition's number.
+    /// Verifies each edition's signature, and returns the editions sorted by number. `whose` names their source in an
+    /// error.
     pub(super) fn all(files: &'a [EditionFiles], whose: &str) -> Result<Vec<Self>, Error> {
         let open = |one: &'a EditionFiles| {
             let proof = Proof::verify(&one.proof).map_err(|why| Error(format!("{whose}: {why}")))?;
@@ -43,7 +44,7 @@ impl<'a> Edition<'a> {
     }
 }
 
-/// The lines that are not empty, without their line ends of either kind.
+/// Splits `text` into its non-empty lines, without LF or CRLF endings and without a byte order mark.
 pub fn lines(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
     let mut start = 0;

@@ -55,7 +55,8 @@ pub(super) fn check_keys(report: &mut Report, publication: &Publication, edition
         .push("each answer key is the closing's, with only the listed key corrections".into());
 }
 
-/// Names those who have a result only because an order undoes their removal. A long reinstatement would hide them.
+/// Lists first each removed candidate whom an order reinstates. They would be easy to overlook in a long reinstatement
+/// order.
 pub(super) fn list_readmitted(report: &mut Report, inputs: &Inputs, table: &Table) {
     let reinstated = inputs.decisions.readmitted();
     for one in table
@@ -83,7 +84,7 @@ pub(super) fn check_sittings(report: &mut Report, inputs: &Inputs, editions: &[E
         );
     }
     let own = inputs.decisions.sittings.iter().map(|(id, one)| (id, &one.paper));
-    // Against each edition, because the observer may have only the first.
+    // Check against every edition, because the observer may have only the first.
     let fits = |edition: &Edition<'_>| {
         let mut closed = edition.proof.manifest.sittings.iter();
         closed.all(|(id, one)| {
@@ -106,7 +107,8 @@ pub(super) fn check_sittings(report: &mut Report, inputs: &Inputs, editions: &[E
     }
 }
 
-/// Lists what the editions signed as undelivered and the publication no longer does. Only the board's logs can show that it arrived.
+/// Lists the sites that an edition signed as undelivered and the publication counts as delivered. Only the board's logs
+/// can show that their answers arrived.
 pub(super) fn check_deliveries(report: &mut Report, publication: &Publication, editions: &[Edition<'_>]) {
     let mut listed = crate::Decisions::default();
     for edition in editions {
@@ -129,7 +131,7 @@ pub(super) fn check_deliveries(report: &mut Report, publication: &Publication, e
     }
 }
 
-/// Says whether the other publication is one of those before this one.
+/// Compares the chains of two publications, and reports any fork. Returns whether `other` is a predecessor of `own`.
 pub(super) fn check_chain(report: &mut Report, own: &Manifest, (other, its_root): (&Manifest, Hash)) -> bool {
     let (number, its_number) = (own.heading.number, other.heading.number);
     if (&own.exam, &own.key) != (&other.exam, &other.key) {
@@ -232,7 +234,8 @@ pub(super) fn check_previous(report: &mut Report, own: &Publication, (previous, 
     check_marks(report, (now, then), number);
 }
 
-/// A mark's `was` speaks of the publication just before. Against an older one, all that differs is shown.
+/// Checks that every manual mark that changed since publication `number` is listed. A mark's `was` refers only to the
+/// publication just before, so against an older publication every difference is listed instead.
 fn check_marks(report: &mut Report, (now, then): (&Inputs, &Inputs), number: u32) {
     let is_next = number + 1 == report.number;
     if !is_next {

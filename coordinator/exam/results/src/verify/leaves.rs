@@ -29,7 +29,7 @@ pub(super) fn check(
             .extend(listed::adjustments::qualified_by_awards(table, &results));
     }
     let mut expected = leaves(stage, table, &results).peekable();
-    // One raised mark moves many ranks, so those are named only if nothing else is wrong.
+    // One raised mark moves many ranks, so wrong ranks are reported only if nothing else is wrong.
     let mut misplaced = Vec::new();
     for (number, line) in (1..).zip(lines(text)) {
         if expected.next_if(|one| json(one).as_bytes() == line).is_some() {
@@ -47,7 +47,7 @@ pub(super) fn check(
                 format!("the result of candidate {id} is from another sheet than the closing and the listed exceptions give"),
             ),
             Some(own) if own == published => {}
-            Some(own) if unplaced(&own) == unplaced(&published) => misplaced.push(wrong(&published, &own)),
+            Some(own) if without_rank(&own) == without_rank(&published) => misplaced.push(wrong(&published, &own)),
             Some(own) => report.fault(FaultKind::WrongResult, wrong(&published, &own)),
         }
     }
@@ -112,7 +112,7 @@ fn missing(report: &mut Report, one: &Leaf) {
     );
 }
 
-fn unplaced(leaf: &Leaf) -> Leaf {
+fn without_rank(leaf: &Leaf) -> Leaf {
     let result = leaf.result.clone().map(|result| Declared {
         rank: 0,
         percentile: String::new(),

@@ -1,4 +1,4 @@
-//! What a check has found.
+//! The report of a verification.
 
 use std::collections::BTreeMap;
 
@@ -11,52 +11,50 @@ use crate::{
     summary::Counts,
 };
 
-/// The most faults of one kind, or routine changes of one group, that a report for people shows. It counts the others.
+/// The maximum number of faults of one kind, or routine changes of one group, that a report for people shows. The rest
+/// are only counted.
 const SHOWN_MAX: usize = 20;
 
-/// What was found. The publication stands if there are no `faults`.
+/// The findings of a verification. The publication has passed if `faults` is empty.
 #[derive(Debug, Clone, Serialize)]
 pub struct Report {
     /// The exam's short name.
     pub exam: String,
-    /// The exam's title.
     pub title: String,
-    /// The board's name.
     pub board: String,
-    /// Who approved the closing. It says so if one officer could approve alone.
+    /// Who approved the closing. The text mentions it if one officer could approve alone.
     pub closed_by: String,
     /// The publication's number.
     pub number: u32,
-    /// What it declares.
     pub stage: Stage,
     /// The board's words to the public.
     pub note: String,
-    /// When it was made.
+    /// When the publication was made.
     pub at: Instant,
-    /// What the board signed.
+    /// The Merkle root that the board signed.
     pub root: Hash,
-    /// The key that signed it.
+    /// The public key that signed `root`.
     pub key: String,
-    /// How many registrations it has.
+    /// The number of registrations in the publication.
     pub candidates: u32,
-    /// As it declares them.
+    /// The counts by status that the publication declares.
     pub counts: Counts,
     /// For a candidate's file, their name and what is declared about them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub candidate: Option<Candidate>,
     /// What was compared or computed, in English.
     pub checked: Vec<String>,
-    /// What the board changed after the closing, for people to judge. The unusual comes first and the routine last, and nothing is left out.
+    /// What the board changed after the closing, for people to judge. Unusual changes come first and routine changes
+    /// last, and none is left out.
     pub listed: Vec<String>,
     /// What changed between the first opening and a closing, for people to judge. Routine changes are counted.
     pub during_exam: Vec<String>,
-    /// Each of those changes as its edition signed it, the routine ones too.
+    /// Every change that `during_exam` covers, as its edition signed it, including routine changes.
     pub differences: Vec<exams::difference::Difference>,
-    /// What these files cannot show.
+    /// What could not be checked with the supplied files, in English.
     pub unchecked: Vec<String>,
-    /// Every fault that was found.
     pub faults: Vec<Fault>,
-    /// How many there are of each kind.
+    /// The number of faults of each kind.
     pub fault_counts: BTreeMap<FaultKind, u64>,
     /// The lines that [`Self::finish`] moves to the start of `listed`.
     #[serde(skip)]
@@ -64,7 +62,7 @@ pub struct Report {
     /// The lines that [`Self::finish`] moves to the end of `listed`.
     #[serde(skip)]
     routine: Vec<String>,
-    /// For each group of routine lines, how many it has and what they are.
+    /// For each group in `routine`, its number of lines and the phrase that describes them.
     #[serde(skip)]
     groups: Vec<(usize, String)>,
 }
@@ -72,7 +70,7 @@ pub struct Report {
 /// Whom a candidate's file is about.
 #[derive(Debug, Clone, Serialize)]
 pub struct Candidate {
-    /// As the closing or an exception signed it.
+    /// The candidate's name, as the closing or an exception signed it.
     pub name: String,
     /// Their line of the publication.
     pub declared: Leaf,
@@ -81,9 +79,9 @@ pub struct Candidate {
 /// One thing that an honest publication cannot have.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Fault {
-    /// What a program matches on, because the text may be reworded.
+    /// The kind of fault. Programs should match on this, because `text` may be reworded.
     pub kind: FaultKind,
-    /// For people, in English.
+    /// A description in English.
     pub text: String,
 }
 
@@ -164,13 +162,14 @@ impl Report {
         self.first.push(line);
     }
 
-    /// Lists routine changes, which [`Self::listed_briefly`] may count. `more` follows that count. Any other change goes into `listed`.
+    /// Lists a group of routine changes, which [`Self::listed_briefly`] may shorten. `more` is the phrase that follows
+    /// the count of the omitted lines. Any other change goes straight into `listed`.
     pub(super) fn list(&mut self, lines: Vec<String>, more: &str) {
         self.groups.push((lines.len(), more.to_owned()));
         self.routine.extend(lines);
     }
 
-    /// `listed` for people: a count stands for the rest of each long group of routine changes.
+    /// Returns `listed` shortened for people: the rest of each long group of routine changes is replaced by a count.
     pub fn listed_briefly(&self) -> Vec<String> {
         let routine: usize = self.groups.iter().map(|(count, _)| count).sum();
         let mut from = self.listed.len().saturating_sub(routine);
@@ -186,7 +185,7 @@ impl Report {
         lines
     }
 
-    /// `faults` for people: every added candidate, and the first faults of each other kind.
+    /// Returns `faults` shortened for people: every added candidate, and the first faults of each other kind.
     pub fn faults_briefly(&self) -> Vec<&Fault> {
         let mut seen = BTreeMap::<FaultKind, usize>::new();
         let is_shown = |one: &&Fault| {

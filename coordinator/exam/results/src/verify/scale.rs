@@ -62,7 +62,8 @@ pub(super) fn check(report: &mut Report, own: &Publication, editions: &[Edition<
     Ok(())
 }
 
-/// A board must neither drop what an earlier publication had fixed, nor go back to a format that cannot say so.
+/// Checks that `own` keeps the scale and method that `previous` had fixed. A board must neither drop them, nor go back
+/// to a format that cannot record them.
 pub(super) fn check_previous(report: &mut Report, own: &Publication, previous: &Publication) {
     let (now, then, heading) = (
         &own.inputs.decisions,
@@ -79,7 +80,7 @@ pub(super) fn check_previous(report: &mut Report, own: &Publication, previous: &
         .filter(|number| *number > own.inputs.normalised_anew_after() && own.inputs.has_several_papers())
     {
         None => true,
-        // In an older format any later revised result may have taken its place.
+        // Before format 3 no scale was recorded, so any later revised result may have fixed it instead.
         Some(number) if !is_normalised_in_format_3(previous) => {
             own.manifest.format < 3 || fixed_by >= Some(number)
         }

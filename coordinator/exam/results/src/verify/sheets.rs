@@ -25,17 +25,17 @@ use crate::{
 
 type Lines<'a> = BTreeMap<CandidateId, &'a [u8]>;
 
-/// The line about one replaced sheet, by its place in the report.
+/// The report's line about one replaced sheet. The variant decides where in the report it goes.
 enum Change {
-    /// The edition's purpose does not explain it.
+    /// A change that the edition's purpose does not explain.
     Unusual(String),
-    /// The edition may make it, and people must judge it sheet by sheet.
+    /// A change that the edition may make, but that people must judge sheet by sheet.
     Single(String),
-    /// Late logs or a resit do the same to many sheets.
+    /// A change that late logs or a resit make to many sheets alike.
     Routine(String),
 }
 
-/// The editions that the manifest lists, as an unbroken chain under its key.
+/// Returns the editions that the manifest lists, and checks that they form an unbroken chain under its key.
 pub(super) fn editions<'a>(
     report: &mut Report,
     manifest: &Manifest,
@@ -110,7 +110,8 @@ fn check_chain(report: &mut Report, manifest: &Manifest, all: &[Edition<'_>]) {
     }
 }
 
-/// The lines of the sheets that count.
+/// Checks each edition's sheets, lists what later editions change, and returns each candidate's latest sheet as its
+/// line.
 pub(super) fn counting<'a>(
     report: &mut Report,
     (editions, kept): (&[Edition<'a>], &[Edition<'_>]),
@@ -141,7 +142,8 @@ pub(super) fn counting<'a>(
         if let Some(other) = other.filter(|other| fits.is_err() || other.proof.root != one.proof.root) {
             compare_with_kept(report, &own, other)?;
         }
-        // A board that has signed format 2 cannot escape its rule by going back to format 1.
+        // Format 2 requires an edition to sign the candidates outside its scope. A board that has once used format 2
+        // cannot escape that by going back to format 1.
         let must_sign = editions[..=place]
             .iter()
             .any(|one| one.proof.manifest.format >= 2);
@@ -195,7 +197,7 @@ pub(super) fn by_number(text: &[u8]) -> Result<Lines<'_>, Error> {
     Ok(all)
 }
 
-/// Says whose sheets differ from those of the closing day, if the reader has those.
+/// Reports whose sheets differ from the observer's copy from the closing day, if `kept` includes the sheets.
 fn compare_with_kept(report: &mut Report, own: &Lines<'_>, kept: &Edition<'_>) -> Result<(), Error> {
     let is_signed = |text: &&[u8]| kept.proof.check_sheets(lines(text).map(<[u8]>::to_vec)).is_ok();
     let Some(text) = kept.sheets.filter(is_signed) else {
@@ -229,7 +231,8 @@ fn compare_with_kept(report: &mut Report, own: &Lines<'_>, kept: &Edition<'_>) -
     Ok(())
 }
 
-/// Refuses `choices` that no centre writes, because readers could differ on which question a character stands for.
+/// Parses a sheet. Refuses `choices` that no centre writes, because readers could differ on which question a character
+/// stands for.
 fn sheet(line: &[u8]) -> Result<Sheet, Error> {
     let sheet: Sheet = parse("a sheet", line)?;
     if sheet
@@ -245,7 +248,8 @@ fn sheet(line: &[u8]) -> Result<Sheet, Error> {
     Ok(sheet)
 }
 
-/// What a later edition does to one sheet, in words. `None` if it only adds the attempt in a resit that names them, which is listed already.
+/// Describes and classifies what a later edition does to one sheet. Returns `None` if it only adds the candidate's
+/// attempt in a resit that names them, because the resit is listed already.
 fn change(
     edition: &Edition<'_>,
     decisions: &Decisions,
@@ -284,7 +288,8 @@ fn change(
     })
 }
 
-/// A district's logs may write only the sheets of its own candidates, unless the manifest signs the number.
+/// Checks that an exception for a district's logs writes only the sheets of that district's candidates. The caller
+/// skips candidates whose number the manifest signs as outside the scope.
 fn check_within_scope(report: &mut Report, edition: &Edition<'_>, before: Option<&Sheet>, after: &Sheet) {
     let exception = edition.proof.manifest.edition.exception.as_ref();
     if exception.is_some_and(|one| one.scope.is_outside(before.map(|sheet| sheet.district))) {
@@ -297,7 +302,7 @@ fn check_within_scope(report: &mut Report, edition: &Edition<'_>, before: Option
     }
 }
 
-/// A later edition may change only what its scope admits.
+/// Checks that a later edition changes only the parts of a sheet that its scope admits.
 fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<Sheet>, after: &Sheet) {
     let approved = &edition.proof.manifest.edition;
     let (id, number) = (after.candidate, approved.number);
@@ -314,7 +319,7 @@ fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<She
     };
     match approved.exception.as_ref().map(|one| &one.scope) {
         None => {
-            // Another district could undo a cancellation, so only those move who sat the resit.
+            // Changing a sheet's district could undo a cancellation, so only candidates who sat the resit may move.
             if approved
                 .sittings
                 .iter()

@@ -1,6 +1,7 @@
-//! Venues with their own nodes: inviting those nodes, and asking which site serves whom. [`protocol::site`] says what a site is.
+//! Venues with their own nodes: inviting those nodes, and finding which site serves which candidate. [`protocol::site`]
+//! defines a site.
 //!
-//! A venue's nodes serve exams. A sitting by batch is always served by the district's own.
+//! A venue's nodes serve only exams. A sitting by batch is always served by the district's own nodes.
 
 mod command;
 
@@ -23,41 +24,43 @@ use crate::{
     tables::registry::{NodeRow, Terms},
 };
 
-/// A site keeps its hall codes while a sitting opens within this time: nobody could print and hand out new sheets.
+/// A site's hall codes are not renewed if a sitting opens within this time, because nobody could print and hand out new
+/// sheets.
 const HALL_KEY_AHEAD_MS: i64 = 12 * 3_600_000;
 
 impl State {
-    /// Whether each site has its own keys, so that venues can have nodes.
+    /// Whether each site has its own keys, which venues need before they can have nodes.
     pub fn has_site_keys(&self) -> bool {
         self.registry.has_site_keys()
     }
 
-    /// The site of a node that is planned, has joined or has left.
+    /// Returns the site of a node, whether it is planned, joined or removed.
     pub fn site_of_node(&self, node: NodeId) -> Option<Site> {
         self.registry.site_of_node(node)
     }
 
-    /// A site's nodes, planned or joined.
+    /// Returns a site's planned and joined nodes.
     pub fn nodes_at(&self, site: Site) -> impl Iterator<Item = (NodeId, &NodeRow)> {
         self.registry.nodes_at(site)
     }
 
-    /// The same with those that left, whose logs are still the site's.
+    /// Returns all nodes that a site ever had, including removed ones, whose logs still belong to the site.
     pub fn nodes_ever_at(&self, site: Site) -> impl Iterator<Item = NodeId> {
         self.registry.nodes_ever_at(site)
     }
 
-    /// Whether this is a venue for which any node is invited or has joined.
+    /// Whether `site` is a venue that has an invited or joined node.
     pub fn has_own_nodes(&self, site: Site) -> bool {
         site.venue.is_some() && self.registry.serving(site) == site
     }
 
-    /// The district's own site, and then its venues that have their own nodes.
+    /// Returns the district's own site, followed by its venues that have their own nodes.
     pub fn sites_in(&self, district: DistrictId) -> impl Iterator<Item = Site> {
         self.registry.sites_in(district)
     }
 
-    /// The sites whose nodes get a sitting: each of its districts' own, and the venues that have or had candidates in its exam.
+    /// Returns the sites whose feed has a sitting: each of its districts' own sites, and the venues that have or had
+    /// candidates in its exam.
     pub fn sites_of<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = Site> {
         let all = sitting
             .districts
@@ -76,7 +79,7 @@ impl State {
             .map(String::as_str)
     }
 
-    /// Such as `Pune`, or `Modern College (Pune)`.
+    /// Returns a site's display name, such as `Pune` or `Modern College (Pune)`.
     pub fn site_name(&self, site: Site) -> String {
         let district = self.registry.district_names([&site.district]);
         match self.venue_name(site) {
@@ -85,7 +88,7 @@ impl State {
         }
     }
 
-    /// The site that serves the halls of a venue in an exam or, without one, in a sitting by batch.
+    /// Returns the site that serves a venue's halls in `exam`, or in a sitting by batch if `exam` is `None`.
     pub fn site_serving(&self, exam: Option<ExamId>, district: DistrictId, venue: &str) -> Site {
         match exam {
             Some(_) => self.registry.serving(Venue::site_named(district, venue)),
@@ -93,7 +96,7 @@ impl State {
         }
     }
 
-    /// The site at which a candidate can begin in an exam or, without one, in a sitting by batch.
+    /// Returns the site at which a candidate can begin `exam`, or a sitting by batch if `exam` is `None`.
     pub fn site_of_candidate(&self, exam: Option<ExamId>, id: CandidateId) -> Option<Site> {
         match exam {
             Some(exam) => self.registered(exam, id)?.site(),
@@ -105,7 +108,7 @@ impl State {
         self.site_of_candidate(self.sitting(attempt.sitting)?.exam(), attempt.candidate)
     }
 
-    /// Those of [`Self::members`] whom this site serves. `terms` are the site's.
+    /// Returns the subset of [`Self::members`] that `site` serves. `terms` must be the terms at that site.
     pub fn members_at(&self, site: Site, terms: &Terms<'_>) -> Vec<CandidateId> {
         let admitted = self.admitted_at(site, terms).into_iter().map(CandidateId);
         admitted
@@ -121,8 +124,8 @@ impl State {
         }
     }
 
-    /// The sittings of a site that run, or open within `ahead_ms`. Candidates with extra time sit on after the end, and a withdrawn
-    /// paper may yet be replaced by a reserve.
+    /// Returns a site's sittings that are running or open within `ahead_ms`. It allows for extra time after the end,
+    /// and includes sittings whose paper is withdrawn, because a reserve may yet replace it.
     pub fn sittings_near(&self, site: Site, ahead_ms: i64, at: Instant) -> impl Iterator<Item = Terms<'_>> {
         let own = self
             .sittings_at(site)
@@ -130,21 +133,22 @@ impl State {
         own.filter(move |terms| terms.is_selected() && !terms.is_cancelled() && terms.is_near(ahead_ms, at))
     }
 
-    /// Whether a node with this key is of that site. It lets a restored centre take back a node that joined after its backup.
+    /// Whether `key` is the site's code key, which proves that a node belongs to the site. A restored centre uses it to
+    /// take back a node that joined after the backup.
     pub fn is_code_key(&self, site: Site, key: &Hash) -> bool {
-        // This type compares in constant time.
+        // Convert to `blake3::Hash`, which compares in constant time.
         self.registry
             .code_key(site)
             .is_some_and(|own| blake3::Hash::from(own.0) == key.0)
     }
 
-    /// Whether a node that was removed still knows the key of a site's hall and telephone codes.
+    /// Whether a removed node still knows the key for a site's hall and telephone codes.
     pub fn is_hall_key_exposed(&self, site: Site) -> bool {
         let row = self.registry.sites.rows.get(&site);
         row.is_some_and(|row| row.hall_generation < row.generation)
     }
 
-    /// When a site's hall and telephone codes last changed; sheets that were printed earlier are void.
+    /// Returns when a site's hall and telephone codes last changed. Hall sheets that were printed earlier are void.
     pub fn hall_key_since(&self, site: Site) -> Option<Instant> {
         self.registry.sites.rows.get(&site)?.hall_key_since
     }
@@ -156,7 +160,8 @@ impl State {
             .is_some_and(|(printed, changed)| printed < changed)
     }
 
-    /// The site whose nodes serve the seats at a venue now: the venue if it has its own, and else its district.
+    /// Returns the site whose nodes now serve a venue's seats: the venue itself if it has its own nodes, or else its
+    /// district.
     pub fn serving(&self, venue: Site) -> Site {
         self.registry.serving(venue)
     }
@@ -166,13 +171,14 @@ impl State {
         Some(self.registry.left.get(&node)?.at)
     }
 
-    /// When a node joined. `None` for a district's own that joined before level 10, and for one that a restored centre took back.
+    /// Returns when a node joined. It is `None` for a district's own node that joined before level 10, and for a node
+    /// that a restored centre took back.
     pub fn joined_at(&self, node: NodeId) -> Option<Instant> {
         let row = self.registry.sites.rows.get(&self.site_of_node(node)?)?;
         row.joined.get(&node).copied()
     }
 
-    /// How many of an exam have their seat at this venue, whether or not it has its own nodes.
+    /// Returns how many of an exam's candidates have their seat at this venue, whether or not it has its own nodes.
     pub fn count_seated(&self, venue: Site, exam: ExamId) -> u64 {
         self.registry
             .cohorts
@@ -180,7 +186,7 @@ impl State {
             .map_or(0, RoaringBitmap::len)
     }
 
-    /// The sites whose hall and telephone codes should change now.
+    /// Returns the sites whose hall and telephone codes are exposed and can be renewed now.
     pub fn due_hall_keys(&self, at: Instant) -> Vec<Site> {
         let rows = self.registry.sites.rows.iter();
         let exposed = rows.filter(|(_, row)| row.hall_generation < row.generation);

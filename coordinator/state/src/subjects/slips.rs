@@ -1,5 +1,5 @@
-//! Which exams were made from a list of names. Their candidates get slips instead of seats and admit cards, and the centre derives the
-//! access codes on those slips from the cluster key.
+//! Records which exams were created from a list of names. Their candidates get slips instead of seats and admit cards,
+//! and the centre derives the access codes on those slips from the cluster key.
 
 use numbered::numbered;
 use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
@@ -24,32 +24,35 @@ use crate::{
 tables! {
     pub(crate) struct Slips {
         since: Table<ExamId, Instant> = Table::new(240_u8),
-        /// When each person's slip last got a new access code. That code depends on this time.
+        /// When each person's slip last got a new access code. The code is derived from this time.
         renewed: Table<CandidateId, Instant> = Table::new(241_u8),
         /// When each exam was hidden from the console's lists.
         hidden: Table<ExamId, Instant> = Table::new(242_u8),
     }
 }
 
-/// What only an exam with slips needs.
+/// The commands for exams that use slips.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SlipCommand {
-    /// Lets an exam use slips. Nothing undoes it.
+    /// Makes an exam use slips. This cannot be undone.
     Use(ExamId) = 0,
-    /// Chooses the next derived access code of a person. A change of their registration then makes it count.
+    /// Advances a person's derived access code. The new code takes effect when a later command writes it to their
+    /// registration.
     Renew(CandidateId) = 1,
     /// Hides an exam from the console's lists, or shows it again.
     Hide(ExamId, bool) = 2,
 }
 
 impl State {
-    /// When an exam began to use slips. Its access codes depend on this time, so an exam that is made again after a restore has others.
+    /// Returns when an exam began to use slips. Its access codes are derived from this time, so an exam that is
+    /// recreated after a restore has different codes.
     pub fn slips_since(&self, exam: ExamId) -> Option<Instant> {
         self.subjects.slips.since.get(&exam).copied()
     }
 
-    /// The exam in which a person's access code began, if that has slips. The code stays the same in their later exams.
+    /// Returns a person's first exam, if it uses slips. Their access code is derived there, and stays the same in their
+    /// later exams.
     pub fn first_slip(&self, id: CandidateId) -> Option<ExamId> {
         self.exams_of(id)
             .first()
@@ -67,8 +70,8 @@ impl State {
         self.subjects.slips.hidden.contains(&exam)
     }
 
-    /// When a sitting with slips was ended early, by withdrawing its paper after the opening. Such a sitting has taken place, although
-    /// [`Terms::takes_place`] is false from then on.
+    /// Returns when a sitting with slips was ended early, by withdrawing its paper after it opened. Such a sitting has
+    /// taken place, although [`Terms::takes_place`] is false from then on.
     pub fn ended_early(&self, terms: &Terms<'_>) -> Option<Instant> {
         let at = self
             .slips_since(terms.exam?)
@@ -111,7 +114,7 @@ impl Rules for SlipCommand {
             Self::Use(exam) if tables.since.contains(&exam) => {}
             Self::Use(exam) => tables.since.put(changes, exam, at),
             Self::Renew(id) => {
-                // A clock that went back must not bring an old code back.
+                // Keep the time increasing, so that a clock that went back cannot reproduce an old code.
                 let later = tables.renewed.get(&id).map_or(at, |last| at.max(last.plus_ms(1)));
                 tables.renewed.put(changes, id, later);
             }

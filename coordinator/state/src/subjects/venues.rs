@@ -1,4 +1,5 @@
-//! Exam centres and their halls. All exams share them. A seat names its venue and hall by text, so it outlives both.
+//! Venues (exam centres) and their halls, which all exams share. A seat names its venue and hall as text, so it stays
+//! valid after they are removed.
 
 use exams::{Venue, fold};
 use numbered::numbered;
@@ -21,7 +22,7 @@ use crate::{
     storage::{any_table::tables, row::Number, table::Table},
 };
 
-/// What people do to venues.
+/// The commands that add, replace and remove venues.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum VenueCommand {
@@ -33,13 +34,13 @@ pub enum VenueCommand {
 
 tables! {
     pub(crate) struct Venues {
-        /// By [`Venue::key`].
+        /// The venues, keyed by district and [`Venue::key`].
         all: Table<(DistrictId, Number), Venue> = Table::new(71_u8),
     }
 }
 
 impl State {
-    /// The venue of this name, whatever its case.
+    /// Finds a district's venue by name, ignoring case.
     pub fn venue(&self, district: DistrictId, name: &str) -> Option<&Venue> {
         self.venue_by_key(district, Venue::key(name))
     }
@@ -63,7 +64,7 @@ impl State {
         all
     }
 
-    /// Why a venue cannot be added or replaced now.
+    /// Checks that a venue can be added or replaced now.
     pub fn check_venue(&self, venue: &Venue, now: Instant) -> Result<(), Rejection> {
         self.registry.known_district(venue.district)?;
         text("an exam centre's name", &venue.name, CENTRE_BYTES_MAX)?;
@@ -94,7 +95,8 @@ impl State {
         self.check_seated(venue.district, &venue.name, Some(venue), now)
     }
 
-    /// Nobody may lose the seat of a coming sitting to a change of their venue.
+    /// Checks that replacing a venue with `new`, or removing it if `new` is `None`, takes nobody's seat for a coming
+    /// sitting away.
     fn check_seated(
         &self,
         district: DistrictId,
@@ -177,7 +179,7 @@ impl Rules for VenueCommand {
             }
             Self::Remove(district, name) => all.remove(changes, &(*district, Number(Venue::key(name)))),
         }
-        // Cached views of exams go by the revision.
+        // Advance the revision, because cached views of exams are invalidated by it.
         state.registry.bump(changes);
         Ok(Outcome::Done)
     }

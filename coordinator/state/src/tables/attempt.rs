@@ -1,8 +1,8 @@
-//! The attempts that are in memory, by sitting: their packed items, and what the console and the reconciliation count of them.
-//! The rules are `protocol::merge`'s alone.
+//! The merged attempts that are in memory, by sitting: their packed items, and the counts that the console and the
+//! reconciliation need. The merge rules are all in `protocol::merge`.
 //!
-//! Answers come from all candidates in turn, so what one touches is in no cache. An ordinary answer therefore reads only the
-//! map's entry and the items; everything else is boxed.
+//! Answers arrive from all candidates in turn, so the memory that an answer touches is never in the CPU cache. An
+//! ordinary answer therefore reads only the map's entry and the items; everything else is boxed.
 
 use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 
@@ -21,21 +21,22 @@ use super::{
     tally::{ReadyHalls, Tally},
 };
 
-/// All attempts that are in memory.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Attempts {
     sittings: BTreeMap<SittingId, OfSitting>,
-    /// Sittings whose attempts are evicted; what is in memory of them came since.
+    /// The sittings whose attempts are evicted. Any of their attempts in memory has only records that arrived since.
     evicted: BTreeSet<SittingId>,
     pub(crate) derived: Derived,
 }
 
-/// What depends on when this process evicted and started. It is no part of the replicated state, so any two are equal.
+/// Data that depends on when this process started and what it evicted. It is not part of the replicated state, so any
+/// two values compare as equal.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Derived {
-    /// How many records of each sitting were merged. It only tells a cache that something came.
+    /// The number of merged records of each sitting. It is used only to invalidate caches.
     pub(crate) merged: BTreeMap<SittingId, u64>,
-    /// An evicted sitting has none if it was not stored.
+    /// The tally of each sitting. An evicted sitting has none unless its tally was kept at eviction or restored from
+    /// disk.
     pub(crate) tallies: BTreeMap<SittingId, Tally>,
 }
 
@@ -58,15 +59,16 @@ pub(crate) struct PackedAttempt {
     summary: Box<Summary>,
 }
 
-/// What the console reads of an attempt. An ordinary answer does not touch it.
+/// The parts of an attempt that the console reads. An ordinary answer does not touch them.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct Summary {
     milestones: Milestones,
-    /// Only under [`hall::hall_key`].
+    /// The halls that were reported ready. It is filled only in the pseudo-attempt under [`hall::hall_key`].
     ready: ReadyHalls,
 }
 
-/// How many answers were merged, by the node that acknowledged them, in the order of the nodes; one or two as a rule.
+/// The number of merged answers for each node that acknowledged any, ordered by node. The first is stored inline,
+/// because there are usually only one or two.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct Answers {
     first: Option<(NodeId, u32)>,
@@ -121,7 +123,8 @@ impl PackedAttempt {
         self.summarise();
     }
 
-    /// Entries are JSON, so they are read when one arrives and not when attempts are counted.
+    /// Recomputes the attendance from the hall's entries. They are JSON, so they are parsed when one arrives, and not
+    /// each time attempts are counted.
     fn read_attendance(&mut self) {
         self.summary.milestones.is_present = hall::is_present(&hall::Entry::all_of(&self.remainder.get()));
     }
@@ -137,7 +140,7 @@ impl PackedAttempt {
         self.summary.ready.iter()
     }
 
-    /// Joins what other records of the same attempt amount to.
+    /// Merges `other`, which was built from other records of the same attempt, into this attempt.
     fn join(&mut self, other: &Self) {
         let mut whole = self.unpack();
         whole.join(other.unpack());
@@ -161,12 +164,12 @@ impl PackedAttempt {
         self.remainder.shrink();
     }
 
-    /// The attempt as the merge knows it.
+    /// Unpacks the whole attempt.
     pub(crate) fn unpack(&self) -> MergedAttempt {
         self.items.unpack(&self.remainder.get())
     }
 
-    /// The same with what counts under a policy alone: of each item the one register. For scoring, which asks for no more.
+    /// Unpacks only the register of each item that counts under `policy`, which is all that scoring needs.
     pub(crate) fn unpack_under(&self, policy: LatePolicy) -> MergedAttempt {
         self.items.unpack_under(&self.remainder.get(), policy)
     }
@@ -184,7 +187,7 @@ impl PackedAttempt {
         self.summary.milestones
     }
 
-    /// The register of one item that counts under a policy, without unpacking the others.
+    /// Returns the register of one item that counts under `policy`, without unpacking the other items.
     pub(crate) fn register(&self, item: ItemNo, policy: LatePolicy) -> Option<Register> {
         let state = self.items.get(item)?;
         self.remainder
@@ -198,14 +201,14 @@ impl PackedAttempt {
         !self.items.is_empty()
     }
 
-    /// How many answers each node acknowledged, in the order of the nodes.
+    /// Returns the number of answers that each node acknowledged, ordered by node.
     pub(crate) fn answers(&self) -> impl Iterator<Item = (NodeId, u32)> {
         self.answers.iter()
     }
 }
 
 impl Attempts {
-    /// Folds one record of a node's log in. The caller sees to it that each (log, sequence) comes once.
+    /// Merges one record of a node's log. The caller must pass each (log, sequence) only once.
     pub(crate) fn apply(&mut self, node: NodeId, record: &Record) {
         let AttemptKey { sitting, candidate } = record.attempt;
         *self.derived.merged.entry(sitting).or_default() += 1;
@@ -240,7 +243,7 @@ impl Attempts {
         self.sittings.keys().copied()
     }
 
-    /// What is in memory of a sitting.
+    /// Returns a sitting's attempts that are in memory.
     pub(crate) fn of(&self, sitting: SittingId) -> Option<&OfSitting> {
         self.sittings.get(&sitting)
     }
@@ -257,18 +260,18 @@ impl Attempts {
         })
     }
 
-    /// Whether a sitting's attempts are evicted.
     pub(crate) fn is_evicted(&self, sitting: SittingId) -> bool {
         self.evicted.contains(&sitting)
     }
 
-    /// Some of a sitting's records are evicted, so its tally is incomplete. What is in memory of others stays.
+    /// Marks a sitting as evicted and drops its tally, which lacks the evicted records. Attempts that are already in
+    /// memory from other records stay.
     pub(crate) fn mark_evicted(&mut self, sitting: SittingId) {
         self.evicted.insert(sitting);
         self.derived.tallies.remove(&sitting);
     }
 
-    /// Takes the stored tally of a sitting's evicted records, and adds the attempts that are in memory.
+    /// Restores the stored tally of a sitting's evicted records, and adds to it the attempts that are in memory.
     pub(crate) fn resume_tally(&mut self, sitting: SittingId, mut tally: Tally) {
         for (id, attempt) in self.of(sitting).into_iter().flatten() {
             tally.replace_unless_evicted(*id, &Milestones::default(), &attempt.milestones());
@@ -276,7 +279,7 @@ impl Attempts {
         self.derived.tallies.insert(sitting, tally);
     }
 
-    /// From now on all of a sitting's records are evicted; gives what was in memory, which takes a while to drop.
+    /// Evicts all of a sitting's attempts and keeps its tally. Returns the attempts, because dropping them is slow.
     pub(crate) fn evict(&mut self, sitting: SittingId) -> OfSitting {
         let attempts = self.sittings.remove(&sitting).unwrap_or_default();
         if self.evicted.insert(sitting) {
@@ -291,7 +294,8 @@ impl Attempts {
         attempts
     }
 
-    /// Takes back what was evicted of a sitting, beside what came since. `reloaded` has all its evicted records.
+    /// Restores an evicted sitting, merging in the records that arrived since. `reloaded` must have all its evicted
+    /// records.
     pub(crate) fn load(&mut self, sitting: SittingId, mut reloaded: Self) {
         if !self.evicted.remove(&sitting) {
             return;

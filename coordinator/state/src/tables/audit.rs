@@ -1,4 +1,5 @@
-//! The audit log's tables. From level 7 on it is a hash chain that forgets nothing. Below that, coordinators keep the latest lines only.
+//! The audit log's tables. From level 7 on, the log is a hash chain from which nothing is ever removed. Below that,
+//! coordinators keep only the latest lines.
 
 use protocol::{audit::AuditEntry, time::Instant};
 use serde::{Deserialize, Serialize};
@@ -18,12 +19,12 @@ use crate::{
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Audit {
-    /// Empty from level 7 on.
+    /// The audit log below level 7. It is moved into `chain` when the first entry is appended there.
     pub(crate) lines: Table<Number, Line>,
     pub(crate) chain: PagedTable<Number, AuditEntry>,
 }
 
-/// What is kept of a command below level 7.
+/// A command's audit record below level 7.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Line {
     pub(crate) at: Instant,
@@ -40,7 +41,7 @@ impl Audit {
         }
     }
 
-    /// Adds an entry to the chain. The first one is preceded by the lines that were kept.
+    /// Appends an entry to the chain. Any lines from below level 7 are moved into the chain first.
     pub(crate) fn append(&mut self, entry: AuditEntry, changes: &mut Changes) {
         for (number, line) in self.lines.clone().iter() {
             self.lines.remove(changes, number);

@@ -1,5 +1,5 @@
-//! Blobs (sealed papers): put piece by piece in order, checked by hash when whole, then served. A piece
-//! that is held already changes nothing, so that a put can be repeated from the start.
+//! Blobs (sealed papers). A blob is uploaded in chunks in order, verified by its hash when complete, and then served.
+//! Uploading a chunk again changes nothing, so an upload can be retried from the start.
 
 use bytes::Bytes;
 use protocol::{
@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-/// How far a blob is held.
+/// The progress of a blob's upload.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct BlobHead {
     pub(crate) total: u32,
@@ -36,7 +36,7 @@ impl BlobHead {
     }
 }
 
-/// A piece to put.
+/// One chunk of a blob to be stored.
 pub(crate) struct Piece<'a> {
     pub(crate) hash: Hash,
     pub(crate) offset: u32,
@@ -44,7 +44,6 @@ pub(crate) struct Piece<'a> {
     pub(crate) bytes: &'a Bytes,
 }
 
-/// The blobs' tables.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Blobs {
     pub(crate) heads: Table<Hash, BlobHead>,
@@ -89,7 +88,7 @@ impl Blobs {
         head.received = end;
         let outcome = head.outcome();
         let whole = head.is_whole();
-        // A copy, so that a small piece does not hold the whole command's buffer in memory.
+        // Copy the bytes, so that a small chunk does not keep the whole command's buffer in memory.
         let bytes = Bytes::copy_from_slice(piece.bytes);
         self.chunks
             .put(changes, (piece.hash, Offset(piece.offset)), bytes);
@@ -158,12 +157,12 @@ impl Blobs {
         Hash(*hasher.finalize().as_bytes())
     }
 
-    /// A blob that is held whole.
+    /// Returns a blob's head only if its upload is complete.
     pub(crate) fn whole(&self, hash: &Hash) -> Option<&BlobHead> {
         self.heads.get(hash).filter(|head| head.is_whole())
     }
 
-    /// All of a whole blob.
+    /// Returns a blob's bytes, or `None` unless its upload is complete.
     pub(crate) fn bytes(&self, hash: &Hash) -> Option<Bytes> {
         let head = self.whole(hash)?;
         let mut bytes = Vec::with_capacity(head.total as usize);

@@ -11,21 +11,21 @@ use protocol::{
 };
 use roaring::{MultiOps, RoaringBitmap};
 
-/// What decides, with the district, which sittings are somebody's. A person is in one group for the roster, and in one for each exam.
+/// The batch or exam sitting that, together with the district, determines a person's sittings. A person is in one group
+/// for the roster, and in one for each exam.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Group<Name> {
-    /// A batch of the roster; may be empty.
+    /// A batch of the roster. Its name may be empty.
     Batch(Name),
-    /// An exam, and the sitting of it that they were given.
+    /// An exam, and the sitting to which the person is assigned, if any.
     Exam(ExamId, Option<SittingId>),
 }
 
-/// The candidates of one group in one district. They have the same sittings, resits apart.
+/// The candidates of one group in one district. They all have the same sittings, apart from resits.
 #[derive(Debug, Clone, Copy)]
 pub struct Cohort<'a> {
-    /// Where they are registered; 0 for those of an exam who have no district yet.
+    /// The candidates' district, or 0 for an exam's candidates who have no district yet.
     pub district: DistrictId,
-    /// Their batch, or their exam and sitting.
     pub group: Group<&'a str>,
     pub(crate) ids: &'a RoaringBitmap,
 }
@@ -33,7 +33,8 @@ pub struct Cohort<'a> {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Cohorts {
     groups: BTreeMap<(DistrictId, Group<String>), RoaringBitmap>,
-    /// Those of each exam whose seat names a venue, whether or not it has its own nodes. No entry is empty.
+    /// For each venue and exam, the candidates whose seat names that venue, whether or not it has its own nodes. No set
+    /// is empty.
     venues: BTreeMap<(Site, ExamId), RoaringBitmap>,
 }
 
@@ -46,7 +47,6 @@ impl Group<&str> {
         }
     }
 
-    /// A copy that borrows nothing.
     pub fn owned(self) -> Group<String> {
         match self {
             Self::Batch(name) => Group::Batch(name.to_owned()),
@@ -66,12 +66,13 @@ impl Group<String> {
 }
 
 impl Cohort<'_> {
-    /// How many candidates it has: at least one.
+    /// Returns the number of candidates, which is at least one.
     pub fn size(&self) -> usize {
         self.ids.len() as usize
     }
 
-    /// Whether the sitting is of its batch or exam, and held in its district. An exam may have put it into another sitting.
+    /// Whether the sitting belongs to this cohort's batch or exam and takes place in its district. In an exam, the
+    /// cohort may still be assigned to another sitting.
     pub(crate) fn may_sit(&self, sitting: &Sitting) -> bool {
         match self.group {
             Group::Batch(batch) => sitting.includes(self.district, batch),
@@ -81,7 +82,7 @@ impl Cohort<'_> {
         }
     }
 
-    /// Those of `ids` who are in it.
+    /// Returns the subset of `ids` that is in this cohort.
     pub(crate) fn among(&self, ids: &RoaringBitmap) -> RoaringBitmap {
         self.ids & ids
     }
@@ -123,18 +124,18 @@ impl Cohorts {
         }
     }
 
-    /// Those of an exam whose seat names this venue.
+    /// Returns an exam's candidates whose seat names this venue.
     pub(crate) fn at_venue(&self, venue: Site, exam: ExamId) -> Option<&RoaringBitmap> {
         self.venues.get(&(venue, exam))
     }
 
-    /// The same for each exam that has anybody there.
+    /// Returns each exam that has candidates seated at this venue, with those candidates.
     pub(crate) fn exams_at(&self, venue: Site) -> impl Iterator<Item = (ExamId, &RoaringBitmap)> {
         let all = self.venues.range((venue, ExamId(0))..=(venue, ExamId(u64::MAX)));
         all.map(|((_, exam), ids)| (*exam, ids))
     }
 
-    /// Each venue that the seats of an exam name, with those who are seated there.
+    /// Returns each venue that an exam's seats name, with the candidates seated there.
     pub(crate) fn venues_of(&self, exam: ExamId) -> impl Iterator<Item = (Site, &RoaringBitmap)> {
         let own = self.venues.iter().filter(move |((_, of), _)| *of == exam);
         own.map(|((venue, _), ids)| (*venue, ids))
@@ -144,7 +145,7 @@ impl Cohorts {
         self.starting_at(DistrictId(0), Group::Batch(String::new()))
     }
 
-    /// A district's batches, and its cohorts in this exam. A sitting admits no others.
+    /// Returns a district's batches and its cohorts in `exam`. These are the only cohorts that a sitting can admit.
     pub(crate) fn of(&self, district: DistrictId, exam: Option<ExamId>) -> impl Iterator<Item = Cohort<'_>> {
         let batches = self
             .starting_at(district, Group::Batch(String::new()))
@@ -179,12 +180,12 @@ impl Cohorts {
             })
     }
 
-    /// The numbers in all cohorts that are wanted.
+    /// Returns the candidate numbers of all cohorts for which `is_wanted` returns `true`.
     pub(crate) fn select(&self, is_wanted: impl Fn(&Cohort<'_>) -> bool) -> RoaringBitmap {
         self.iter().filter(is_wanted).map(|cohort| cohort.ids).union()
     }
 
-    /// How many people each district has. Somebody in several groups there counts once.
+    /// Returns the number of people in each district. A person in several of its groups counts once.
     pub(crate) fn people(&self) -> BTreeMap<DistrictId, u64> {
         let (mut counts, mut in_exams) = (BTreeMap::new(), BTreeMap::<_, RoaringBitmap>::new());
         for cohort in self.iter().filter(|cohort| cohort.group.exam().is_some()) {

@@ -1,7 +1,8 @@
-//! What people decided about answers that no rule can score: two devices disagree, or the key cannot judge the answer.
+//! Review decisions: people's rulings on answers that no rule can score, because two devices disagree or the key cannot
+//! judge the answer.
 //!
-//! A decision names the exact answers that the person saw ([`subject`]). It stops applying when another answer arrives, and the item is
-//! under review again. Nothing is overwritten: the newest decision on a subject counts.
+//! A decision identifies the exact answers that the person saw ([`subject`]). When another answer arrives, the decision
+//! stops applying and the item is under review again. Nothing is overwritten: the newest decision on a subject counts.
 
 use protocol::{
     hash::Hash,
@@ -28,11 +29,10 @@ use crate::{
 /// A decision with who made it and when.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReviewDecision {
-    /// What was decided, and why.
     pub decision: NewDecision,
-    /// The caller's name, as in the audit log.
+    /// Who made the decision, in the form that the audit log uses.
     pub by: String,
-    /// The centre's time when it was made.
+    /// The centre's time when the decision was made.
     pub at: Instant,
 }
 
@@ -45,7 +45,8 @@ pub(crate) struct Decisions {
     pub(crate) items: Table<AttemptItem, Vec<ReviewDecision>>,
 }
 
-/// Identifies the answers that a register holds, whenever they arrived.
+/// Hashes the answers in a register, ignoring when they arrived. A review decision applies only while this hash is
+/// unchanged.
 pub fn subject(register: &Register) -> Hash {
     let mut bytes = [&register.epoch.to_be_bytes()[..], &register.seq.0.to_be_bytes()].concat();
     for version in &register.versions {
@@ -65,7 +66,8 @@ impl Decisions {
         }
     }
 
-    /// Idempotent. The caller has checked that the sitting has the item.
+    /// Appends a decision to an item's history, unless it repeats the latest one. The caller has checked that the
+    /// sitting has the item.
     pub(crate) fn add(
         &mut self,
         item: AttemptItem,
@@ -92,14 +94,14 @@ impl Decisions {
         Ok(Outcome::Done)
     }
 
-    /// The decision that applies to these answers.
+    /// Returns the newest decision on exactly the answers in `register`.
     pub(crate) fn on(&self, item: AttemptItem, register: &Register) -> Option<&ReviewDecision> {
         let history = self.items.get(&item)?;
         let subject = subject(register);
         history.iter().rfind(|made| made.decision.subject == subject)
     }
 
-    /// The items of an attempt on which anything was ever decided.
+    /// Returns the items of an attempt that have ever had a decision.
     pub(crate) fn items_of(&self, attempt: (SittingId, CandidateId)) -> impl Iterator<Item = ItemNo> {
         let items = self
             .items
@@ -107,7 +109,7 @@ impl Decisions {
         items.map(|((_, item), _)| *item)
     }
 
-    /// How many decisions were made in a sitting. It only grows.
+    /// Returns the number of decisions made in a sitting, which never decreases.
     pub(crate) fn count(&self, sitting: SittingId) -> u64 {
         let first = ((sitting, CandidateId(0)), ItemNo(0));
         let last = ((sitting, CandidateId(u32::MAX)), ItemNo(u16::MAX));
@@ -115,7 +117,8 @@ impl Decisions {
         histories.map(|(_, history)| history.len() as u64).sum()
     }
 
-    /// The attempt in which each decided item holds the chosen answer alone. The result is valid for this policy only.
+    /// Applies the decisions to an attempt, so that each decided item has only the chosen answer. The result is valid
+    /// only for `policy`.
     pub(crate) fn resolve(
         &self,
         of: (SittingId, CandidateId),
@@ -138,7 +141,7 @@ impl Decisions {
         });
         MergedAttempt {
             items: resolved.collect(),
-            // What was handed in is in the items now.
+            // The handed-in answers are already resolved into the items.
             handed_in: std::collections::BTreeMap::new(),
             ..attempt
         }

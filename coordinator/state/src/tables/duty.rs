@@ -1,4 +1,4 @@
-//! What the staff on duty tell each other: who has taken a problem on, and when each coordinator was backed up.
+//! Records that staff on duty share: who has taken on each problem, and when each coordinator was last backed up.
 
 use protocol::{hash::Hash, ids::CoordinatorId, time::Instant};
 use serde::{Deserialize, Serialize};
@@ -12,23 +12,23 @@ use crate::{
     storage::table::{Table, Tag},
 };
 
-/// One exam day.
+/// The time after which a claim expires: one exam day.
 const CLAIM_LIFE_MS: i64 = 12 * 3_600_000;
 const CLAIMS_MAX: usize = 10_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Duty {
-    /// By the BLAKE3 of the problem's id.
+    /// The claims, keyed by the BLAKE3 hash of the problem's id.
     pub(crate) claims: Table<Hash, Claim>,
     pub(crate) backups: Table<CoordinatorId, Instant>,
 }
 
-/// Somebody's word that they deal with a problem.
+/// A person's statement that they are dealing with a problem.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Claim {
-    /// The name of their account.
+    /// The name of the person's account.
     pub by: String,
-    /// When they took it on.
+    /// When the person took the problem on.
     pub at: Instant,
 }
 
@@ -46,7 +46,7 @@ impl Duty {
             .filter(|claim| now.since_ms(claim.at) < CLAIM_LIFE_MS)
     }
 
-    /// Replaces an earlier claim of the problem, and evicts those that have expired.
+    /// Records a claim, replacing any earlier claim of the problem, and deletes expired claims.
     pub(crate) fn add_claim(
         &mut self,
         problem: &str,

@@ -1,5 +1,5 @@
-//! What makes the centre's word and the nodes' words provable: the cluster's own keys, and the latest head that each node
-//! signed for each log.
+//! The data that makes statements by the centre and the nodes provable: the cluster's own keys, and the latest head
+//! that each node signed for each log.
 
 use protocol::{checkpoint::SignedCheckpoint, ids::LogId};
 
@@ -27,7 +27,8 @@ impl Evidence {
         }
     }
 
-    /// The first keys stand: two coordinators may make some at the same time, and both go on with the first.
+    /// Stores the keys unless the cluster already has some. Two coordinators may generate keys at the same time, and
+    /// both then use the first.
     pub(crate) fn set_keys(
         &mut self,
         keys: &EvidenceKeys,

@@ -1,5 +1,6 @@
-//! Which frames the centre holds: for each log its watermark (persisted) and what is known of its frames (refolded), so that a
-//! repeat is told from a second history. A record counts once because its frame is taken once.
+//! The ledger of the frames that the centre stores. For each log it has a watermark, which is persisted, and a summary
+//! of the frames, which is rebuilt at start-up. Together they distinguish a duplicate frame from a fork. Each frame is
+//! accepted only once, so each record counts once.
 
 mod folded;
 mod forks;
@@ -26,26 +27,25 @@ use crate::{
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Ledger {
     pub(crate) watermarks: Table<LogId, Watermark>,
-    /// Evidence, numbered by the log's forks.
+    /// The forked frames kept as evidence, numbered from 0 within each log.
     pub(crate) forks: Table<(LogId, Number), Fork>,
-    /// Folded from the frames.
+    /// The summary of each log's frames. It is derived from the frames, and is not stored as rows.
     pub(crate) folded: BTreeMap<LogId, Folded>,
-    /// Marks of evicted frames, for the command that is applied next.
+    /// The marks of evicted frames that the next command refers to. They are cleared after that command.
     pub(crate) prefetched: BTreeMap<LogId, BTreeMap<Sequence, Mark>>,
 }
 
-/// Why a stored frame cannot be folded again: the store lacks or doubles frames.
+/// A stored frame does not continue its log, so the store has lost or duplicated frames.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "the stored frame at sequence {first} of log {log} does not follow sequence {held}, or lies after the log's watermark; \
      the store of this coordinator is damaged, restore it from the others"
 )]
 pub struct RefoldError {
-    /// The log whose stored frames do not fit.
     pub log: LogId,
-    /// Where the frame begins.
+    /// The first sequence of the offending frame.
     pub first: Sequence,
-    /// How far the log is folded.
+    /// The last sequence that was folded before it.
     pub held: Sequence,
 }
 
@@ -63,7 +63,7 @@ impl Ledger {
         self.watermarks.get(log).copied().unwrap_or_default()
     }
 
-    /// Folds a stored frame again, after a restore. Frames come in the order of their log.
+    /// Folds a stored frame again while restoring. Each log's frames must be passed in order.
     pub(crate) fn refold(&mut self, frame: &Frame, attempts: &mut Attempts) -> Result<(), RefoldError> {
         let log = frame.log();
         let held = self.folded.get(&log).map_or(Sequence(0), Folded::last);
@@ -78,7 +78,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Merges and shows a frame's records, and notes the frame. Returns how many records could not be read.
+    /// Merges a frame's records into `attempts`, passes each to `show`, and records the frame in its log's summary.
+    /// Returns the number of unreadable records.
     pub(crate) fn fold(
         &mut self,
         frame: &Frame,
@@ -93,12 +94,12 @@ impl Ledger {
         })
     }
 
-    /// Whether exactly this frame is held.
+    /// Whether the stored log contains exactly this frame.
     pub(crate) fn holds(&self, frame: &Frame) -> bool {
         self.mark_at(&frame.log(), frame.last()) == Some(mark(frame.hash()))
     }
 
-    /// Whether no frame that is held ends as this mark says, though the log is held that far.
+    /// Whether the stored log reaches the sequence of `said`, but has no frame that ends there with that hash.
     pub(crate) fn contradicts(&self, log: &LogId, said: Watermark) -> bool {
         let last = self.folded.get(log).map_or(Sequence(0), Folded::last);
         let is_known = said.sequence > Sequence(0) && said.sequence <= last;
@@ -111,7 +112,8 @@ impl Ledger {
         self.folded.get(log)?.mark_at(sequence, prefetched)
     }
 
-    /// Logs whose frames were not (all) refolded, with how far they are and should be.
+    /// Returns the logs that are not folded up to their watermark, each with its last folded sequence and its
+    /// watermark.
     pub(crate) fn unfolded(&self) -> impl Iterator<Item = (LogId, Sequence, Watermark)> {
         self.watermarks.iter().filter_map(|(log, watermark)| {
             let folded = self.folded.get(log);

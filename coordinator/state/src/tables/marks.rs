@@ -1,10 +1,10 @@
-//! Marks that people give to responses that no rule can judge: who gave what to which script and when. Two markers a
-//! script, blind of each other, and a moderator where they differ. Decimals are text; whether two marks differ by more
-//! than the tolerance is decided where they are read (`content::manual`), never here. Nothing is overwritten: a change of
-//! mind is one more entry, and a withdrawn mark moves to a table of its own.
+//! Manual marks for responses that no rule can judge: who gave which marks to which script, and when. Each script has
+//! two markers, who cannot see each other's marks, and a moderator if they differ. Decimals are stored as text; the
+//! reader (`content::manual`) decides whether two marks differ by more than the tolerance. Nothing is overwritten: a
+//! revised mark is a further entry, and a withdrawn mark moves to a separate table.
 //!
-//! A script is named by [`ScriptId`], which the caller makes from the candidate and the very response: marks never apply
-//! to a response that was not read. Who the candidate is stands nowhere here.
+//! A script is identified by a [`ScriptId`], which the caller derives from the candidate and the exact response, so
+//! marks never apply to a response that the marker did not read. These tables do not identify the candidate.
 
 use std::collections::BTreeMap;
 
@@ -31,34 +31,32 @@ use crate::{
     },
 };
 
-/// Markers of one script.
+/// The number of markers for one script.
 pub const MARKERS: usize = 2;
 
-/// A mark that was given.
+/// One mark that a person gave to a script.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GivenMark {
-    /// By whom: a label that operators chose.
+    /// The marker's name, a label that the operators chose.
     pub marker: String,
     /// Whether the person acts as a marker or as the moderator.
     pub role: MarkerRole,
-    /// The marks and the worth that they are out of, `3/10`; only `3` if stored below command level 5.
+    /// The marks and their maximum, such as `3/10`. A mark that was stored below level 5 has no maximum, such as `3`.
     pub marks: String,
     /// The leader's time when the mark was recorded.
     pub at: Instant,
 }
 
-/// A mark that counts no more.
+/// A mark that was withdrawn and no longer counts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithdrawnMark {
-    /// The mark as it was given.
     pub given: GivenMark,
-    /// When it was withdrawn.
     pub at: Instant,
-    /// Why, in the operator's words.
+    /// The operator's reason for the withdrawal.
     pub reason: String,
 }
 
-/// All marks that a script was given and that are not withdrawn, in their order.
+/// All marks of one script that are not withdrawn, including those that were later revised.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ScriptMarks {
     /// The marks, oldest first.
@@ -68,12 +66,12 @@ pub struct ScriptMarks {
 /// How far two markers may differ for an item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tolerance {
-    /// Written like [`GivenMark::marks`].
+    /// The allowed difference, in the format of [`GivenMark::marks`].
     pub marks: String,
 }
 
 impl ScriptMarks {
-    /// What each marker says now, in the order in which they began.
+    /// Returns each marker's latest mark, in the order in which the markers first marked the script.
     pub fn markers(&self) -> Vec<&GivenMark> {
         let mut latest: Vec<&GivenMark> = Vec::with_capacity(MARKERS);
         for given in self.of_role(MarkerRole::Marker) {
@@ -85,7 +83,7 @@ impl ScriptMarks {
         latest
     }
 
-    /// What the moderator says now.
+    /// Returns the latest moderator's mark.
     pub fn moderation(&self) -> Option<&GivenMark> {
         self.of_role(MarkerRole::Moderator).last()
     }
@@ -94,7 +92,7 @@ impl ScriptMarks {
         self.given.iter().filter(move |given| given.role == role)
     }
 
-    /// What this person says now.
+    /// Returns this person's current mark in this role.
     pub fn by(&self, marker: &str, role: MarkerRole) -> Option<&GivenMark> {
         match role {
             MarkerRole::Marker => self.markers().into_iter().find(|held| held.marker == marker),
@@ -107,20 +105,21 @@ impl ScriptMarks {
             .is_none_or(|held| held.marks != new.marks)
     }
 
-    /// Takes out the marks that this person gave at these times, and returns them.
+    /// Removes and returns the marks that `marker` gave at these times.
     fn take_out(&mut self, marker: &str, times: &[Instant]) -> Vec<GivenMark> {
         let is_named = |given: &mut GivenMark| given.marker == marker && times.contains(&given.at);
         self.given.extract_if(.., is_named).collect()
     }
 
-    /// A moderator decides between two markers. Without them the decision has no basis, and would keep a new marker out.
+    /// Removes and returns the moderators' marks if the script no longer has two markers. Such a moderation has lost
+    /// its basis, and would block a new marker.
     fn take_out_baseless_moderations(&mut self) -> Vec<GivenMark> {
         let is_baseless = self.markers().len() < MARKERS;
         let is_named = |given: &mut GivenMark| is_baseless && given.role == MarkerRole::Moderator;
         self.given.extract_if(.., is_named).collect()
     }
 
-    /// Whether this person may give marks to this script now.
+    /// Checks that this person may mark this script in this role now.
     pub fn admits(&self, script: ScriptId, marker: &str, role: MarkerRole) -> Result<(), Rejection> {
         let named = || marker.to_owned();
         let markers = self.markers();
@@ -143,14 +142,15 @@ impl ScriptMarks {
     }
 }
 
-/// Where an item's scripts stand.
+/// An item of a sitting, under which its scripts are stored.
 pub(crate) type OfItem = (SittingId, ItemNo);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ManualMarks {
     pub(crate) scripts: PagedTable<(OfItem, ScriptId), ScriptMarks>,
     pub(crate) tolerances: Table<OfItem, Tolerance>,
-    /// A script that has a row here keeps its row in `scripts`, even if that is empty.
+    /// The withdrawn marks of each script. A script that has a row here keeps its row in `scripts`, even if that is
+    /// empty.
     pub(crate) withdrawn: PagedTable<(OfItem, ScriptId), Vec<WithdrawnMark>>,
 }
 
@@ -163,7 +163,7 @@ impl ManualMarks {
         }
     }
 
-    /// All or none. The caller has checked that the sitting has the item.
+    /// Records one person's marks, either all of them or none. The caller has checked that the sitting has the item.
     pub(crate) fn assign(
         &mut self,
         of: OfItem,
@@ -207,7 +207,8 @@ impl ManualMarks {
         })
     }
 
-    /// Withdraws all of these marks or none. Those that are not there are passed over, so the command can be repeated.
+    /// Withdraws these marks, either all of them or none. Marks that do not exist are skipped, so the command is
+    /// idempotent.
     pub(crate) fn withdraw(
         &mut self,
         of: OfItem,
@@ -270,8 +271,9 @@ impl ManualMarks {
         Ok(Outcome::Done)
     }
 
-    /// How many entries the history of a sitting's marks has. It must grow with everything that can change a decided mark, except for
-    /// tolerances and keys: scores are out of date only if it grew ([`crate::ScoreInputs`]).
+    /// Returns the number of entries in the history of a sitting's marks. It must grow with every change that can
+    /// affect a decided mark, other than tolerances and keys, because [`crate::ScoreInputs`] uses it to detect outdated
+    /// scores.
     pub(crate) fn entries(&self, sitting: SittingId) -> u64 {
         let first = ((sitting, ItemNo(0)), ScriptId(0));
         let last = ((sitting, ItemNo(u16::MAX)), ScriptId(u64::MAX));
@@ -281,7 +283,7 @@ impl ManualMarks {
         given.chain(withdrawn).sum::<usize>() as u64
     }
 
-    /// The marked scripts of an item.
+    /// Returns the marked scripts of an item.
     pub(crate) fn of(&self, of: OfItem) -> impl Iterator<Item = (ScriptId, &ScriptMarks)> {
         self.scripts
             .range((of, ScriptId(0))..=(of, ScriptId(u64::MAX)))

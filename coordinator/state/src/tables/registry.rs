@@ -1,5 +1,5 @@
-//! What the centre plans and knows of the world: districts, machines, candidates, papers, sittings, releases. Each change
-//! that a district must learn takes a new feed revision.
+//! The registry: the centre's districts, machines, candidates, papers, sittings and releases. Every change that nodes
+//! must learn about gets a new feed revision.
 
 mod access;
 mod amendments;
@@ -76,77 +76,77 @@ use crate::{
     tables::cohorts::Cohorts,
 };
 
-/// The registry's tables.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Registry {
     pub(crate) counters: Table<(), Counters>,
     pub(crate) cluster: Table<(), Cluster>,
-    /// The highest level of commands that the cluster allows ([`crate::engine::level`]).
+    /// The cluster's level ([`crate::engine::level`]). No row means level 0.
     pub(crate) level: Table<(), u16>,
-    /// The keys under which candidates' tokens were sealed, by the revision that replaced them.
+    /// The former keys for candidates' tokens, keyed by the feed revision at which each was replaced.
     pub(crate) former_keys: Table<Number, FormerTokenKey>,
     pub(crate) districts: Table<DistrictId, DistrictRow>,
-    /// What a district was called before it was renamed, the oldest name first.
+    /// Each district's former names, oldest first.
     pub(crate) former_district_names: Table<DistrictId, Vec<String>>,
-    /// Those that left stay here: they wrote logs.
+    /// All nodes. Removed ones are kept, because their logs remain.
     pub(crate) nodes: Table<NodeId, NodeRow>,
-    /// Nodes that left.
+    /// The nodes that were removed.
     pub(crate) left: Table<NodeId, LeftRow>,
     pub(crate) coordinators: Table<CoordinatorId, CoordinatorRow>,
     pub(crate) joins: Table<Newcomer, JoinRow>,
-    /// For what host names machines have certificates, as far as they said so.
+    /// The host names in each machine's certificate, as far as it has reported them.
     pub(crate) hosts: Table<Newcomer, HostsRow>,
     pub(crate) candidates: PagedTable<CandidateId, CandidateRow>,
-    /// Changes of district that wait.
+    /// The moves to another district that wait until the candidate's exam is over.
     pub(crate) moves: Table<CandidateId, MoveRow>,
     pub(crate) pages: Table<(DistrictId, Offset), PageRow>,
-    /// Of those who have any.
+    /// The accessibility needs of the candidates who have any.
     pub(crate) needs: PagedTable<CandidateId, Needs>,
-    /// The pages on which anybody has or had needs.
+    /// The feed pages on which any candidate has or had needs.
     pub(crate) needs_pages: Table<(DistrictId, Offset), PageRow>,
-    /// Somebody whose move waits may have a seat in both districts. A removed candidate keeps theirs, for a restore.
+    /// The candidates' seats. A candidate with a pending move may have a seat in both districts. A removed candidate's
+    /// seat is kept, so that the removal can be undone.
     pub(crate) seats: PagedTable<(CandidateId, DistrictId), Seat>,
-    /// The pages on which anybody has or had a seat.
+    /// The feed pages on which any candidate has or had a seat.
     pub(crate) seats_pages: Table<(DistrictId, Offset), PageRow>,
-    /// A removed candidate's stay until the number is used again.
+    /// The candidates' mediums and electives. Those of a removed candidate are kept until the number is reused.
     pub(crate) choices: PagedTable<CandidateId, Choices>,
     pub(crate) choices_pages: Table<(DistrictId, Offset), PageRow>,
-    /// By the blob of their paper.
+    /// The elective items of each paper, keyed by the hash of the sealed paper.
     pub(crate) electives: Table<Hash, ElectiveItems>,
     pub(crate) papers: Table<PaperRef, PaperRow>,
     pub(crate) answer_keys: Table<(PaperRef, KeyVersion), AnswerKeyRow>,
     pub(crate) sittings: Table<SittingId, SittingRow>,
-    /// Sittings that nodes hold and this cluster has lost.
+    /// The sittings that nodes have but the centre has lost.
     pub(crate) lost: Table<SittingId, Sitting>,
     pub(crate) releases: Table<PaperRef, ReleaseRow>,
-    /// What machines said last of their certificates.
+    /// The certificates that each machine last reported using.
     pub(crate) certificates: Table<Newcomer, CertificatesInUse>,
-    /// The last change of the CA, where there was one.
+    /// The last change of the CA, if there was one.
     pub(crate) authorities: Table<(), AuthoritiesRow>,
     pub(crate) reopenings: Table<DistrictId, ReopeningsRow>,
-    /// Where coordinators said last that their ops APIs are.
+    /// The URL that each coordinator last reported for its ops API.
     pub(crate) ops_urls: Table<CoordinatorId, String>,
-    /// Certificates that browsers trust, and the nodes' requests for them.
+    /// Each node's certificate for browsers, and its signing request.
     pub(crate) web: Table<NodeId, WebRow>,
-    /// Officers and what they decided.
+    /// The officers, their pending approvals and their decisions about papers.
     pub(crate) consent: Consent,
     /// Accounts and named tokens.
     pub(crate) access: Access,
-    /// What the board changed of sittings.
+    /// The board's changes to sittings.
     pub(crate) amendments: Amendments,
-    /// What nodes must hold.
+    /// The gates of sittings (what nodes must have in order to serve them), and the check values of papers.
     pub(crate) gates: Gates,
-    /// Where nodes belong, and the keys of each site.
+    /// The site of each node, and the keys of each site.
     pub(crate) sites: Sites,
-    /// Derived from `candidates`: who stands on which page.
+    /// The candidates on each roster page, derived from `candidates`.
     pub(crate) page_index: PageIndex,
-    /// Derived from `candidates` and the exams' registrations.
+    /// The candidates by district and group, derived from `candidates` and the exams' registrations.
     pub(crate) cohorts: Cohorts,
-    /// Derived from `sittings`: those of each exam, without reserves and resits.
+    /// The sittings of each exam without reserves and resits, derived from `sittings`.
     pub(crate) shifts: BTreeMap<ExamId, BTreeSet<SittingId>>,
-    /// Derived from `sittings`: each with its exam, if it has one.
+    /// An index of sittings by their exam (`None` for a sitting by batch), derived from `sittings`.
     pub(crate) sittings_by_exam: BTreeSet<(Option<ExamId>, SittingId)>,
-    /// Derived from `sittings`: each with its paper, whatever the version.
+    /// An index of sittings by their paper regardless of version, derived from `sittings`.
     pub(crate) sittings_by_paper: BTreeSet<(protocol::ids::PaperId, SittingId)>,
 }
 
@@ -205,7 +205,7 @@ impl Registry {
         self.counters.get(&()).copied().unwrap_or_default()
     }
 
-    /// Changes the counters and gives back what `change` says.
+    /// Applies `change` to the counters, stores them, and returns the closure's result.
     pub(crate) fn count<T>(&mut self, changes: &mut Changes, change: impl FnOnce(&mut Counters) -> T) -> T {
         let mut counters = self.counters();
         let out = change(&mut counters);
@@ -213,7 +213,7 @@ impl Registry {
         out
     }
 
-    /// The next feed revision.
+    /// Advances the feed revision, and returns the new value.
     pub(crate) fn bump(&mut self, changes: &mut Changes) -> Revision {
         self.count(changes, |counters| {
             counters.revision.0 += 1;
@@ -221,7 +221,7 @@ impl Registry {
         })
     }
 
-    /// The directory changed for every site.
+    /// Gives the directory a new revision, so that every site receives it again.
     pub(crate) fn bump_directory(&mut self, changes: &mut Changes) {
         let revision = self.bump(changes);
         self.count(changes, |counters| counters.directory = revision);
@@ -246,7 +246,7 @@ impl Registry {
         Some(Release { paper, key: row.key })
     }
 
-    /// The cluster's keys of candidates' tokens and of access codes.
+    /// Returns the cluster-wide key for candidates' tokens, and the one for access codes.
     pub(crate) fn shared_keys(&self) -> (Hash, Hash) {
         self.cluster
             .get(&())

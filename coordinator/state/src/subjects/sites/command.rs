@@ -29,32 +29,36 @@ use crate::{
     tables::registry::HostsRow,
 };
 
-/// Gates of one command, at about 130 bytes each.
+/// The maximum number of gates in one command, at about 130 bytes each.
 pub const GATES_PER_COMMAND_MAX: usize = 1000;
 
-/// Nodes of one venue, invited or joined: a pair, with room for replacements and large campuses.
+/// The maximum number of invited or joined nodes at one venue. A pair is usual, and the rest is room for replacements
+/// and large campuses.
 const VENUE_NODES_MAX: usize = 16;
 
-/// A venue that lost its nodes so long ago may get new ones in the middle of an exam.
+/// A venue that lost a node within this time may get new nodes even during an exam. Otherwise an invitation is refused
+/// if a sitting is running or opens within this time.
 const REPLACED_WITHIN_MS: i64 = 24 * 3_600_000;
 
-/// What engineers and the leader do to sites.
+/// The commands by which engineers and the leader change sites.
 #[numbered]
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SiteCommand {
-    /// Gives every site its own keys, derived from this secret. The first stands.
+    /// Gives every site its own keys, derived from this secret. Only the first such command has an effect.
     SetSecret(Hash) = 0,
-    /// Plans nodes for a venue. With the first, its candidates leave the district's nodes.
+    /// Plans nodes for a venue. With the first invitation, the venue's candidates leave the feed of the district's
+    /// nodes.
     Invite(VenueInvitation) = 1,
     /// As [`crate::Command::TakeBack`], for a node of the venue with this name.
     TakeBack(NodeEntry, String) = 2,
     /// As [`crate::Command::SetGate`], for venues.
     SetGates(Vec<(Site, SittingGate)>) = 3,
-    /// Replaces the key of a site's hall and telephone codes, which a removed node knows. Waits while a sitting is near.
+    /// Replaces the key for a site's hall and telephone codes, because a removed node knows it. It is rejected while a
+    /// sitting is near.
     RenewHallKey(Site) = 4,
-    /// The hall sheets of these sites were made, with the codes that hold now.
+    /// Records that the hall sheets of these sites were made with the current codes.
     NoteSheets(Vec<Site>) = 5,
-    /// Audits that somebody was shown so many invitations of these districts.
+    /// Records in the audit log that somebody was shown this many invitations for these districts.
     NoteHandedOut(u32, BTreeSet<DistrictId>) = 6,
     /// As [`crate::Command::NoteLostChange`], from a node of this venue.
     NoteLostChange(Site, protocol::amendment::SittingAmendment) = 7,
@@ -63,29 +67,28 @@ pub enum SiteCommand {
 /// Join tokens for a venue's nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VenueInvitation {
-    /// The venue's district.
     pub district: DistrictId,
-    /// The name of a venue that was imported.
+    /// The venue's name. The venue must have been imported.
     pub venue: String,
-    /// One that was invited before and has not joined gets the new token.
+    /// The nodes to invite. A node that was invited before and has not joined gets the new token.
     pub nodes: Vec<InvitedNode>,
-    /// Until when the tokens may be used.
+    /// The time at which the tokens expire.
     pub expires: Instant,
 }
 
 /// One node of a [`VenueInvitation`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InvitedNode {
-    /// Unique among all nodes that have not left.
+    /// The node's name, which is unique among all nodes that have not been removed.
     pub name: String,
-    /// The host name that its invitation carries, which [`State::hosts`] gives until it joins.
+    /// The host name in the node's invitation. [`State::hosts`] returns it until the node joins.
     pub host: Option<String>,
-    /// The hash of its token's secret.
+    /// The hash of the join token's secret.
     pub secret_hash: Hash,
 }
 
 impl State {
-    /// The venue that gets the nodes, or why it cannot.
+    /// Checks that the nodes can be invited, and returns their venue.
     pub fn check_invitation(&self, asked: &VenueInvitation, at: Instant) -> Result<&Venue, Rejection> {
         self.check_site_keys()?;
         let venue = self.venue(asked.district, &asked.venue).ok_or_else(|| {
@@ -124,7 +127,8 @@ impl State {
         }
     }
 
-    /// A sitting that the venue's first node would take away from its candidates. One engineer must not be able to stop an exam.
+    /// Returns a released sitting that the venue's candidates would lose if they were moved to the venue's first node.
+    /// It blocks the invitation, because one engineer must not be able to stop an exam.
     fn sitting_that_stays(&self, venue: Site, at: Instant) -> Option<protocol::ids::SittingId> {
         let registry = &self.registry;
         let left_lately = |node| {
@@ -163,7 +167,7 @@ impl State {
         let venue = self.check_invitation(asked, at)?;
         let (site, name) = (venue.site(), venue.name.clone());
         self.registry.update_site(site, changes, |row| {
-            // A document changes only with its revision, so another spelling of the name does not replace the first.
+            // Keep the first spelling of the name, because a feed document must not change without a new revision.
             if row.venue.is_empty() {
                 row.venue = name;
             }
@@ -176,19 +180,20 @@ impl State {
             self.registry.hosts.put(changes, node, HostsRow { names });
         }
         self.reroute(site, changes);
-        // Cached views go by the revision.
+        // Advance the revision, because cached views are invalidated by it.
         self.registry.bump(changes);
         Ok(())
     }
 
-    /// Registers a node again under its own number. `venue` is empty for a district's own.
+    /// Registers a node again under its original id, after a restore. `venue` is empty for a district's own node.
     pub(crate) fn take_back_node(
         &mut self,
         entry: &NodeEntry,
         venue: &str,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        // The restored centre may have given the number to a node that is only planned, and elsewhere.
+        // The restored centre may have given this id to a node that is only planned, at another site. Both sites then
+        // need rerouting.
         let (planned, site) = (
             self.site_of_node(entry.id),
             Venue::site_named(entry.district, venue),

@@ -1,5 +1,5 @@
-//! What is known of the frames of one log: a summary of its evicted prefix, and a mark for each recent frame. The marks tell a
-//! duplicate from a fork.
+//! The in-memory summary of one log's frames: totals for its evicted prefix, and a **mark** (a short hash) for each
+//! recent frame. The marks distinguish a duplicate frame from a fork.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,35 +12,37 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The first half of a frame's hash: 128 bits tell histories apart.
+/// The first half of a frame's hash. Its 128 bits are enough to distinguish histories.
 pub(crate) type Mark = [u8; 16];
 
-/// A log keeps the marks of so many frames, and at most twice as many. A node seldom repeats older ones, and then they are read from the disk.
+/// The number of newest marks that a log keeps when its marks are evicted, which happens once it has more than twice as
+/// many. A node seldom resends older frames, and their marks are then read from disk.
 const MARKS_KEPT: usize = if cfg!(test) { 1 } else { 256 };
 
-/// A summary of the beginning of a log whose exams are over and whose frames are only on disk. It is derived from the frames
-/// and stored; fields are added at the end only.
+/// A summary of the first frames of a log, whose exams are over and which are only on disk. It is derived from the
+/// frames but is also stored, so add new fields only at the end.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct EvictedPrefix {
-    /// Where it ends.
+    /// The last sequence of the prefix, and the hash of its last frame.
     pub end: Watermark,
-    /// How many frames it has.
+    /// The number of frames in the prefix.
     pub frames: u64,
-    /// Each sitting that a record in it is of, with its answers.
+    /// The number of answers in the prefix, for each sitting that has any record in it.
     pub answered: BTreeMap<SittingId, u64>,
 }
 
-/// What the frames of one log hold.
+/// The in-memory summary of one log's frames.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Folded {
     evicted: EvictedPrefix,
-    /// The number of further frames whose marks are evicted, though their attempts are in memory.
+    /// The number of frames after the evicted prefix whose marks are evicted, although their attempts are in memory.
     unmarked: u64,
-    /// The last sequence of each frame after those, and its mark.
+    /// The last sequence and the mark of each remaining frame, in order.
     marks: Vec<(u64, Mark)>,
-    /// The same of all frames after the prefix as [`EvictedPrefix::answered`].
+    /// Like [`EvictedPrefix::answered`], for all frames after the evicted prefix.
     answered: BTreeMap<SittingId, u64>,
-    /// Records that this program cannot read. A log that has any is not evicted: a newer program may read them.
+    /// The number of records that this version cannot decode. A log that has any is never evicted, because a newer
+    /// version may be able to decode them.
     unreadable: u64,
 }
 
@@ -50,7 +52,8 @@ pub(crate) fn mark(hash: Hash) -> Mark {
     half
 }
 
-/// Shows a frame's records and counts them; returns how many cannot be read.
+/// Passes each readable record of a frame to `show`, and counts its answers in `answered`. Returns the number of
+/// unreadable records.
 fn visit(
     frame: &Frame,
     answered: &mut BTreeMap<SittingId, u64>,
@@ -64,13 +67,14 @@ fn visit(
         *answered.entry(record.attempt.sitting).or_default() += u64::from(is_answer);
         show(sequence, &record);
     });
-    // A body whose lengths lie gives one entry for all that is left; each of those records is unreadable.
+    // Use the frame's count: if the body has corrupt lengths, `visit` reports all the remaining records as a single
+    // unreadable entry.
     u64::from(frame.count()) - read
 }
 
 impl EvictedPrefix {
-    /// Extends the prefix by the next frame. `false` where the frame must be folded instead: one of its sittings may not be
-    /// evicted, or it has unreadable records.
+    /// Extends the prefix by the next frame. Returns `false` if the frame must be folded instead, because it has
+    /// unreadable records or records that may not be evicted. The prefix is extended in either case.
     pub fn add(&mut self, frame: &Frame, may_evict: impl Fn(SittingId) -> bool) -> bool {
         let mut all_may = true;
         let unreadable = visit(frame, &mut self.answered, |_, record| {
@@ -85,7 +89,7 @@ impl EvictedPrefix {
 }
 
 impl Folded {
-    /// A log of which only the evicted prefix is known so far.
+    /// Creates the summary of a log of which only the evicted prefix is known so far.
     pub(crate) fn after(evicted: EvictedPrefix) -> Self {
         Self {
             evicted,
@@ -93,7 +97,8 @@ impl Folded {
         }
     }
 
-    /// Notes the next frame and shows its records. Returns how many cannot be read.
+    /// Records the log's next frame, and passes each of its records to `show`. Returns the number of unreadable
+    /// records.
     pub(crate) fn add(&mut self, frame: &Frame, show: impl FnMut(Sequence, &Record)) -> u64 {
         let unreadable = visit(frame, &mut self.answered, show);
         self.unreadable += unreadable;
@@ -101,7 +106,7 @@ impl Folded {
         unreadable
     }
 
-    /// The last sequence that is known.
+    /// Returns the last sequence that has been folded or evicted.
     pub(crate) fn last(&self) -> Sequence {
         let last = self.marks.last().map(|(last, _)| Sequence(*last));
         last.unwrap_or(self.evicted.end.sequence)
@@ -114,7 +119,8 @@ impl Folded {
         }
     }
 
-    /// Whether the mark of a frame that ends there is evicted: then [`Self::mark_at`] knows it only if it was prefetched.
+    /// Whether the mark of a frame that ends at `sequence` is evicted. If so, [`Self::mark_at`] finds it only if it was
+    /// prefetched.
     pub(crate) fn is_evicted_at(&self, sequence: Sequence) -> bool {
         match self.marks.first() {
             Some((first, _)) if self.unmarked > 0 => sequence.0 < *first,
@@ -134,7 +140,8 @@ impl Folded {
         }
     }
 
-    /// The mark of the frame that ends there, if one does. `prefetched` are marks of evicted frames.
+    /// Returns the mark of the frame that ends at `sequence`, if there is one. `prefetched` supplies the marks of
+    /// evicted frames.
     pub(crate) fn mark_at(&self, sequence: Sequence, prefetched: &BTreeMap<Sequence, Mark>) -> Option<Mark> {
         let end = self.evicted.end;
         if self.is_evicted_at(sequence) {
@@ -147,12 +154,12 @@ impl Folded {
         found.ok().map(|index| self.marks[index].1)
     }
 
-    /// How many frames there are.
+    /// Returns the number of frames in the log, including evicted ones.
     pub(crate) fn frames(&self) -> u64 {
         self.evicted.frames + self.unmarked + self.marks.len() as u64
     }
 
-    /// Answers in all, and those of one sitting: what the log's node acknowledged.
+    /// Returns the total number of answers that the log's node acknowledged.
     pub(crate) fn answers(&self) -> u64 {
         let all = self.evicted.answered.values().chain(self.answered.values());
         all.sum()
@@ -163,7 +170,7 @@ impl Folded {
         both.iter().filter_map(|counts| counts.get(&sitting)).sum()
     }
 
-    /// Every sitting that a record is of.
+    /// Returns the sittings that have records in the log. A sitting may appear twice.
     pub(crate) fn sittings(&self) -> impl Iterator<Item = SittingId> {
         let all = self.evicted.answered.keys().chain(self.answered.keys());
         all.copied()
@@ -183,8 +190,8 @@ impl Folded {
         self.answered.keys().copied()
     }
 
-    /// Whether the whole log may be evicted together with these sittings. Nobody asks for the attempts of a drill, so they hold
-    /// nothing back.
+    /// Whether the whole log may be evicted together with the sittings in `evicting`. Drills and notes without a
+    /// candidate do not prevent it; nobody reads a drill's attempts.
     pub(crate) fn may_evict(&self, evicting: &BTreeSet<SittingId>) -> bool {
         let may = |sitting: SittingId| {
             sitting == AttemptKey::OF_NO_CANDIDATE.sitting
@@ -204,7 +211,7 @@ impl Folded {
         }
     }
 
-    /// Whether there is anything left to evict.
+    /// Whether the log has frames after its evicted prefix.
     pub(crate) fn has_loaded_frames(&self) -> bool {
         !self.marks.is_empty()
     }

@@ -1,4 +1,5 @@
-//! Second histories of a log: kept as evidence for the auditor, never merged.
+//! Forks: frames that belong to a second history of a log. They are kept as evidence for the auditor, and are never
+//! merged.
 
 use bytes::Bytes;
 use protocol::{
@@ -18,18 +19,17 @@ use crate::{
     storage::row::Number,
 };
 
-/// A frame that stands against the history that is held.
+/// A frame that contradicts the stored history of its log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fork {
-    /// When it came.
+    /// When the frame arrived.
     pub at: Instant,
-    /// Who brought it.
+    /// Who delivered the frame.
     pub by: String,
-    /// Where it begins.
+    /// The frame's first sequence.
     pub first: Sequence,
-    /// The hash of the frame that contradicts.
     pub hash: Hash,
-    /// All its bytes.
+    /// The complete encoded frame.
     pub bytes: Bytes,
 }
 
@@ -40,7 +40,7 @@ impl Ledger {
             .map(|(_, fork)| fork)
     }
 
-    /// Keeps the frame, unless it is kept already or there is no more room for evidence.
+    /// Stores a forked frame as evidence, unless it is already stored or a limit on forks is reached.
     pub(crate) fn keep_fork(&mut self, frame: &Frame, at: Instant, by: &str, changes: &mut Changes) {
         let log = frame.log();
         let count = self.forks_of(log).count();

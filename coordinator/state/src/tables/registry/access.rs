@@ -1,6 +1,8 @@
-//! Accounts, named tokens and strict mode. The state holds hashes and wrapped secrets, and the service checks them.
+//! Accounts, named tokens and strict mode. The state stores hashes and wrapped secrets, and the service verifies
+//! credentials against them.
 //!
-//! An account has [`Role::Officer`] exactly while the table of officers has an active row with its name. That table counts the approvals.
+//! Invariant: an account has [`Role::Officer`] if and only if the table of officers has an active row with its name.
+//! Approvals are checked against that table.
 
 use protocol::{hash::Hash, role::Role, time::Instant};
 use serde::{Deserialize, Serialize};
@@ -23,57 +25,57 @@ use crate::{
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Access {
     pub(crate) accounts: Table<Number, Account>,
-    /// By the BLAKE3 of their secrets.
+    /// The named tokens, keyed by the BLAKE3 hash of their secret.
     pub(crate) tokens: Table<Hash, Token>,
     pub(crate) strict: Table<(), bool>,
 }
 
-/// A person who signs in. A removed one keeps the row, so that their name in the audit log stays theirs.
+/// The account of a person who signs in. A removed account keeps its row, so that its name in the audit log never
+/// refers to anybody else.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
-    /// Given in order, from 1.
+    /// The account's number, assigned in sequence from 1.
     pub number: u64,
-    /// Their name, phone and roles.
     pub profile: Profile,
-    /// When the account was made.
+    /// When the account was created.
     pub since: Instant,
-    /// A removed account cannot come back.
+    /// Whether the account was removed, which is permanent.
     pub is_removed: bool,
     /// `None` until the person has activated the account.
     pub credentials: Option<Credentials>,
-    /// What activates the account. An officer who was added by a secret has none, and shows that secret.
+    /// The open invitation that activates the account. An officer who was added by a secret has none, and presents that
+    /// secret instead.
     pub invitation: Option<Invitation>,
-    /// Sessions and invitations hold for one generation, so counting up ends them all.
+    /// Sessions and invitations are valid for one generation, so incrementing this ends them all.
     pub generation: u32,
-    /// The time step of the last TOTP code that was accepted. Each is accepted once.
+    /// The time step of the last accepted TOTP code. Each code is accepted only once.
     pub totp_step: u64,
 }
 
 /// An open invitation to activate an account. Its code is derived from the cluster key, and is not stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Invitation {
-    /// The two officers who approved it; empty if there were not two yet.
+    /// The two officers who approved the invitation, or empty if the cluster did not have two yet.
     pub officers: Vec<String>,
-    /// When it was approved.
+    /// When the invitation was approved.
     pub at: Instant,
 }
 
-/// A program's token.
+/// A named token, with which a program calls the API.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Token {
-    /// Its name and roles. A token never counts as one of two officers.
+    /// The token's name and roles. A token never counts as one of two officers.
     pub profile: Profile,
-    /// When it was approved.
+    /// When the token was approved.
     pub since: Instant,
 }
 
 impl Profile {
-    /// Whether it has [`Role::Officer`].
     pub fn is_officer(&self) -> bool {
         self.roles.contains(&Role::Officer)
     }
 
-    /// Whether this is its name, whatever the capitals and blanks.
+    /// Whether `name` is this profile's name, ignoring case and spaces.
     pub fn is_named(&self, name: &str) -> bool {
         let letters = |text: &str| text.split_whitespace().collect::<String>().to_lowercase();
         letters(&self.name) == letters(name)
@@ -90,7 +92,7 @@ impl Access {
     }
 
     pub(crate) fn account(&self, name: &str) -> Result<&Account, Rejection> {
-        // Officers of early versions may differ in blanks alone.
+        // Prefer an exact match: officers created by early versions may have names that differ only in spaces.
         let named = self
             .accounts
             .values()
@@ -151,7 +153,8 @@ impl Access {
         Ok(Outcome::Done)
     }
 
-    /// `generation` is the one whose invitation or password the proposer has checked.
+    /// Sets an account's credentials, and ends its sessions and invitation. `generation` is the one whose invitation or
+    /// password the proposer checked, and must still be current.
     pub(crate) fn set_credentials(
         &mut self,
         name: &str,
@@ -190,7 +193,8 @@ impl Access {
         self.update(name, changes, |account| account.generation += 1)
     }
 
-    /// Ends the officers' open invitations when the rule of two begins. One person knew the whole of each, and could become two officers.
+    /// Cancels the officers' open invitations when the rule of two begins. One person knew each of them in full, and
+    /// could otherwise act as two officers.
     pub(crate) fn void_officers_invitations(&mut self, changes: &mut Changes) {
         let invited = self
             .accounts
@@ -203,7 +207,7 @@ impl Access {
         }
     }
 
-    /// Takes the role from a dismissed officer's account, and closes it if that was the only one.
+    /// Removes the officer role from a dismissed officer's account, and closes the account if that was its only role.
     pub(super) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
         // Below level 7 an officer has no account.
         let _ = self.update(name, changes, |account| {
@@ -229,7 +233,7 @@ impl Registry {
         self.level.get(&()).is_some_and(|level| *level >= 7)
     }
 
-    /// Gives an account to each officer who was added by a secret.
+    /// Creates an account for each officer who was added by a secret and has none. Does nothing below level 7.
     pub(crate) fn add_officers_accounts(&mut self, changes: &mut Changes) {
         if !self.has_accounts() {
             return;
@@ -259,7 +263,7 @@ impl Registry {
         }
     }
 
-    /// How many officers beside this one can approve something now.
+    /// Counts the officers other than `name` who are able to approve now, by a usable secret or an activated account.
     pub(crate) fn other_officers(&self, name: &str) -> usize {
         let others = self.consent.active().filter(|row| row.name != name);
         others
@@ -335,7 +339,8 @@ impl Registry {
             .try_for_each(|id| self.known_district(*id).map(drop))
     }
 
-    /// `officers` are the two who approved it, or none.
+    /// Applies a change to accounts, tokens or strict mode. `officers` has the two approvers, or is empty if one person
+    /// decided alone.
     pub(super) fn change_access(
         &mut self,
         change: &AccessChange,
@@ -367,7 +372,8 @@ impl Registry {
                 let held = access.account(&profile.name)?.profile.clone();
                 if profile.is_officer() && !held.is_officer() {
                     consent.appoint(&held.name, NO_SECRET, at, changes);
-                    // One officer knew the whole of the first invitation, and could have used it.
+                    // Reset the promoted account: one officer knew its first invitation in full, and could have used
+                    // it.
                     access.update(&held.name, changes, |account| account.reset(invitation))?;
                 } else if !profile.is_officer() {
                     consent.dismiss(&held.name, changes);
@@ -380,7 +386,7 @@ impl Registry {
                 })?;
             }
             AccessChange::ResetAccount(name) => {
-                // It may lie on the laptop that was lost.
+                // Revoke the officer's secret too, because it may be on the device that was lost.
                 consent.update(&access.account(name)?.profile.name, changes, |row| {
                     row.token_hash = NO_SECRET;
                 });

@@ -1,5 +1,5 @@
-//! Changes to sittings. [`Registry::plan_change`] works out all that a change would do; the preview shows that plan, and the second
-//! approval writes it.
+//! Changes to sittings. [`Registry::plan_change`] computes everything that a change would do. The preview shows that
+//! plan, and the second approval applies it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,38 +36,38 @@ use crate::{
 pub(crate) struct Amendments {
     pub(crate) by_district: Table<(SittingId, DistrictId), AmendmentRow>,
     pub(crate) venues: VenueAmendments,
-    /// The history of each sitting, from 1.
+    /// The history of changes to each sitting, numbered from 1.
     pub(crate) revisions: Table<(SittingId, Number), SittingRevision>,
-    /// Reserves and resits, lost ones too.
+    /// The reserves and resits, including lost ones, each with its link to the original sitting.
     pub(crate) replacements: Table<SittingId, Replacement>,
-    /// What nodes hold beyond `by_district`, after a restore.
+    /// The amendments that nodes have beyond those in `by_district`, which the centre lost in a restore.
     pub(crate) lost: Table<(SittingId, DistrictId), Amendment>,
     pub(crate) telephone_keys: Table<DistrictId, (Revision, Hash)>,
 }
 
-/// One step in the history of a sitting.
+/// One change in the history of a sitting.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingRevision {
-    /// Later than the step before, whatever the clock did.
+    /// When the change was decided. It is always later than the previous change, even if the clock went back.
     pub at: Instant,
-    /// The two officers, or who decided it alone while there were none.
+    /// The two approving officers, or the one person who decided it while there were no officers.
     pub by: String,
-    /// What they approved.
     pub change: SittingChange,
 }
 
-/// All that a change does.
+/// All effects of one change to a sitting, computed before it is applied.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChangePlan {
-    /// The sitting that holds the amendments; never a reserve.
+    /// The original sitting, under which the amendments are stored. It is never a reserve.
     pub original: SittingId,
-    /// The new amendment of each district in which something changes, and of each such venue that is named or has its own.
+    /// The new amendment of each district that changes, and of each changed venue that is named in the change or has
+    /// its own amendment.
     pub amendments: BTreeMap<Site, Amendment>,
-    /// The papers that get another time of release; `None` for one that nobody will sit any more.
+    /// The papers whose scheduled release changes, each with its new time, or `None` if nobody will sit it any more.
     pub releases: BTreeMap<PaperRef, Option<Instant>>,
-    /// The paper for which a reserve sitting must be made first.
+    /// The paper for which a reserve sitting must be created first, if any.
     pub new_reserve: Option<PaperRef>,
-    /// The venues' own parts of `amendments`.
+    /// For each venue in `amendments`, its own part, without what it inherits from its district.
     own: BTreeMap<Site, Amendment>,
     decided: Instant,
 }
@@ -101,7 +101,8 @@ impl Amendments {
 }
 
 impl Registry {
-    /// What the change would do now in its districts and at these venues, or why it is not possible.
+    /// Computes what the change would do in its districts and at `venues`, without applying it. Fails if it is not
+    /// possible.
     pub(crate) fn plan_change(
         &self,
         asked: &SittingChange,
@@ -148,7 +149,8 @@ impl Registry {
         Ok(plan)
     }
 
-    /// Adds one site to the plan, and with a district those of its venues that have their own amendments.
+    /// Adds the change at one site to the plan. For a district, it also updates the venues that have their own
+    /// amendments.
     fn plan_at(
         &self,
         asked: &SittingChange,
@@ -244,7 +246,7 @@ impl Registry {
         Ok(())
     }
 
-    /// Puts amendments into the sites' feeds. A venue that is not in `own` keeps its own part.
+    /// Stores amendments with new feed revisions. A venue that is not in `own` keeps its current own part.
     pub(super) fn amend(
         &mut self,
         sitting: SittingId,
@@ -277,7 +279,8 @@ impl Registry {
         self.forget_regained(sitting, changes);
     }
 
-    /// The first key stands: a district may be cut off with it.
+    /// Stores a district's telephone key, unless it already has one. The first key is never replaced, because the
+    /// district may be offline and still using it.
     pub(crate) fn set_telephone_key(
         &mut self,
         district: DistrictId,
@@ -294,7 +297,7 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// What the change joins to a site's own amendment; nothing if the site has it already.
+    /// Returns the amendment that the change adds to a site's own. It is empty if the site already has the change.
     fn increment(
         &self,
         asked: &SittingChange,
@@ -314,7 +317,8 @@ impl Registry {
             Change::StartLate(seconds) => more = Order::CloseLate(*seconds).amendment(),
             Change::MoreTime(seconds) => more = Order::MoreTime(*seconds).amendment(),
             Change::Paper(paper) if *paper != terms.planned.paper => {
-                // Of two reserves the greater number counts, so an earlier one cannot be chosen again.
+                // The reserve with the greater number wins, so returning to an earlier reserve's paper needs a new
+                // reserve.
                 let mut reserves = self.reserves_of(terms.original);
                 more.reserve = reserves
                     .find(|one| one.paper == *paper && one.id > terms.planned.id)

@@ -1,5 +1,5 @@
-//! The cluster's CA as it is replaced, and which certificates each machine has. Certificates are texts here: whoever proposes has read
-//! them.
+//! The replacement of the cluster's CA, and the certificates that each machine uses. Certificates are opaque text here:
+//! the proposer has parsed them.
 
 use protocol::{
     ids::Revision,
@@ -14,11 +14,11 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// A change of whom members trust.
+/// The latest change to the set of CAs that members trust.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct AuthoritiesRow {
     pub(crate) revision: Revision,
-    /// Whom they trusted until then, PEM.
+    /// The CA certificates that were trusted before the change, in PEM.
     pub(crate) before: String,
 }
 
@@ -43,7 +43,8 @@ impl Registry {
         }
     }
 
-    /// The same again changes nothing.
+    /// Replaces the trusted CA certificates and the CA's key, provided that `before` is still current. Repeating it
+    /// changes nothing.
     pub(crate) fn set_authorities(
         &mut self,
         before: &str,

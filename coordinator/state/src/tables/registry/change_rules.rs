@@ -1,4 +1,4 @@
-//! Which changes to a sitting are refused, and the bounds of an amendment.
+//! The rules that refuse a change to a sitting, and the limits of an amendment.
 
 use protocol::{
     amendment::{Amendment, BOARD_TIME_MS_MAX, Message},
@@ -19,7 +19,7 @@ use crate::model::{
 };
 
 impl Registry {
-    /// What is the same at every site.
+    /// Runs the checks of a change that do not depend on the terms at any one site.
     pub(super) fn check_change(
         &self,
         asked: &SittingChange,
@@ -90,7 +90,8 @@ impl Terms<'_> {
     }
 }
 
-/// Why a change is not possible at a site, to follow "sitting 1".
+/// Returns why a change is not possible at a site, or `None` if it is. The text is a predicate that follows a subject
+/// such as "sitting 1".
 pub(super) fn refusal(
     change: &Change,
     before: &Terms<'_>,
@@ -98,7 +99,7 @@ pub(super) fn refusal(
     now: Instant,
 ) -> Option<&'static str> {
     let has_opened = before.opens() <= now;
-    // Extra time is at most the duration again.
+    // Allow for extra time, which can at most double the duration.
     let is_over = after.ends().plus_ms(after.planned.duration_ms.into()) <= now;
     Some(match change {
         _ if before.is_cancelled() && before.site.venue.is_some() => {
@@ -125,14 +126,14 @@ pub(super) fn refusal(
     })
 }
 
-/// The bounds of an amendment that a node sent.
+/// Checks the limits of an amendment that a node sent.
 pub(super) fn check_amendment(amendment: &Amendment) -> Result<(), Rejection> {
     let longest_ms = amendment
         .opens_late_ms
         .max(amendment.time.late_ms)
         .max(amendment.time.more_ms);
     count_within("milliseconds", longest_ms as usize, BOARD_TIME_MS_MAX as usize)?;
-    // A restored centre may send its own before it hears of the lost ones.
+    // Allow twice the limit, because a restored centre may send new notices before it learns of the lost ones.
     count_within("notices of a sitting", amendment.notices.len(), 2 * NOTICES_MAX)?;
     for reason in amendment
         .reason

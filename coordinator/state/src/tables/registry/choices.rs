@@ -17,7 +17,7 @@ use crate::model::{
 };
 
 impl Registry {
-    /// Replaces the choices of those who are registered.
+    /// Replaces candidates' choices, skipping candidates who are not on the roster.
     pub(crate) fn set_choices(
         &mut self,
         candidates: &[(CandidateId, Choices)],
@@ -55,7 +55,7 @@ impl Registry {
         electives: &ElectiveItems,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        // An import that breaks off leaves a row without a paper.
+        // Allow twice as many rows as papers, because an interrupted import leaves a row without a paper.
         room(
             "papers with electives",
             self.electives.len(),

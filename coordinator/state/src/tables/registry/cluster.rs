@@ -1,4 +1,4 @@
-//! The cluster itself, and which coordinators there are.
+//! The initialisation of the cluster, and its list of coordinators.
 
 use protocol::{feed::CoordinatorEntry, ids::CoordinatorId};
 
@@ -13,7 +13,8 @@ use crate::model::{
 };
 
 impl Registry {
-    /// The same initialisation again is fine: the founder may not have heard the answer.
+    /// Initialises the cluster. Repeating the same initialisation succeeds, because the founder may not have received
+    /// the reply.
     pub(crate) fn init_cluster(
         &mut self,
         cluster: Cluster,

@@ -1,4 +1,5 @@
-//! Officers, their first approvals, and what their acts do to the registry. [`crate::engine::approvals`] counts the approvals.
+//! Officers, their pending first approvals, and the effects of their acts on the registry. [`crate::engine::approvals`]
+//! counts the approvals.
 
 use std::collections::BTreeSet;
 
@@ -25,26 +26,27 @@ use crate::{
     },
 };
 
-/// Venues that the words for a change name. Its preview and its audit entry have all.
+/// The maximum number of venues that a change's description names. Its preview and its audit entry list all of them.
 const VENUES_NAMED_MAX: usize = 5;
 
-/// An approval that nobody joined for so long does not count any more.
+/// The time after which a first approval lapses if no second one has followed.
 pub const APPROVAL_LIFE_MS: i64 = 24 * 3_600_000;
 
-/// A person who may approve what takes two officers; a removed one keeps the row.
+/// An officer: a person who may approve acts. A removed officer keeps the row.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OfficerRow {
-    /// Their name, unique.
+    /// The officer's name, which is unique.
     pub name: String,
-    /// BLAKE3 of their token.
+    /// The BLAKE3 hash of the officer's token.
     pub token_hash: Hash,
     /// When the officer was added.
     pub since: Instant,
-    /// Whether they were removed; kept, so that the audit's names stay theirs.
+    /// Whether the officer was removed. The row is kept, so that the name in the audit log never refers to anybody
+    /// else.
     pub is_removed: bool,
 }
 
-/// The first of two approvals.
+/// A pending request: the first of two approvals.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalRow {
     /// The act that a second officer must approve.
@@ -55,11 +57,13 @@ pub struct ApprovalRow {
     pub at: Instant,
 }
 
-/// Short enough to read out. Its officer does not choose a request's time, so cannot make a second one with the same id.
+/// The number of hexadecimal digits in a request's id, which is short enough to read out. An officer cannot choose a
+/// request's time, and so cannot craft a second request with the same id.
 const ID_DIGITS: usize = 10;
 
 impl ApprovalRow {
-    /// Names this request alone: asking for the same act again gives another id. Ids stand in Raft's log, so the formula is fixed.
+    /// Returns the request's unique id. Requesting the same act again gives a different id. Ids appear in the Raft log,
+    /// so the formula must never change.
     pub fn id(&self) -> String {
         let text = format!("{} {} {}", self.act.subject(), self.at.0, self.officer);
         let mut id = Hash::blake3(text.as_bytes()).to_string();
@@ -68,32 +72,32 @@ impl ApprovalRow {
     }
 }
 
-/// A decision that stands for a paper: who made it, when.
+/// The authorisation to release a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuthorisedRow {
-    /// The officers, or `ops`.
+    /// The names of the approving officers, or `ops` for the operators' token.
     pub by: String,
     /// When the decision was made.
     pub at: Instant,
 }
 
-/// When a paper is released by itself.
+/// The scheduled release of a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScheduleRow {
-    /// From when, by the leader's clock.
+    /// The earliest time of the release, by the leader's clock.
     pub at: Instant,
-    /// The officers who said so, or `ops`.
+    /// The names of the approving officers, or `ops` for the operators' token.
     pub by: String,
 }
 
-/// A withdrawn paper.
+/// The withdrawal of a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithdrawalRow {
     /// The reason that the officers gave.
     pub reason: String,
     /// When the withdrawal was decided.
     pub at: Instant,
-    /// Its place in the feed.
+    /// The feed revision of the withdrawal's document.
     pub(crate) revision: Revision,
 }
 
@@ -117,7 +121,7 @@ impl Consent {
         }
     }
 
-    /// The officers who may decide now.
+    /// Returns the officers who have not been removed.
     pub(crate) fn active(&self) -> impl Iterator<Item = &OfficerRow> {
         self.officers.values().filter(|row| !row.is_removed)
     }
@@ -129,13 +133,15 @@ impl Consent {
             .ok_or_else(|| Rejection::UnknownOfficer(name.into()))
     }
 
-    /// Whether a first approval is recent enough, and its officer still is one. An engineer may ask for the removal of a node.
+    /// Whether a first approval is still valid: it has not lapsed, and its author is still an officer. A request to
+    /// remove a node may come from an engineer instead.
     pub(crate) fn counts(&self, approval: &ApprovalRow, at: Instant) -> bool {
         at.since_ms(approval.at) < APPROVAL_LIFE_MS
             && (approval.act.leaving_node().is_some() || self.require_active(&approval.officer).is_ok())
     }
 
-    /// Whether the rule of two is in force for an act. One operator acts alone until there is an officer, and adds the first two.
+    /// Whether the rule of two applies to an act. One operator acts alone until there is an officer, and may add the
+    /// first two officers alone.
     pub(crate) fn has_officers_for(&self, act: &Act) -> bool {
         let officers = self.active().count();
         match act {
@@ -174,7 +180,7 @@ impl Consent {
         self.update(name, changes, |row| row.is_removed = true);
     }
 
-    /// Does nothing if no active officer has this name.
+    /// Edits the row of the active officer with this name. Does nothing if there is none.
     pub(super) fn update(&mut self, name: &str, changes: &mut Changes, edit: impl FnOnce(&mut OfficerRow)) {
         if let Some((number, row)) = self
             .officers
@@ -187,7 +193,7 @@ impl Consent {
         }
     }
 
-    /// Whether a paper's key may be given out at this time.
+    /// Whether a paper's key may be released at this time. Without officers, it always may.
     pub(crate) fn may_release(&self, paper: PaperRef, at: Instant) -> bool {
         self.active().next().is_none()
             || self.authorised.contains(&paper)
@@ -196,7 +202,7 @@ impl Consent {
 }
 
 impl Registry {
-    /// The act in words, with its districts by name.
+    /// Describes an act for people to read, with the names of its districts or venues.
     pub(crate) fn describe(&self, act: &Act) -> String {
         match act {
             Act::ChangeSitting(SittingChange { districts, .. }) => {
@@ -270,7 +276,7 @@ impl Registry {
             {
                 return Err(Rejection::TwoOfficersStay(name.clone()));
             }
-            // This is the rule below level 10: see `State::removes_lone_officer`.
+            // This rule applies only below level 10: see `State::removes_lone_officer`.
             Act::DismissOfficer { name }
                 if self.consent.active().count() == 1
                     && self
@@ -286,7 +292,7 @@ impl Registry {
             Act::ChangeVenues(change, venues) => drop(self.plan_change(change, venues, at)?),
             Act::Resit(resit) => drop(self.plan_resit(resit, at)?),
             Act::Access(change) => self.check_access(change)?,
-            // Its rules need the whole state: see `approvals`.
+            // A subject's rules need the whole state, so `engine::approvals` checks this act.
             Act::Subject(_) => return Err(Rejection::Misrouted),
             Act::CorrectKey(key) if self.known_paper(key.paper)?.key_version != key.follows => {
                 return Err(Rejection::NotPossible(
@@ -315,7 +321,8 @@ impl Registry {
         self.access.check_name_is_free(name)
     }
 
-    /// One person is one officer: a secret is nobody else's, nor was, and not the operators' token either.
+    /// Checks that a new secret is not that of a named token, of a current or former officer, or the operators' token.
+    /// That keeps one person from counting as two officers.
     pub(super) fn check_secret(&self, secret_hash: &Hash) -> Result<(), Rejection> {
         if let Some(token) = self.access.tokens.get(secret_hash) {
             return Err(Rejection::NotPossible(format!(
@@ -348,7 +355,7 @@ impl Registry {
     ) -> Result<(), Rejection> {
         let (consent, by) = (&mut self.consent, approvers.join(" and "));
         match act {
-            // A repeated approval must not hide who gave the one that let the paper out.
+            // Keep the first authorisation, so that a repeated approval does not hide who let the paper out.
             Act::Release(paper) if consent.authorised.contains(paper) && self.level.get(&()) >= Some(&11) => {
             }
             Act::Release(paper) => {
@@ -361,7 +368,7 @@ impl Registry {
             }
             Act::Unschedule(paper) => consent.schedules.remove(changes, paper),
             Act::Withdraw { paper, reason } => self.withdraw(*paper, reason, at, changes),
-            // The ops API deals at once; what is kept is the audit.
+            // The ops API returns the shares immediately, so only the audit entry is stored.
             Act::Deal(_) | Act::DealShares { .. } => {}
             Act::AddOfficer { name, token_hash }
             | Act::AppointOfficer {
@@ -380,7 +387,7 @@ impl Registry {
             }
             Act::ChangeVenues(change, venues) => self.change_sitting((change, venues), &by, at, changes)?,
             Act::Resit(resit) => self.place_resit(resit, at, changes)?,
-            // Its rules need the whole state: see `approvals`.
+            // A subject's rules need the whole state, so `engine::approvals` applies this act.
             Act::Subject(_) => return Err(Rejection::Misrouted),
             Act::Access(change) => {
                 self.change_access(change, approvers.get(..2).unwrap_or_default(), at, changes)?;

@@ -1,4 +1,4 @@
-//! The districts. Their names are unique, whatever the capitals.
+//! The districts. Their names are unique, ignoring case.
 
 use protocol::ids::DistrictId;
 
@@ -9,7 +9,7 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// How many former names one district keeps.
+/// The maximum number of former names of one district.
 const FORMER_NAMES_MAX: usize = 20;
 
 impl Registry {
@@ -55,7 +55,7 @@ impl Registry {
         Ok(Outcome::District(id))
     }
 
-    /// Their names with commas between.
+    /// Returns the districts' names, separated by commas.
     pub(crate) fn district_names<'a>(&self, ids: impl IntoIterator<Item = &'a DistrictId>) -> String {
         crate::model::wording::list(ids.into_iter().map(|id| {
             self.districts

@@ -1,5 +1,5 @@
-//! Gates of sittings and check values of papers as they go into the feed, and the rule that nobody sits two exams at once.
-//! What a gate says is worked out by the leader and comes in with the command.
+//! The gates of sittings and the check values of papers, as stored for the feed, and the rule that nobody sits two
+//! exams at once. The leader computes a gate's contents, which arrive in the command.
 
 use std::collections::BTreeMap;
 
@@ -25,14 +25,14 @@ use crate::{
     tables::cohorts::Group,
 };
 
-/// A check value and its place in the feed.
+/// A paper's check value and its feed revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct CheckRow {
     pub(crate) check: KeyCheck,
     pub(crate) revision: Revision,
 }
 
-/// A gate and its place in the feed.
+/// A sitting's gate and its feed revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct GateRow {
     pub(crate) gate: SittingGate,
@@ -43,20 +43,21 @@ pub(crate) struct GateRow {
 pub(crate) struct Gates {
     pub(crate) checks: Table<PaperRef, CheckRow>,
     pub(crate) of_sittings: Table<(SittingId, DistrictId), GateRow>,
-    /// For each sitting that was planned with one. Such a sitting took five revisions of the feed, see [`SittingRow`]:
-    /// two more, for the check value and the withdrawal that a district gets because of it.
+    /// The allowed node versions of each sitting that was planned with a range. Such a sitting reserves five feed
+    /// revisions: the three of [`SittingRow`], plus one each for the check value and the withdrawal that a district
+    /// receives because of it.
     pub(crate) versions: Table<SittingId, VersionRange>,
 }
 
-/// Which sittings keep a candidate from another one at the same time.
+/// Which sittings count when checking that a candidate has no overlapping sittings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Clashes {
     Every,
-    /// Nobody sits a paper that was withdrawn.
+    /// Sittings of withdrawn papers do not count, because nobody sits them.
     NotWithdrawn,
 }
 
-/// Revisions that a planned sitting takes beyond those of [`SittingRow`].
+/// The number of feed revisions that a planned sitting reserves in addition to those of [`SittingRow`].
 const MORE_REVISIONS: u64 = 2;
 
 impl Gates {
@@ -76,19 +77,20 @@ impl Gates {
         }
     }
 
-    /// The revision of the check value that a district gets because of a sitting; zero for none of its own.
+    /// Returns the revision reserved for the check value that a district receives because of this sitting, or zero if
+    /// the sitting reserved none.
     pub(crate) fn check_revision(&self, row: &SittingRow) -> Revision {
         self.reserved(row, 3)
     }
 
-    /// The same of the withdrawal.
+    /// Like [`Self::check_revision`], for the paper's withdrawal.
     pub(crate) fn withdrawal_revision(&self, row: &SittingRow) -> Revision {
         self.reserved(row, 4)
     }
 }
 
 impl Registry {
-    /// Creates a sitting, if nobody would sit two at once.
+    /// Creates a sitting, unless a candidate would then have two overlapping sittings.
     pub(crate) fn plan_sitting(
         &mut self,
         new: &NewSitting,
@@ -119,14 +121,14 @@ impl Registry {
         self.check_overlap(&self.all_terms(&new).collect::<Vec<_>>(), rule)
     }
 
-    /// Puts a sitting that may be planned into its place.
+    /// Stores an already validated sitting with its version range, and reserves its feed revisions.
     pub(crate) fn place_planned(&mut self, sitting: Sitting, versions: VersionRange, changes: &mut Changes) {
         self.count(changes, |counters| counters.revision.0 += MORE_REVISIONS);
         self.gates.versions.put(changes, sitting.id, versions);
         self.place_sitting(sitting, changes);
     }
 
-    /// Imports candidates, if none of them would sit two exams at once.
+    /// Imports candidates, unless one of them would have two overlapping sittings.
     pub(crate) fn enrol(
         &mut self,
         candidates: &[Candidate],
@@ -150,8 +152,8 @@ impl Registry {
         }
     }
 
-    /// Two sittings of a candidate that overlap in time. A late start or more time does not count here: the board may have to accept
-    /// such an overlap, and the roster could then never be imported again.
+    /// Finds two of a candidate's sittings that overlap in time. A late start or more time does not count: the board
+    /// may have to accept such an overlap, and the roster could then never be imported again.
     fn clash(&self, candidate: &Candidate, rule: Clashes) -> Option<(&Sitting, &Sitting)> {
         let all = self.terms_in(candidate.district);
         let mut theirs: Vec<Terms<'_>> = all
@@ -161,7 +163,7 @@ impl Registry {
             .collect();
         let closes = |terms: &Terms<'_>| terms.planned.closes.plus_ms(terms.amendment.moved_ms());
         theirs.retain(|terms| terms.opens() < closes(terms));
-        // By their opening: where any two overlap, two neighbours do.
+        // Once they are sorted by opening time, any overlap shows between two neighbours.
         theirs.sort_by_key(|terms| (terms.opens(), terms.planned.id));
         let pair = theirs
             .windows(2)
@@ -169,9 +171,10 @@ impl Registry {
         Some((pair[0].planned, pair[1].planned))
     }
 
-    /// The other sittings at the time of one, each with the candidates who have both. `own` are that one's terms in some districts.
+    /// Returns the other sittings that overlap in time with `own`, each with the candidates who are in both. `own` has
+    /// one sitting's terms in some districts.
     pub(crate) fn overlaps(&self, own: &[Terms<'_>], rule: Clashes) -> Vec<(&Sitting, Vec<CandidateId>)> {
-        // Hundreds of venues have few different times.
+        // Group by time window, because hundreds of venues have only a few different times.
         let mut windows = BTreeMap::<_, RoaringBitmap>::new();
         for own in own {
             *windows
@@ -180,7 +183,7 @@ impl Registry {
         }
         let shared = |other: &Sitting| -> Vec<CandidateId> {
             let mut both = RoaringBitmap::new();
-            // Two exams may have one person in two districts.
+            // Compare across all sites, because one person may sit two exams in different districts.
             for other in self.all_terms(other).filter(|other| rule.counts(other)) {
                 let mut theirs = None;
                 for ((original, opens, ends), members) in &windows {
@@ -211,7 +214,7 @@ impl Registry {
 
     pub(crate) fn set_check(&mut self, check: KeyCheck, changes: &mut Changes) -> Result<Outcome, Rejection> {
         self.known_paper(check.paper)?;
-        // The first stands: a paper has one key for ever.
+        // Keep the first check value, because a paper's key never changes.
         if !self.gates.checks.contains(&check.paper) {
             let revision = self.bump(changes);
             self.gates

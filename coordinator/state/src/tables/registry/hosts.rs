@@ -1,12 +1,13 @@
-//! Whose a host name or an address is. A machine that joins says itself how it is reached; what belongs to a coordinator
-//! or to another site's node is refused, because candidates are sent there and certificates are made out for it.
-//! Within a site, a new machine may take over an old one's names. Called when a machine joins or moves.
+//! Decides which machine owns a host name or address. It is called when a machine joins or moves. The machine itself
+//! states how it is reached, and a host of a coordinator or of another site's node is refused, because candidates are
+//! sent there and certificates are issued for it. Within a site, a new machine may take over an old one's names.
 //!
-//! A private address means something only inside its office, so nodes of different sites may have the same one. A coordinator's
-//! address is its own even when it is private: every district dials it. Only a node on that coordinator's own machine may share it.
+//! A private address is meaningful only inside its own network, so nodes of different sites may have the same one. A
+//! coordinator's address is exclusive even if it is private, because every district connects to it. Only a node on that
+//! coordinator's own machine may share it.
 //!
-//! Loopback is every machine's own. So certificates for it are always fine, and addresses on it are another machine's only
-//! where the port is the same: a whole system on one computer tells its machines apart by their ports.
+//! Every machine has its own loopback. Certificates for loopback are therefore always accepted, and two loopback
+//! addresses conflict only if their ports are equal: a whole system on one computer distinguishes its machines by port.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
@@ -31,44 +32,44 @@ pub(crate) struct HostsRow {
     pub(crate) names: Vec<String>,
 }
 
-/// Whether a command lets nodes of different districts have the same private address. Each command keeps the rule that it was given
-/// under, so that a replay comes to the same rows.
+/// Whether a command lets nodes of different sites have the same private address. The rule depends on the command's
+/// variant and not on the level, so that replaying an old command produces the same rows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum PrivateAddresses {
     Exclusive,
     Shared,
 }
 
-/// The nodes that run on a coordinator's own machine. There are none before level 10.
+/// The nodes that run on a coordinator's own machine, each with that coordinator. There are none below level 10.
 pub(crate) type SharedMachines = [(NodeId, CoordinatorId)];
 
-/// A host, however it was written.
+/// A host in normalised form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Host {
-    /// `0.0.0.0` and `::`: every address of a machine, so nobody's.
+    /// `0.0.0.0` or `::`, which means all of a machine's addresses and so belongs to nobody.
     Any,
-    /// This machine itself.
+    /// `localhost`, `127.0.0.1` or `::1`.
     Loopback,
     Address(IpAddr),
-    /// In lower case, without the dot at its end.
+    /// A host name in lower case, without a trailing dot.
     Name(String),
 }
 
-/// By what a port is spoken to: one number may be two machines', once for each.
+/// The protocol on a port: the QUIC link or the web. Two machines may use the same port number for different protocols.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Way {
     Link,
     Web,
 }
 
-/// A place that a machine calls its own: a host, for an address with its port.
+/// A host that a machine claims. It has a port if it comes from an address or URL.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Endpoint {
     host: Host,
     port: Option<(Way, u16)>,
 }
 
-/// What is wrong with the text of a host or an address.
+/// The reason why a host or an address cannot be parsed.
 type Flaw = &'static str;
 
 impl PrivateAddresses {
@@ -121,7 +122,8 @@ impl Host {
         }
     }
 
-    /// Whether it is not routed between offices: RFC 1918, carrier-grade NAT (RFC 6598), link-local, or unique local (RFC 4193).
+    /// Whether this address is not routed between networks: RFC 1918, carrier-grade NAT (RFC 6598), link-local, or
+    /// unique local (RFC 4193).
     fn is_private(&self) -> bool {
         match self {
             Self::Address(IpAddr::V4(address)) => {
@@ -145,7 +147,7 @@ impl Host {
 }
 
 impl Endpoint {
-    /// A name or address in a certificate.
+    /// Parses a host name or address from a certificate.
     fn named(text: &str) -> Result<Self, Flaw> {
         Ok(Self {
             host: Host::read(text)?,
@@ -153,13 +155,14 @@ impl Endpoint {
         })
     }
 
-    /// `host:port` of a link.
+    /// Parses a link address of the form `host:port`.
     fn linked(text: &str) -> Result<Self, Flaw> {
         let (host, port) = text.rsplit_once(':').ok_or("it is not host:port")?;
         Self::at(host, port, Way::Link)
     }
 
-    /// `https://host:port`, and nothing more: what stands before an `@` or after a `/` hides who is reached.
+    /// Parses a URL of the form `https://host:port`. User information and paths are refused, because they can disguise
+    /// the real host.
     fn web(text: &str) -> Result<Self, Flaw> {
         let (scheme, authority) = text.split_once("://").ok_or("it is not https://host:port")?;
         let usual = match scheme.to_ascii_lowercase().as_str() {
@@ -191,11 +194,11 @@ impl Endpoint {
         })
     }
 
-    /// Whether two machines cannot both call it theirs.
+    /// Whether this endpoint conflicts with `other`, so that two machines cannot claim one each.
     fn is_also(&self, other: &Self) -> bool {
         match (&self.host, self.port) {
             (Host::Any, _) => false,
-            // Port 0 stands for one that is not known yet.
+            // Port 0 means that the port is not known yet.
             (host, port) if host.is_loopback() => {
                 *host == other.host && port == other.port && port.is_some_and(|(_, port)| port != 0)
             }
@@ -204,7 +207,7 @@ impl Endpoint {
     }
 }
 
-/// How a machine says that it is reached.
+/// The addresses and host names by which a machine claims to be reached.
 pub(super) struct ClaimedAddresses<'a> {
     pub(super) link_address: &'a str,
     pub(super) public_url: &'a str,
@@ -212,7 +215,7 @@ pub(super) struct ClaimedAddresses<'a> {
 }
 
 impl ClaimedAddresses<'_> {
-    /// Each place with the text that it was read from; the first that cannot be read is refused.
+    /// Parses all claimed endpoints, and returns each with its original text. Fails at the first that cannot be parsed.
     fn places(&self) -> Result<Vec<(&str, Endpoint)>, Rejection> {
         let read = |text, place: Result<Endpoint, Flaw>| match place {
             Ok(place) => Ok((text, place)),
@@ -231,7 +234,8 @@ impl ClaimedAddresses<'_> {
 }
 
 impl Rejection {
-    /// Whether a node was refused for another district's private address, which happens only until the upgrade is finished.
+    /// Whether a node was refused because another site's node has the same private address. That happens only until the
+    /// upgrade is finished.
     pub fn is_for_private_address(&self) -> bool {
         let Self::HostOfNode { host, .. } = self else {
             return false;
@@ -244,7 +248,7 @@ impl Rejection {
 }
 
 impl Registry {
-    /// Refuses a newcomer that calls something its own that is another machine's.
+    /// Refuses a machine that claims a host name or address of another machine.
     pub(super) fn check_hosts(
         &self,
         newcomer: Newcomer,
@@ -263,7 +267,8 @@ impl Registry {
             let owner = Newcomer::Coordinator(*id);
             let mut owned = self.places_of(owner, &row.entry.link_address, self.url_of(owner));
             if shared.iter().any(|(_, coordinator)| coordinator == id) {
-                // Such a PC has its address from a router, which gives the former ones to other PCs.
+                // A PC that runs both a coordinator and a node gets its address from a router, which may give its
+                // former private addresses to other PCs.
                 let present = Endpoint::linked(&row.entry.link_address)
                     .ok()
                     .map(|place| place.host);
@@ -301,7 +306,7 @@ impl Registry {
         Ok(())
     }
 
-    /// The site whose names a newcomer may take over; a coordinator has none.
+    /// Returns the site whose host names a machine may take over, or `None` for a coordinator.
     fn home_of(&self, newcomer: Newcomer) -> Option<Site> {
         match newcomer {
             Newcomer::Node(id) => self.site_of_node(id),
@@ -315,7 +320,8 @@ impl Registry {
             .map_or("", |join| join.public_url.as_str())
     }
 
-    /// What is known of a machine. Earlier versions registered texts unread; those that name no host belong to nobody.
+    /// Returns the endpoints that a registered machine owns. Earlier versions stored addresses without parsing them,
+    /// and those that cannot be parsed are ignored.
     fn places_of(&self, machine: Newcomer, link_address: &str, url: &str) -> Vec<Endpoint> {
         let names = self.hosts.get(&machine).into_iter().flat_map(|row| &row.names);
         let names = names.map(|name| Endpoint::named(name));
@@ -327,7 +333,8 @@ impl Registry {
             .collect()
     }
 
-    /// Takes in what a coordinator's certificate and settings say. What is known stays: its certificate is good for years.
+    /// Adds the host names from a coordinator's certificate and settings. Known names are kept, because its certificate
+    /// stays valid for years.
     pub(crate) fn note_hosts(
         &mut self,
         coordinator: CoordinatorId,

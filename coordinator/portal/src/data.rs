@@ -34,7 +34,7 @@ impl DataDirectory {
 
     /// When running as root, changes the owner of `path` to the data directory's owner. The service could not read it
     /// otherwise.
-    pub(crate) fn hand_back(&self, path: &Path) -> io::Result<()> {
+    pub(crate) fn chown_to_owner(&self, path: &Path) -> io::Result<()> {
         let owner = fs::metadata(&self.0)?;
         if rustix::process::geteuid().is_root() && owner.uid() != 0 {
             lchown(path, Some(owner.uid()), Some(owner.gid()))?;
@@ -47,7 +47,7 @@ impl DataDirectory {
     pub(crate) fn create_folder(&self, folder: &Path) -> io::Result<()> {
         DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
         for made in folder.ancestors().take_while(|one| *one != self.0) {
-            self.hand_back(made)?;
+            self.chown_to_owner(made)?;
             whole_file::sync_parent(made)?;
         }
         Ok(())

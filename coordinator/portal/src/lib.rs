@@ -1,17 +1,18 @@
-//! The portal: candidates see their answers, object, and get their result and certificate. It faces the internet, so it has no key of
-//! the board's and no way into the centre. [`api`] is its contract with its page, and [`portal_format`] that with the centre.
+//! The portal, where candidates see their answers, object, and get their result and certificate. It faces the internet,
+//! so it has none of the board's private keys and no access to the centre. [`api`] is its contract with its page, and
+//! [`portal_format`] its contract with the centre.
 //!
-//! Each layer uses only those below it:
+//! Each layer uses only the layers below it:
 //!
-//! | layer | does |
+//! | layer | responsibility |
 //! |---|---|
 //! | [`cli`], `app` | the commands, and the running server's tasks |
 //! | `http` | connections, routes and replies |
-//! | `service` | the operations. Each typed code passes `guessing` there |
-//! | `views` | from files to what a visitor sees |
+//! | `service` | the operations. Every typed code is rate-limited there by `guessing` |
+//! | `views` | turning files into what a visitor sees |
 //! | `library`, `objections` | the centre's signed files, and candidates' encrypted objections |
 //!
-//! Records are read by position at each request, so memory does not grow with the number of candidates.
+//! Records are read from disk for each request, so memory does not grow with the number of candidates.
 
 pub mod api;
 mod app;

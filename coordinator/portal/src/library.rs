@@ -1,5 +1,6 @@
-//! The signed files that this portal holds. The folder is the truth: [`Library::refresh`] reads what has changed in it, whoever changed
-//! it, and requests work on an immutable [`Catalogue`]. All calls but [`Library::catalogue`] block.
+//! The signed files that this portal stores. The folder is the source of truth: [`Library::refresh`] picks up every
+//! change in it, whoever made it, and requests work on an immutable [`Catalogue`]. All calls except
+//! [`Library::catalogue`] block.
 
 mod catalogue;
 mod contents;
@@ -43,7 +44,8 @@ struct Held {
     opened: Result<Opened, portal_format::Error>,
 }
 
-/// Changes whenever a file is replaced, written to, given away or marked.
+/// A fingerprint of a file's metadata. It changes whenever the file is replaced, written to, given another owner, or
+/// marked as damaged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Version {
     inode: u64,
@@ -53,7 +55,8 @@ struct Version {
 }
 
 impl Library {
-    /// Checks each file's signed trailer, and not its content: that would take a minute at each start.
+    /// Opens all files. It verifies each file's signed trailer but not its content, which would take a minute at each
+    /// start.
     pub(crate) fn open(data: &DataDirectory, board_key: &str) -> io::Result<Self> {
         let library = Self {
             data: data.clone(),
@@ -76,7 +79,7 @@ impl Library {
         let mut has_changed = held.len() != before;
         for (name, version) in versions {
             let known = held.get(&name).filter(|one| one.version == version);
-            // A failed read may have been a lack of file handles, so it is tried again.
+            // An I/O error may have been a lack of file descriptors, so such a file is opened again.
             if known.is_some_and(|one| !matches!(one.opened, Err(portal_format::Error::Io(_)))) {
                 continue;
             }
@@ -105,8 +108,8 @@ impl Library {
         Ok(())
     }
 
-    /// Reads every byte of every file. A damaged one is marked, so that the centre sends it again. It is served meanwhile, because
-    /// each record in it has a check of its own.
+    /// Verifies every byte of every file. A damaged file is marked, so that the centre sends it again. It is still
+    /// served meanwhile, because each record in it is authenticated separately.
     pub(crate) fn check_all(&self) -> Vec<(FileName, Result<(), String>)> {
         let opened = |(name, one): (&FileName, &Held)| {
             (
@@ -130,7 +133,7 @@ impl Library {
     fn mark(&self, name: &FileName) -> io::Result<()> {
         let mark = self.mark_path(name);
         whole_file::replace(&mark, b"")?;
-        self.data.hand_back(&mark)
+        self.data.chown_to_owner(&mark)
     }
 
     fn versions(&self) -> io::Result<BTreeMap<FileName, Version>> {

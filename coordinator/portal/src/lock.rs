@@ -1,4 +1,5 @@
-//! Locks that outlive a panic. What they guard is valid after each statement, so one failed request must not stop all later ones.
+//! Mutex locking that ignores poisoning. The guarded data is valid after every statement, so one request that panics
+//! must not stop all later ones.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

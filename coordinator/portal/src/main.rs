@@ -1,4 +1,4 @@
-//! `pariksha-portal`: the portal's program.
+//! The `pariksha-portal` binary.
 
 use std::process::ExitCode;
 

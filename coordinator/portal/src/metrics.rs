@@ -1,4 +1,4 @@
-//! What operators watch. No label names a candidate.
+//! The portal's metrics for operators. No label identifies a candidate.
 
 use daemon::{
     Metrics,
@@ -7,7 +7,7 @@ use daemon::{
 
 type Label = [(&'static str, &'static str); 1];
 
-/// Counters by the label `outcome`.
+/// A family of counters with the label `outcome`.
 pub(crate) struct Outcomes(Family<Label, Counter>);
 
 pub(crate) struct PortalMetrics {

@@ -1,7 +1,8 @@
-//! The objections on this portal's disk: one encrypted list for each candidate and exam, and their evidence. All calls block.
+//! Stores objections on the portal's disk: one encrypted list per candidate and exam, and its evidence files. All calls
+//! block.
 //!
-//! [`Objections::change`] returns only when the change would survive a power cut. It writes evidence before the list that names it, and
-//! removes evidence after the list that no longer does.
+//! [`Objections::change`] returns only once the change would survive a power cut. It writes evidence before the list
+//! that refers to it, and removes evidence only after writing the list that no longer does.
 
 mod changes;
 mod partial_file;
@@ -33,7 +34,7 @@ use crate::{
     lock::lock,
 };
 
-/// Follows the number in the name of a list that did not open.
+/// The suffix after the candidate number in the file name of a list that could not be decrypted.
 pub(crate) const DAMAGED: &str = ".damaged-";
 
 const LOCKS: usize = 256;
@@ -42,14 +43,14 @@ const LISTS_PER_PAGE_MAX: usize = 4096;
 pub(crate) struct Objections {
     data: DataDirectory,
     disk: Disk,
-    /// By the candidate's number.
+    /// Lock striping: a candidate's number selects the lock that guards their files.
     locks: [Mutex<()>; LOCKS],
-    /// The folders whose names this process has synced.
+    /// The folders whose directory entries this process has already synced.
     durable: Mutex<BTreeSet<PathBuf>>,
     changes: Changes,
 }
 
-/// Whose list it is. The exam's name is that of a signed file, so it is safe in a path.
+/// Identifies the owner of a list, with their key. `exam` comes from a signed file's name, so it is safe in a path.
 #[derive(Clone, Copy)]
 pub(crate) struct Owner<'a> {
     pub(crate) exam: &'a str,
@@ -58,11 +59,12 @@ pub(crate) struct Owner<'a> {
 }
 
 impl Objections {
-    /// `epoch` must differ from that of every earlier process.
+    /// Opens the store. `epoch` must differ from that of every earlier process, so that old cursors are not trusted.
     pub(crate) fn open(data: &DataDirectory, disk: Disk, epoch: u64) -> io::Result<Self> {
         let exams = exams_in(&lists_folder(&data.0))?;
         for exam in &exams {
-            // A killed process may have renamed a list without syncing. Its owner is about to see it.
+            // A killed process may have renamed a list without syncing the folder. Make it durable before its owner
+            // sees it.
             if let Err(error) = whole_file::sync_parent(&list_path(&data.0, exam, CandidateId(0))) {
                 tracing::warn!(exam, %error, "the folder of objections cannot be synced");
             }
@@ -76,14 +78,15 @@ impl Objections {
         })
     }
 
-    /// The withdrawn ones too.
+    /// Returns all of the owner's objections, including withdrawn ones.
     pub(crate) fn list(&self, owner: Owner<'_>) -> Result<Vec<ListEntry>, Error> {
         let sealed = if_present(fs::read(self.list_path(owner)))?;
         let opened = sealed.map(|sealed| owner.key.open_entries(&sealed));
         Ok(opened.transpose()?.unwrap_or_default())
     }
 
-    /// Applies a rule to the list. `file` is the content of the evidence that the rule may add.
+    /// Applies `rule` to the owner's list, and stores the result durably. `file` is the content of the evidence that
+    /// `rule` may add.
     pub(crate) fn change<T>(
         &self,
         owner: Owner<'_>,
@@ -94,7 +97,8 @@ impl Objections {
         self.change_locked(owner, file, rule)
     }
 
-    /// Takes a chunk of the promised file with this hash, and returns how many of its bytes are here. The last chunk attaches the file.
+    /// Stores a chunk of the promised file with the hash `blake3`, and returns how many of its bytes have been
+    /// received. The last chunk attaches the file to its objections.
     pub(crate) fn receive(
         &self,
         owner: Owner<'_>,
@@ -111,7 +115,8 @@ impl Objections {
                 .filter_map(|one| one.promised)
                 .find(is_meant)
                 .ok_or(Refusal::NotFound)?;
-            // The sender has missed the last reply. This syncs the list, as for any repeated request.
+            // The file is already complete, so the sender must have missed the last reply. Sync the list, as for any
+            // repeated request.
             return self.change_locked(owner, None, |_| Ok(arrived.bytes as usize));
         };
         let (path, bytes) = (self.partial_path(owner, promised), promised.bytes as usize);
@@ -168,7 +173,8 @@ impl Objections {
         let mut after = before.clone();
         let outcome = rule(&mut after)?;
         if after == before {
-            // The request that stored it may have failed between its rename and its sync.
+            // Nothing changed, but sync anyway: the request that stored the list may have failed between its rename and
+            // its sync.
             self.create_parent(&path)?;
             whole_file::sync_parent(&path)?;
             return Ok(outcome);
@@ -187,7 +193,7 @@ impl Objections {
             self.write(&self.evidence_path(owner, *id), &owner.key.seal_evidence(file)?)?;
         }
         let written = self.write(&path, &sealed);
-        // A failure may have come after the rename.
+        // Record the change even on error, because the failure may have come after the rename.
         self.changes.note(owner.exam, owner.candidate);
         match written {
             Ok(()) => self.remove_unused(owner, &before, &after),
@@ -200,12 +206,13 @@ impl Objections {
         Ok(outcome)
     }
 
-    /// For each exam that has objections.
+    /// Returns the current change cursor of each exam that has objections.
     pub(crate) fn cursors(&self) -> BTreeMap<String, String> {
         self.changes.cursors()
     }
 
-    /// A list that cannot be read fails the page: the centre would otherwise move its cursor past it.
+    /// Returns the next page of encrypted lists after candidate `after`, limited to those changed since the cursor
+    /// `since`. An unreadable list fails the whole page, because the centre would otherwise move its cursor past it.
     pub(crate) fn page(
         &self,
         exam: &str,
@@ -230,7 +237,7 @@ impl Objections {
         Ok(page)
     }
 
-    /// As it is stored.
+    /// Returns an evidence file, still encrypted, or `None` if it does not exist.
     pub(crate) fn evidence(
         &self,
         exam: &str,
@@ -252,7 +259,8 @@ impl Objections {
         Ok(next)
     }
 
-    /// Keeps the bytes for an engineer, and lets the candidate object again. The centre keeps what it has collected.
+    /// Saves a list that cannot be decrypted under another name for diagnosis, so that the candidate can object again.
+    /// The centre keeps what it has already collected.
     fn set_aside(&self, owner: Owner<'_>, damaged: &[u8]) -> io::Result<()> {
         let name = format!(
             "{}{DAMAGED}{}",
@@ -268,7 +276,7 @@ impl Objections {
     fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
         self.create_parent(path)?;
         whole_file::replace(path, bytes).inspect_err(|_| {
-            // Half a file would only take room. The next write removes it if this cannot.
+            // Remove the half-written temporary file to free its space. If this fails, the next write removes it.
             let _ = fs::remove_file(path.with_added_extension("new"));
         })
     }
@@ -285,7 +293,8 @@ impl Objections {
         Ok(())
     }
 
-    /// Removes the evidence and the unfinished uploads that only the discarded version of a list needs.
+    /// Removes the evidence and unfinished uploads that the `discarded` version of a list refers to, but the `stored`
+    /// version does not.
     fn remove_unused(&self, owner: Owner<'_>, discarded: &[ListEntry], stored: &[ListEntry]) {
         let paths = |list: &[ListEntry]| -> BTreeSet<PathBuf> {
             let whole = evidence_of(list)
@@ -303,7 +312,8 @@ impl Objections {
         }
     }
 
-    /// The name is a keyed hash, like that of whole evidence. `export` skips it for its dot.
+    /// Returns the path of an unfinished upload. Its name is a keyed hash, like that of complete evidence. `export`
+    /// skips it, because the name has a dot.
     fn partial_path(&self, owner: Owner<'_>, file: PromisedFile) -> PathBuf {
         self.evidence_path(owner, owner.key.evidence_id(&file.blake3.0))
             .with_added_extension("part")
@@ -318,7 +328,7 @@ impl Objections {
     }
 }
 
-/// The exams that have a folder in this one.
+/// Returns the sorted names of the exams that have a subfolder in `folder`.
 pub(crate) fn exams_in(folder: &Path) -> io::Result<Vec<String>> {
     let mut exams = Vec::new();
     each_name(folder, |name| {
@@ -331,7 +341,7 @@ pub(crate) fn exams_in(folder: &Path) -> io::Result<Vec<String>> {
     Ok(exams)
 }
 
-/// Describes a file whose size has been checked. Refuses any kind but PDF, JPEG and PNG.
+/// Builds the [`Evidence`] for a file whose size has already been checked. Refuses anything but PDF, JPEG and PNG.
 pub(crate) fn evidence_for(key: &RecordKey, file: &[u8]) -> Result<Evidence, Refusal> {
     Ok(Evidence {
         kind: EvidenceKind::of(file).ok_or(Refusal::EvidenceKind)?,

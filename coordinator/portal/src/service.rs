@@ -1,4 +1,5 @@
-//! What the portal can do, without HTTP. An operation is a blocking function from a caller and a request to a result or an error.
+//! The portal's operations, independent of HTTP. Each is a blocking function from a caller and a request to a result or
+//! an error.
 
 mod objecting;
 
@@ -33,12 +34,12 @@ pub(crate) struct Portal {
     guessing: Guessing,
 }
 
-/// What a request under `/me` brings. It cannot be printed.
+/// The credentials of a request under `/me`. The type has no `Debug`, because it contains the access code.
 #[derive(Clone)]
 pub(crate) struct Credentials {
     pub(crate) visitor: Visitor,
     pub(crate) candidate: CandidateId,
-    /// In its normal form.
+    /// The normalised access code.
     pub(crate) code: String,
 }
 
@@ -66,7 +67,7 @@ impl Portal {
         Instant(self.clock.wall_ms())
     }
 
-    /// Does not block.
+    /// Returns the current files and time. It does not block.
     pub(crate) fn snapshot(&self) -> Snapshot {
         Snapshot {
             catalogue: self.library.catalogue(),
@@ -75,7 +76,8 @@ impl Portal {
         }
     }
 
-    /// The sign-in. One exam's damaged file keeps nobody from their other exams.
+    /// Signs a candidate in, and returns their exams, newest first. A damaged file of one exam does not keep them from
+    /// their other exams.
     pub(crate) fn my_exams(&self, credentials: &Credentials) -> Result<Vec<MyExam>, Error> {
         let snapshot = self.snapshot();
         let look = || {
@@ -100,7 +102,7 @@ impl Portal {
         Ok(all)
     }
 
-    /// Does something for a candidate whose code opens their record in this exam.
+    /// Calls `then` if `credentials` open the candidate's record in `exam`.
     pub(crate) fn in_exam<T>(
         &self,
         credentials: &Credentials,
@@ -134,7 +136,7 @@ impl Portal {
         Ok(check)
     }
 
-    /// For the centre.
+    /// Returns the status that the portal reports to the centre.
     pub(crate) fn status(&self) -> Status {
         Status {
             version: env!("CARGO_PKG_VERSION").into(),
@@ -147,12 +149,13 @@ impl Portal {
         }
     }
 
-    /// Notices what `import` and `doctor` did, and measures. Called once a second.
+    /// Picks up the changes that `import` and `doctor` made to the files, discards idle uploads, and updates the
+    /// metrics. It is called once a second.
     pub(crate) fn tend(&self) {
         if let Err(error) = self.library.refresh() {
             tracing::warn!(%error, "the folder of files cannot be read; the open ones stay in use");
         }
-        self.uploads.drop_silent(self.clock.monotonic_ms());
+        self.uploads.discard_idle(self.clock.monotonic_ms());
         let (metrics, Snapshot { catalogue, now, .. }) = (&self.metrics, self.snapshot());
         metrics
             .disk_free_bytes
@@ -179,13 +182,13 @@ impl Portal {
         }
     }
 
-    /// Tells the operator of a failure that is not the visitor's doing.
+    /// Logs and counts a failure that the visitor did not cause.
     pub(crate) fn report(&self, error: &Error) {
         self.metrics.storage_errors.inc();
         tracing::error!(%error, "a request met a fault of the disk or of a file");
     }
 
-    /// A list that cannot be read does not keep anybody from their result.
+    /// Builds the view of one exam. If the list of objections cannot be read, the result is still shown, without them.
     fn my_exam(&self, signed_in: &SignedIn<'_>) -> Result<MyExam, Error> {
         let objections = self.objections.list(owner(signed_in));
         signed_in.my_exam(
@@ -218,7 +221,8 @@ impl Portal {
         Ok(found.ok_or(Refusal::SignIn)?)
     }
 
-    /// Every code that a visitor types is tried through this. `look` gives `None` for a wrong one.
+    /// Runs `look` under the limits on guessing. Every code that a visitor types must be tried through this. `look`
+    /// returns `None` for a wrong code.
     fn guarded<T>(
         &self,
         guess: &Guess<'_>,

@@ -9,10 +9,10 @@ use std::{
 use daemon::{LogSettings, Settings, SettingsError};
 use serde::{Deserialize, Serialize};
 
-/// Names the data directory, and is no setting.
+/// The environment variable that names the data directory. It is not a setting.
 pub(crate) const DATA_VARIABLE: &str = "PARIKSHA_PORTAL_DATA";
 
-/// Where `setup --behind-proxy` listens unless it is told.
+/// The default listening address of `setup --behind-proxy`.
 pub(crate) const PROXIED_ADDRESS: SocketAddr = SocketAddr::V4(SocketAddrV4::new(Ipv4Addr::LOCALHOST, 7600));
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -27,41 +27,43 @@ pub(crate) struct PortalSettings {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct HttpSettings {
-    /// Where candidates and the centre connect. `0.0.0.0` includes IPv6.
+    /// The address to which candidates and the centre connect. `0.0.0.0` includes IPv6.
     pub(crate) address: SocketAddr,
-    /// Serves plain HTTP, and believes the last entry of `X-Forwarded-For`.
+    /// Whether to serve plain HTTP, and trust the last entry of `X-Forwarded-For`.
     pub(crate) behind_proxy: bool,
     /// The certificate chain in PEM. It is loaded again when it changes.
     pub(crate) certificate_file: PathBuf,
-    /// Its private key in PEM, which may be in the same file.
+    /// The certificate's private key in PEM, which may be in the same file as the chain.
     pub(crate) key_file: PathBuf,
-    /// Where `/metrics` is served, in plain HTTP.
+    /// The address at which `/metrics` is served, in plain HTTP.
     pub(crate) metrics_address: SocketAddr,
-    /// Further connections are told when to try again.
+    /// The maximum number of connections. Further connections are told when to retry.
     pub(crate) connections_max: NonZeroUsize,
-    /// Of one IPv4 address or IPv6 /64, which a whole town may share. It does not apply behind a proxy.
+    /// The maximum number of connections from one IPv4 address or IPv6 /64, which a whole town may share. It does not
+    /// apply behind a proxy.
     pub(crate) connections_per_address_max: NonZeroUsize,
-    /// How long a handshake, or the wait for a request's head, may take.
+    /// The timeout for a TLS handshake, and for the wait for a request's head.
     pub(crate) idle_seconds: NonZeroU32,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct GuessingSettings {
-    /// How long a failure counts.
+    /// How long a failed guess is remembered.
     pub(crate) window_seconds: u32,
-    /// After so many, each request for that candidate or certificate needs a stamp.
+    /// After this many failures for a candidate or certificate number, each request for it needs a proof-of-work stamp.
     pub(crate) failures_per_number: u16,
-    /// After so many, each request from that address needs a stamp.
+    /// After this many failures from an address, each request from it needs a proof-of-work stamp.
     pub(crate) failures_per_address: u16,
-    /// A stamp takes about 2 to the power of this many hashes. More than 20 counts as 20.
+    /// The difficulty of a stamp, which takes about 2^`stamp_bits` hashes. Values above 20 count as 20.
     pub(crate) stamp_bits: u8,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DiskSettings {
-    /// Large files from the centre must leave this much free, evidence a quarter of it, and all else a sixteenth.
+    /// The free space that large files from the centre must leave. Evidence must leave a quarter of it, and all other
+    /// writes a sixteenth.
     pub(crate) reserve_mib: u32,
 }
 
@@ -97,7 +99,7 @@ impl Default for DiskSettings {
     }
 }
 
-/// The file may be missing.
+/// Returns the settings from the defaults, `file` and the environment. `file` may be missing.
 pub(crate) fn layers(file: &Path) -> Result<Settings, SettingsError> {
     Settings::with_defaults(&PortalSettings::default())?
         .except_variables(&[DATA_VARIABLE])

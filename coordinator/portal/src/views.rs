@@ -1,4 +1,5 @@
-//! From files to the values of [`crate::api`]. A view reads by position and blocks, but changes nothing, and gets its time passed in.
+//! Builds the values of [`crate::api`] from the stored files. A view makes blocking reads, but changes nothing, and
+//! takes the time from its [`Snapshot`].
 
 mod certificate;
 mod changes;
@@ -22,7 +23,7 @@ use crate::{
     library::{Catalogue, Live},
 };
 
-/// The portal at one moment. One request uses one, so no file and no time changes under it.
+/// The portal's files and time at one moment. Each request uses a single snapshot, so neither changes during it.
 pub(crate) struct Snapshot {
     pub(crate) catalogue: Arc<Catalogue>,
     pub(crate) invitation: Arc<Invitation>,
@@ -39,7 +40,7 @@ fn heading(live: Live<'_>) -> Heading {
     }
 }
 
-/// The key that counts for a paper and a medium.
+/// Returns the rules of the newest answer key for `paper` and `medium`.
 fn key_of<'a>(keys: &'a [KeyVersion], paper: &str, medium: &str) -> Option<KeyRules<'a>> {
     Some(keys.iter().rfind(|one| one.paper == paper)?.set.rules_of(medium))
 }

@@ -123,7 +123,7 @@ pub(super) fn unreadable_for_service(place: &PortalDirectory, files: &Certificat
         test.output()
             .is_ok_and(|done| !done.status.success() && done.stderr.is_empty())
     };
-    if !place.is_the_services() || !rustix::process::geteuid().is_root() {
+    if !place.is_service_directory() || !rustix::process::geteuid().is_root() {
         return None;
     }
     let path = [&files.chain, &files.key]
@@ -194,7 +194,7 @@ fn objections(place: &PortalDirectory) -> io::Result<Vec<Finding>> {
 }
 
 fn service(place: &PortalDirectory, settings: &HttpSettings) -> Vec<Finding> {
-    let mut findings = match (answers(settings.metrics_address), place.is_the_services()) {
+    let mut findings = match (answers(settings.metrics_address), place.is_service_directory()) {
         (Ok(true), _) => {
             let runs = Finding::good(
                 "service",
@@ -214,7 +214,11 @@ fn service(place: &PortalDirectory, settings: &HttpSettings) -> Vec<Finding> {
             place.command("run"),
         )],
     };
-    findings.extend(place.is_the_services().then(|| PACKAGE.starts_with_the_machine()));
+    findings.extend(
+        place
+            .is_service_directory()
+            .then(|| PACKAGE.starts_with_the_machine()),
+    );
     findings
 }
 

@@ -29,7 +29,7 @@ impl PortalDirectory {
         &self.0.0
     }
 
-    pub(super) fn is_the_services(&self) -> bool {
+    pub(super) fn is_service_directory(&self) -> bool {
         self.path() == Path::new(PACKAGE.data)
             && Path::new(UNIT).exists()
             && Path::new("/run/systemd/system").is_dir()

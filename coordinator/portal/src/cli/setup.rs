@@ -59,7 +59,7 @@ pub(super) struct Setup {
 }
 
 pub(super) fn run(place: &PortalDirectory, flags: &Setup) -> Result<()> {
-    let is_service = place.is_the_services();
+    let is_service = place.is_service_directory();
     ensure!(
         !is_service || rustix::process::geteuid().is_root(),
         "this needs root: put sudo before it"
@@ -71,7 +71,7 @@ pub(super) fn run(place: &PortalDirectory, flags: &Setup) -> Result<()> {
     whole_file::sync_parent(place.path())?;
     write_settings(place, &changes(flags, &old, files.as_ref()))?;
     whole_file::replace(&place.0.invitation(), format!("{invitation}\n").as_bytes())?;
-    place.0.hand_back(&place.0.invitation())?;
+    place.0.chown_to_owner(&place.0.invitation())?;
 
     let mut findings = Findings::default();
     findings.add(doctor::https(place, &place.settings()?.http, &invitation));
@@ -174,5 +174,5 @@ fn write_settings(place: &PortalDirectory, changes: &[(&str, String)]) -> Result
             Ok(settings::layers(trial)?.load::<PortalSettings>().map(drop)?)
         })?;
     }
-    Ok(place.0.hand_back(&file)?)
+    Ok(place.0.chown_to_owner(&file)?)
 }

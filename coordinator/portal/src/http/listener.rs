@@ -1,4 +1,4 @@
-//! A socket with its connections: TLS or plain, HTTP/1.1, each bounded in time, and an end in order.
+//! A listening socket and its connections: HTTP/1.1 over TLS or plain TCP, with timeouts and a graceful shutdown.
 
 use std::{
     convert::Infallible,
@@ -30,25 +30,27 @@ use super::{
     reply::Reply,
 };
 
-/// Connections that wait in the kernel. A result's first second brings thousands.
+/// The length of the kernel's accept queue. Thousands of connections arrive in the first second after a result goes
+/// live.
 const BACKLOG: i32 = 4096;
 const HEADER_BYTES_MAX: usize = 32 * 1024;
-/// The kernel ends a connection whose client takes nothing for so long.
+/// The TCP user timeout: the kernel closes a connection whose client accepts no data for this long.
 const WRITE_WITHIN: Duration = Duration::from_secs(30);
-/// For the handshake, and again for the head, of a connection that will only be turned away.
+/// The timeout for the handshake, and again for the request's head, of an overflow connection.
 const OVERFLOW_WITHIN: Duration = Duration::from_secs(3);
-/// In a crowd, a connection is closed after it has begun no request for this long.
+/// When connections are scarce, one that has started no request for this long is closed.
 const IDLE_IN_A_CROWD: Duration = Duration::from_secs(1);
-/// A connection takes no further request after about this many of those periods.
+/// The maximum age of a connection, in periods of [`IDLE_IN_A_CROWD`]. After that it accepts no further request.
 const PERIODS_MAX: u32 = 300;
-/// For the request that is under way then. The check of a large upload takes minutes on a slow disk.
+/// The time allowed for the request in progress when a connection is retired. Verifying a large upload takes minutes on
+/// a slow disk.
 const LAST_REQUEST_WITHIN: Duration = Duration::from_mins(15);
-/// For requests that are under way when the portal stops.
+/// The time allowed for requests in progress when the portal stops.
 const DRAIN_WITHIN: Duration = Duration::from_secs(5);
-/// After a failed accept: the system is out of file handles or the like.
+/// The pause after a failed `accept`, which usually means that the system is out of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
-/// What a listener serves.
+/// The request handler of a [`Listener`].
 pub(crate) trait Site: Send + Sync + 'static {
     fn respond(&self, request: Request<Incoming>, peer: Peer) -> impl Future<Output = Reply> + Send;
 }
@@ -65,7 +67,7 @@ pub(crate) struct Listener {
     idle: Duration,
 }
 
-/// What a listener's connections share.
+/// The state that all connections of a listener share.
 struct Shared<S> {
     site: S,
     admission: Arc<Admission>,
@@ -75,12 +77,12 @@ struct Shared<S> {
 }
 
 impl Listener {
-    /// Without `tls` it serves plain HTTP. Must be called within a tokio runtime.
+    /// Binds `address`. Without `tls`, the listener serves plain HTTP. It must be called within a tokio runtime.
     pub(crate) fn bind(address: SocketAddr, tls: Option<InUse>, idle: Duration) -> io::Result<Self> {
         let socket = link::socket::listen(address)?;
         let options = SockRef::from(&socket);
         options.listen(BACKLOG)?;
-        // Accepted sockets inherit both.
+        // Accepted sockets inherit both of these options.
         options.set_tcp_nodelay(true)?;
         if let Err(error) = options.set_tcp_user_timeout(Some(WRITE_WITHIN)) {
             tracing::warn!(%error, "clients that stop reading will keep their connections for longer");
@@ -88,12 +90,12 @@ impl Listener {
         Ok(Self { socket, tls, idle })
     }
 
-    /// With the real port.
+    /// Returns the bound address, with the real port if port 0 was requested.
     pub(crate) fn address(&self) -> io::Result<SocketAddr> {
         self.socket.local_addr()
     }
 
-    /// Serves until the token is cancelled, then lets requests under way finish.
+    /// Serves until `stop` is cancelled, and then lets the requests in progress finish.
     pub(crate) async fn serve(self, site: impl Site, admission: Arc<Admission>, stop: CancellationToken) {
         let Self { socket, tls, idle } = self;
         let (shared, mut connections) = (
@@ -125,7 +127,7 @@ impl Listener {
             }
         }
         drop(socket);
-        // Those that do not end in time are aborted with the set.
+        // Connections that do not end in time are aborted when the `JoinSet` is dropped.
         let _ = timeout(DRAIN_WITHIN, async {
             while connections.join_next().await.is_some() {}
         })
@@ -161,7 +163,7 @@ impl<S: Site> Shared<S> {
                 .max_buf_size(HEADER_BYTES_MAX)
                 .serve_connection(TokioIo::new(stream), service)
         );
-        // A connection that ends badly is the client's matter, and too common to log.
+        // Connection errors are not logged: they are the client's concern, and too common.
         tokio::select! {
             biased;
             _ = connection.as_mut() => return,
@@ -171,7 +173,7 @@ impl<S: Site> Shared<S> {
         let _ = timeout(LAST_REQUEST_WITHIN, connection).await;
     }
 
-    /// Returns when the connection is old, or is idle while others need its seat.
+    /// Completes when the connection has reached its maximum age, or is idle while connections are scarce.
     async fn until_retired(&self, requests: &AtomicU64, peer: Peer) {
         let mut seen = 0;
         for _ in 0..PERIODS_MAX {

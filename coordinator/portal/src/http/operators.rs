@@ -1,4 +1,4 @@
-//! `/metrics` and `/healthz` on a listener of their own, which is not meant for the internet.
+//! Serves `/metrics` and `/healthz` on a separate listener, which is not meant to be exposed to the internet.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use crate::service::Portal;
 
 pub(crate) struct OperatorsSite {
     pub(crate) portal: Arc<Portal>,
-    /// Of the public listener.
+    /// The public listener's admission control, which supplies the number of open connections.
     pub(crate) admission: Arc<Admission>,
 }
 

@@ -1,4 +1,4 @@
-//! A bound on how much is in use at once, in all and for each key.
+//! A limit on the amount of a resource that is in use at once, both in total and per key.
 
 use std::{
     collections::HashMap,
@@ -16,11 +16,11 @@ pub(super) struct Quota<K> {
 
 struct Used<K> {
     total: usize,
-    /// Only the keys that have something.
+    /// The amount that each key uses. Keys that use nothing are removed.
     each: HashMap<K, usize>,
 }
 
-/// Gives its amount back when it is dropped.
+/// A reservation in a [`Quota`], which is released on drop.
 pub(super) struct Ticket<K: Eq + Hash> {
     key: K,
     amount: usize,
@@ -59,7 +59,7 @@ impl<K: Eq + Hash + Copy> Quota<K> {
         lock(&self.used).total
     }
 
-    /// Whether more than half of either bound is in use.
+    /// Returns whether more than half of the total limit, or of the limit for `key`, is in use.
     pub(super) fn is_tight(&self, key: K) -> bool {
         let used = lock(&self.used);
         used.total > self.total_max / 2 || used.each.get(&key).is_some_and(|own| *own > self.each_max / 2)

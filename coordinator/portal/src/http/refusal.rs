@@ -1,4 +1,5 @@
-//! Every error as HTTP. Visitors get a [`Refusal`] as JSON, and never a cause from within. The centre gets the cause as plain text.
+//! Maps every error to an HTTP reply. Visitors get a [`Refusal`] as JSON, and never an internal cause. The centre gets
+//! the cause as plain text.
 
 use std::io::{self, ErrorKind};
 
@@ -20,12 +21,13 @@ use crate::{
     service::Portal,
 };
 
-/// Drawn for each reply, so that those who were turned away together do not return together.
+/// The range of `Retry-After`. Each reply picks a random value, so that clients who were refused together do not all
+/// retry together.
 const RETRY_AFTER_SECONDS: std::ops::RangeInclusive<u32> = 5..=20;
-/// `busy.html` says so in words.
+/// The `Retry-After` of the busy page. The text of `busy.html` states the same time.
 const PAGE_RETRY_AFTER_SECONDS: u32 = 60;
 
-/// Why a request of the centre's fails.
+/// Why a request from the centre fails.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum CentreError {
     #[error("this portal was set up with another invitation; invite it again, and run its setup with that")]
@@ -154,7 +156,8 @@ pub(super) fn busy_page(mut page: Reply) -> Reply {
     reply::with_status(page, StatusCode::SERVICE_UNAVAILABLE)
 }
 
-/// A person means the portal, whatever they typed after its name.
+/// Replies to a request for an unknown page. A browser is redirected to `/`, because a person wants the portal whatever
+/// path they typed.
 pub(super) fn no_page(head: &Parts) -> Reply {
     let wanted = head.headers.get(header::ACCEPT);
     if head.method != Method::GET && head.method != Method::HEAD {

@@ -1,4 +1,4 @@
-//! Replies' bodies and their codings.
+//! Builds replies, and compresses their bodies.
 
 use std::io::Write as _;
 
@@ -16,12 +16,13 @@ use crate::library::Coding;
 pub(super) const JSON: &str = "application/json";
 pub(super) const TEXT: &str = "text/plain; charset=utf-8";
 
-/// Less fits into the first packets anyway, and is not worth the processor's time on result day.
+/// The minimum size of a body that is compressed. A smaller one fits into the first packets anyway, and is not worth
+/// the CPU time on result day.
 const COMPRESSED_FROM_BYTES: usize = 4096;
 
 pub(super) type Reply = Response<Full<Bytes>>;
 
-/// JSON that is sent many times.
+/// A JSON body that is encoded and compressed once, because it is sent many times.
 #[derive(Clone)]
 pub(super) struct Encoded {
     plain: Bytes,
@@ -71,7 +72,8 @@ pub(super) fn text(text: impl Into<Bytes>) -> Reply {
     of(TEXT, text)
 }
 
-/// `name` is made of an exam's short name and numbers.
+/// Returns `content` as a file download. `name` is not escaped: it must consist only of an exam's short name and
+/// numbers.
 pub(super) fn download(name: &str, content: String) -> Reply {
     let mut reply = text(content);
     if let Ok(value) = format!("attachment; filename=\"{name}\"").try_into() {
@@ -91,7 +93,7 @@ pub(super) fn json(value: &impl Serialize, coding: Coding) -> Reply {
     }
 }
 
-/// `body` is in this coding already.
+/// Returns a JSON reply whose `body` is already encoded in `coding`.
 pub(super) fn coded_json(body: Bytes, coding: Coding) -> Reply {
     match coding {
         Coding::Plain => of(JSON, body),
@@ -99,7 +101,7 @@ pub(super) fn coded_json(body: Bytes, coding: Coding) -> Reply {
     }
 }
 
-/// The best coding of JSON that the client takes.
+/// Returns the best content coding for JSON that the client accepts.
 pub(super) fn coding(headers: &HeaderMap) -> Coding {
     if accepts(headers, "gzip") {
         Coding::Gzip

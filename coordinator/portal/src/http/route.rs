@@ -1,6 +1,6 @@
-//! Which operation a method and a path mean. [`crate::api`] and [`portal_format::wire`] list them.
+//! Maps a method and a path to an operation. [`crate::api`] and [`portal_format::wire`] list the routes.
 //!
-//! No name in a path needs percent-encoding, so none is decoded.
+//! No name in a path needs percent-encoding, so paths are not decoded.
 
 use hyper::{Method, Uri};
 use portal_format::{FileName, is_exam_name, wire};
@@ -8,29 +8,29 @@ use protocol::{hash::Hash, ids::CandidateId};
 
 use crate::service::Subject;
 
-/// More than any route has.
+/// The maximum number of segments that a path is split into. No route has that many.
 const SEGMENTS_MAX: usize = 8;
 
 pub(super) enum Route {
     Health,
-    /// A file of the page, or nothing.
+    /// Any other path, which may be a static file of the page.
     Page,
-    /// `None` if there is no such operation.
+    /// A path under `/api`. `None` if there is no such operation.
     Api(Option<ApiRoute>),
     Centre(Option<CentreRoute>),
 }
 
 pub(super) enum ApiRoute {
     Board,
-    /// With the exam and the publication's number.
+    /// Contains the exam's name, the publication's number and the requested part.
     Publication(String, u32, PublicationPart),
     Check,
     SignIn,
-    /// With the exam.
+    /// Contains the exam's name and the requested part of the candidate's data.
     Mine(String, MyPart),
     Object(Subject),
     Withdraw(Subject),
-    /// With the exam and the hash of the promised file.
+    /// Contains the exam's name and the hash of the promised file.
     Evidence(String, Hash),
 }
 
@@ -85,7 +85,8 @@ impl Route {
         }
     }
 
-    /// Like [`Self::parse`] for a request that a node has forwarded, which never reaches the centre's routes.
+    /// Like [`Self::parse`], for a request that a node has forwarded. Such a request can never reach the centre's
+    /// routes.
     pub(super) fn parse_forwarded(method: &Method, path: &str) -> Self {
         match Self::parse(method, path) {
             Self::Centre(_) | Self::Health => Self::Api(None),
@@ -93,7 +94,7 @@ impl Route {
         }
     }
 
-    /// Its label in the metrics.
+    /// Returns the route's label in the metrics.
     pub(super) fn name(&self) -> &'static str {
         match self {
             Self::Health => "health",
@@ -186,7 +187,7 @@ impl CentreRoute {
     }
 }
 
-/// One parameter of the query, unless it is empty.
+/// Returns the query parameter `name`, unless it is missing or empty.
 pub(super) fn parameter<'a>(uri: &'a Uri, name: &str) -> Option<&'a str> {
     let mut pairs = uri.query()?.split('&').filter_map(|pair| pair.split_once('='));
     pairs

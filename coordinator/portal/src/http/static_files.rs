@@ -1,4 +1,5 @@
-//! The page's files, which were compressed when the program was built. Only the documents are ever asked for again.
+//! Serves the page's files, which were compressed at build time. Only the HTML documents are revalidated; browsers
+//! cache all other files permanently.
 
 use std::{collections::HashMap, sync::LazyLock};
 
@@ -17,7 +18,7 @@ use crate::certificate_files::host_of;
 const INDEX: &str = "index.html";
 const BUSY: &str = "busy.html";
 const MOCK: &str = "mock.html";
-/// The index with a class's words, and with addresses below [`local_portal::PREFIX`].
+/// The index page with the wording for a class test, and with URLs under [`local_portal::PREFIX`].
 const CLASS: &str = "class.html";
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
 
@@ -25,16 +26,16 @@ static BY_NAME: LazyLock<HashMap<&str, &File>> =
     LazyLock::new(|| FILES.iter().map(|file| (file.name, file)).collect());
 
 pub(super) struct StaticFiles {
-    /// Weak, because the codings share it.
+    /// The ETag of the index page. It is weak, because all content codings share it.
     index_tag: HeaderValue,
     document_headers: HeaderMap,
     is_behind_node: bool,
 }
 
 impl StaticFiles {
-    /// `url` is the portal's own.
+    /// Prepares the headers for a portal whose own address is `url`.
     pub(super) fn new(url: &str) -> Self {
-        // A browser would apply it to every port of `localhost`.
+        // Send no HSTS for `localhost`, where a browser would apply it to every port.
         let is_pinned = url.starts_with("https://") && host_of(url) != "localhost";
         let pin = is_pinned.then_some((header::STRICT_TRANSPORT_SECURITY, "max-age=31536000"));
         let headers = [
@@ -59,12 +60,12 @@ impl StaticFiles {
         }
     }
 
-    /// The path without its prefix, if the node of `pariksha serve` has forwarded this request.
+    /// Returns the path without its prefix, if the node of `pariksha serve` has forwarded this request.
     pub(super) fn forwarded_path<'a>(&self, head: &'a Parts) -> Option<&'a str> {
         local_portal::below_prefix(head.uri.path()).filter(|_| self.is_behind_node)
     }
 
-    /// `None` if there is no such file, or the method is not one for reading.
+    /// Serves a static file. Returns `None` if there is no such file, or the method is not GET or HEAD.
     pub(super) fn respond(&self, head: &Parts) -> Option<Reply> {
         let is_read = head.method == Method::GET || head.method == Method::HEAD;
         let forwarded = self.forwarded_path(head);
@@ -75,7 +76,7 @@ impl StaticFiles {
         if forwarded == Some("/") {
             return Some(self.document(CLASS, &head.headers));
         }
-        // People type this address from their admit card.
+        // Ignore case and a trailing slash, because people type this address from their admit card.
         if forwarded.is_none() && path.trim_end_matches('/').eq_ignore_ascii_case("mock") {
             return Some(reply::with(
                 self.document(MOCK, &head.headers),

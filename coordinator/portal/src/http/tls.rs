@@ -1,4 +1,4 @@
-//! The TLS settings of new connections, which follow the certificate's files.
+//! The TLS configuration for new connections, which is reloaded when the certificate's files change.
 
 use std::sync::Mutex;
 
@@ -14,7 +14,7 @@ use crate::{
 pub(crate) struct Tls {
     pub(crate) in_use: InUse,
     files: CertificateFiles,
-    /// Of the files when they were last read; `None` if they could not be.
+    /// The hash of the files when they were last read; `None` if reading failed.
     seen: Mutex<Option<Hash>>,
     expiry: Gauge,
 }
@@ -36,7 +36,8 @@ impl Tls {
         })
     }
 
-    /// Blocks. A renewal writes two files, so a pair that does not fit is no reason to stop using the old one.
+    /// Reloads the certificate if its files have changed. This blocks. A renewal writes two files one after the other,
+    /// so the old certificate stays in use while the pair does not match.
     pub(crate) fn reload(&self) {
         let pem = self.files.read();
         let hash = pem.as_ref().ok().map(Pem::hash);

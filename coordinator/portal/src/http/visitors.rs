@@ -1,4 +1,4 @@
-//! The routes of [`crate::api`].
+//! The handlers for the routes of [`crate::api`].
 
 use std::net::IpAddr;
 
@@ -132,7 +132,8 @@ fn mine(signed_in: &SignedIn<'_>, part: MyPart, coding: Coding) -> Result<Reply,
     })
 }
 
-/// Only somebody whose code opens a record gets memory for a body.
+/// Stores an objection. The credentials are checked before the body is read, so that only a signed-in candidate can
+/// make the portal buffer a large body.
 async fn object(
     site: &PublicSite,
     credentials: Credentials,
@@ -158,7 +159,8 @@ async fn object(
     run(site, &site.writers, store).await
 }
 
-/// A chunk is so small that the number of connections bounds the memory for all of them.
+/// Stores a chunk of evidence. It needs no memory quota: chunks are so small that the limit on connections bounds their
+/// total.
 async fn evidence(
     site: &PublicSite,
     credentials: Credentials,
@@ -185,7 +187,7 @@ async fn run<T: Send + 'static>(
     workers.run(move || work(&portal)).await?
 }
 
-/// What cannot be a number and a code is no guess, and does not count as one.
+/// Parses the `Authorization` header. A malformed number or code is refused without counting as a failed guess.
 fn credentials(headers: &HeaderMap, visitor: Visitor) -> Result<Credentials, Refusal> {
     let parse = || {
         let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;

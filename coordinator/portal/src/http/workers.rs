@@ -1,26 +1,26 @@
-//! Blocking work, off the threads that serve connections, and only so much of it at once.
+//! Runs blocking work off the threads that serve connections, with limited concurrency.
 
 use std::{sync::Arc, time::Duration};
 
 use tokio::{sync::Semaphore, time::timeout};
 
-/// The queue before it is bounded by the connections, and in time.
+/// A pool of blocking threads. Its queue is bounded by the number of connections, and by the timeout `wait_max`.
 pub(super) struct Workers {
     threads: Arc<Semaphore>,
     wait_max: Duration,
 }
 
-/// No thread became free in time, so the work was not begun.
+/// No thread became free in time, so the work was not started.
 #[derive(Debug)]
 pub(super) struct Overloaded;
 
 impl Workers {
-    /// A few for each core, for the reads that miss the page cache.
+    /// Creates the pool for reads, with a few threads per core to cover reads that miss the page cache.
     pub(super) fn for_reading() -> Self {
         Self::new(4 * std::thread::available_parallelism().map_or(1, usize::from), 5)
     }
 
-    /// They mostly wait for syncs, which a file system does together.
+    /// Creates the pool for writes. Its threads mostly wait for fsync, which a file system batches.
     pub(super) fn for_writing() -> Self {
         Self::new(8, 10)
     }
@@ -36,7 +36,7 @@ impl Workers {
         }
     }
 
-    /// Work that was begun is finished, even if the client has gone.
+    /// Runs `work` on a blocking thread. Once started, it runs to completion even if the client disconnects.
     pub(super) async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,

@@ -1,4 +1,5 @@
-//! The held files by exam, and the rule for when a publication is shown. Views reach a publication only as a [`Live`].
+//! Indexes the stored files by exam, and decides when a publication is shown. Views can reach a publication only as a
+//! [`Live`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -14,18 +15,19 @@ use protocol::time::Instant;
 
 use super::{contents::Contents, opened::Opened};
 
-/// All files at one moment.
+/// An immutable snapshot of all stored files.
 #[derive(Default)]
 pub(crate) struct Catalogue {
-    /// Differs between any two catalogues of one process.
+    /// A counter that differs between any two catalogues of one process.
     pub(crate) generation: u64,
     pub(crate) board: Arc<Board>,
     pub(crate) exams: BTreeMap<String, Exam>,
-    /// Those that the centre need not send again.
+    /// The revisions of the intact files, which the centre need not send again.
     pub(crate) sound: BTreeMap<FileName, Revision>,
-    /// Those that do not open, or that `doctor` has marked.
+    /// The files that cannot be opened, or that `doctor` has marked as damaged.
     pub(crate) damaged: BTreeSet<FileName>,
-    /// It begins empty, so nothing outlives the damaged file that it was read from.
+    /// Cached keys and papers. Each catalogue starts with empty caches, so that no data outlives the damaged file that
+    /// it was read from.
     pub(crate) contents: Contents,
 }
 
@@ -37,16 +39,16 @@ pub(crate) struct Exam {
     pub(super) publications: BTreeMap<u32, Arc<PublicationFile>>,
 }
 
-/// A publication whose time has come.
+/// A publication whose go-live time has been reached.
 #[derive(Clone, Copy)]
 pub(crate) struct Live<'a> {
     pub(crate) file: &'a PublicationFile,
-    /// Its objections close when a later one goes live, at the latest.
+    /// The publication's timing, adjusted so that objections close at the latest when a later publication goes live.
     pub(crate) timing: Timing,
 }
 
 impl Catalogue {
-    /// An empty one.
+    /// Creates an empty catalogue with the generation after `previous`.
     pub(super) fn after(previous: &Self) -> Self {
         Self {
             generation: previous.generation + 1,
@@ -86,7 +88,7 @@ impl Catalogue {
 }
 
 impl Exam {
-    /// The newest first.
+    /// Returns the publications that are live at `now`, newest first.
     pub(crate) fn live(&self, now: Instant) -> impl DoubleEndedIterator<Item = Live<'_>> {
         let due = move || self.scheduled().filter(move |(_, timing)| timing.live_at <= now);
         due().map(move |(file, timing)| {
@@ -97,7 +99,7 @@ impl Exam {
         })
     }
 
-    /// The title and the time of the publication that goes live next.
+    /// Returns the title and the go-live time of the next scheduled publication.
     pub(crate) fn next(&self, now: Instant) -> Option<(&str, Instant)> {
         let all = self
             .scheduled()

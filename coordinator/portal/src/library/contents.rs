@@ -1,4 +1,5 @@
-//! Publications' keys and papers, which are too costly to read at each request. Their caches are bounded, whatever the number of exams.
+//! Caches publications' answer keys and papers, which are too costly to parse for each request. The caches are bounded,
+//! whatever the number of exams.
 
 use std::{collections::BTreeMap, convert::Infallible, io::Read as _, sync::Arc};
 
@@ -15,17 +16,17 @@ use results::keys::KeyVersion;
 
 use crate::{api::Refusal, cache::Cache, error::Error};
 
-/// Of JSON. What is parsed from it takes a few times as much.
+/// The size of each cache of parsed data, measured as JSON. The parsed form takes a few times as much memory.
 const PARSED_BYTES_MAX: usize = 8 << 20;
 const SERVED_BYTES_MAX: usize = 48 << 20;
-/// Keeps a damaged file from asking for much memory.
+/// The maximum size of a decompressed paper, so that a damaged file cannot cause a huge allocation.
 const PAPER_BYTES_MAX: u64 = 256 << 20;
 
 pub(crate) struct Contents {
     keys: Cache<Hash, Arc<[KeyVersion]>>,
-    /// By exam and paper, because an exam's publications share their papers.
+    /// Keyed by exam and paper, because an exam's publications share their papers.
     questions: Cache<(String, String), Arc<Questions>>,
-    /// Apart from the questions, so that no sign-in parses a paper again because others have pushed it out.
+    /// Cached separately from `questions`, so that a sign-in need not parse a paper again after it was evicted there.
     titles: Cache<(String, String), Arc<Titles>>,
     papers: Cache<(String, String, Coding), Bytes>,
 }
@@ -39,10 +40,10 @@ pub(crate) struct Questions {
     pub(crate) titles: Arc<Titles>,
 }
 
-/// By section, its name in those of the page's languages that the paper has.
+/// Each section's title by language, for the page's languages that the paper has.
 pub(crate) type Titles = BTreeMap<String, BTreeMap<String, String>>;
 
-/// How a client takes a body.
+/// The HTTP content coding of a body.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Coding {
     Plain,
@@ -61,7 +62,7 @@ impl Default for Contents {
 }
 
 impl Contents {
-    /// Each version of each paper's key, the oldest first.
+    /// Returns every version of each paper's answer key, oldest first.
     pub(crate) fn keys(&self, file: &PublicationFile) -> Result<Arc<[KeyVersion]>, Error> {
         self.keys.get_or_load(file.root, || {
             let keys = file.keys()?;
@@ -88,7 +89,8 @@ impl Contents {
             })
     }
 
-    /// Empty if the paper is damaged: a result can do without them.
+    /// Returns the section titles of `paper`. They are empty if the paper is damaged, because a result can be shown
+    /// without them.
     pub(crate) fn titles(&self, file: &PublicationFile, paper: &str) -> Arc<Titles> {
         let Ok(titles) = self
             .titles
@@ -103,7 +105,7 @@ impl Contents {
         titles
     }
 
-    /// Its JSON. All slow downloads share one copy.
+    /// Returns the JSON of `paper` in `coding`. It is cached, so that all slow downloads share one copy.
     pub(crate) fn paper(&self, file: &PublicationFile, paper: &str, coding: Coding) -> Result<Bytes, Error> {
         file.paper(paper).ok_or(Refusal::NotFound)?;
         self.papers

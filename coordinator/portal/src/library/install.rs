@@ -1,6 +1,7 @@
-//! The one way into the library, for an upload and for a stick. A file that is refused changes nothing.
+//! Installs a file into the library. It is the only way in, for both uploads and imports from a USB drive. A refused
+//! file changes nothing.
 //!
-//! It works under a lock on the folder, so `import` can run beside the server.
+//! Installing takes a lock on the folder, so `import` can run while the server is running.
 
 use std::{
     cmp::Ordering,
@@ -20,17 +21,17 @@ use crate::{
     lock::lock,
 };
 
-/// Where a stick's file is copied to before it is checked.
+/// The temporary name to which a file from a USB drive is copied before it is installed.
 const IMPORT_FILE: &str = "import.new";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Installed {
     Now,
-    /// The portal has a sound copy of it.
+    /// The portal already had an intact copy of the file.
     Before,
 }
 
-/// The text does not name the file.
+/// Why a file was not installed. The message does not name the file.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InstallError {
     #[error(transparent)]
@@ -50,7 +51,8 @@ pub(crate) enum InstallError {
 }
 
 impl Library {
-    /// Takes a file that lies on the same file system, and moves it. The caller removes it if it is still there.
+    /// Verifies `staged` and moves it into the library; it must be on the same file system. The caller removes it if it
+    /// was not moved.
     pub(crate) fn install(
         &self,
         staged: &Path,
@@ -61,7 +63,7 @@ impl Library {
         self.install_locked(staged, name, now)
     }
 
-    /// Copies a file from anywhere, unless it is refused or held already.
+    /// Copies `source` into the library from any location, unless it is refused or already installed.
     pub(crate) fn import(
         &self,
         source: &Path,
@@ -92,7 +94,7 @@ impl Library {
         self.data.create_folder(&files)?;
         let folder = File::open(&files)?;
         folder.lock()?;
-        // An import that was killed has left it.
+        // Remove the temporary file that a killed import may have left.
         if_present(fs::remove_file(files.join(IMPORT_FILE)))?;
         Ok(folder)
     }
@@ -105,7 +107,7 @@ impl Library {
     ) -> Result<Installed, InstallError> {
         let (installed, path) = (self.judge(staged, name, now)?, self.path(name));
         if installed == Installed::Now {
-            self.data.hand_back(staged)?;
+            self.data.chown_to_owner(staged)?;
             File::open(staged)?.sync_all()?;
             fs::rename(staged, &path)?;
         }
@@ -115,7 +117,7 @@ impl Library {
         Ok(installed)
     }
 
-    /// What installing this file would do.
+    /// Verifies the file at `path`, and returns what installing it would do, without installing it.
     fn judge(&self, path: &Path, name: &FileName, now: Instant) -> Result<Installed, InstallError> {
         let file = File::open(path)?;
         if file.metadata()?.len() > FILE_BYTES_MAX {

@@ -1,4 +1,5 @@
-//! Files that the centre is sending in chunks. None survives a restart, a refusal or a long silence: the centre begins again.
+//! The files that the centre is uploading in chunks. An upload does not survive a restart, a refusal or a long pause;
+//! the centre then starts it again.
 
 use std::{
     collections::BTreeMap,
@@ -18,7 +19,8 @@ use crate::{
     lock::lock,
 };
 
-/// The centre sends one at a time. A further one takes the place of the most silent.
+/// The maximum number of open uploads; the centre sends only one at a time. A further upload evicts the one that has
+/// been idle longest.
 const UPLOADS_MAX: usize = 4;
 const SILENCE_MS_MAX: u64 = 10 * 60_000;
 const REFUSALS_MAX: usize = 100;
@@ -26,12 +28,12 @@ const REFUSALS_MAX: usize = 100;
 pub(crate) struct Uploads {
     data: DataDirectory,
     disk: Disk,
-    /// Held during a check, so that no chunk changes what was checked.
+    /// The open uploads. The lock is held while one is verified, so that no chunk can change it afterwards.
     open: Mutex<BTreeMap<FileName, Upload>>,
     refused: Mutex<BTreeMap<FileName, String>>,
 }
 
-/// Removes its file when it is dropped.
+/// An upload in progress. Its file is removed on drop.
 struct Upload {
     path: PathBuf,
     file: File,
@@ -48,7 +50,7 @@ impl Drop for Upload {
 }
 
 impl Uploads {
-    /// Removes what an earlier process left.
+    /// Starts with no uploads, and removes any that an earlier process left on disk.
     pub(crate) fn new(data: &DataDirectory, disk: Disk) -> Self {
         if let Err(error) = if_present(fs::remove_dir_all(data.uploads())) {
             tracing::warn!(%error, "unfinished uploads cannot be removed");
@@ -102,7 +104,7 @@ impl Uploads {
     ) -> Result<Installed, InstallError> {
         let mut open = lock(&self.open);
         let upload = open.remove(name).ok_or(InstallError::Offset(0))?;
-        // Through the handle that wrote it, which is the one that hears of a failed write.
+        // Sync through the handle that wrote the file, because only that handle is sure to report a failed write.
         let synced = upload.file.sync_all().map_err(InstallError::from);
         let installed = synced.and_then(|()| library.install(&upload.path, name, now));
         match &installed {
@@ -112,13 +114,14 @@ impl Uploads {
         installed
     }
 
-    /// Why the last upload of each name was refused.
+    /// Returns why the last upload of each file was refused.
     pub(crate) fn refused(&self) -> BTreeMap<FileName, String> {
         lock(&self.refused).clone()
     }
 
-    /// Never waits for a check that is under way.
-    pub(crate) fn drop_silent(&self, now_ms: u64) {
+    /// Discards the uploads that have been idle too long. It does nothing while an upload is being verified, rather
+    /// than wait.
+    pub(crate) fn discard_idle(&self, now_ms: u64) {
         if let Ok(mut open) = self.open.try_lock() {
             open.retain(|_, one| now_ms.saturating_sub(one.touched_ms) < SILENCE_MS_MAX);
         }

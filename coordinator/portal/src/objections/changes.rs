@@ -1,5 +1,5 @@
-//! Whose lists have changed lately, so that the centre need not collect all of them every time. It lives in memory only: a cursor of
-//! another process, or one that is too old, stands for "everything".
+//! Tracks which candidates' lists have changed recently, so that the centre need not collect all of them every time. It
+//! is kept in memory only: a cursor from another process, or one that is too old, selects every list.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,7 +10,8 @@ use protocol::ids::CandidateId;
 
 use crate::lock::lock;
 
-/// For one exam. The centre comes every few seconds.
+/// The maximum number of changed lists remembered for one exam. That is ample, because the centre polls every few
+/// seconds.
 const REMEMBERED_MAX: u64 = 20_000;
 
 pub(super) struct Changes {
@@ -21,7 +22,7 @@ pub(super) struct Changes {
 #[derive(Default)]
 struct Log {
     count: u64,
-    /// All changes after this one are in `latest`.
+    /// Every change with a number above this is still in `latest`.
     floor: u64,
     latest: BTreeMap<CandidateId, u64>,
 }
@@ -35,7 +36,8 @@ impl Changes {
         }
     }
 
-    /// Call it after the write, so that a cursor never covers what cannot be read yet.
+    /// Records that the candidate's list has changed. Call it after the write, so that a cursor never covers a change
+    /// that cannot be read yet.
     pub(super) fn note(&self, exam: &str, candidate: CandidateId) {
         let mut exams = lock(&self.exams);
         let log = exams.entry(exam.into()).or_default();
@@ -52,7 +54,7 @@ impl Changes {
         lock(&self.exams).iter().map(cursor).collect()
     }
 
-    /// `None` for a cursor that is unknown.
+    /// Returns the candidates whose lists have changed since `cursor`, or `None` if the cursor is unknown or too old.
     pub(super) fn since(&self, exam: &str, cursor: &str) -> Option<BTreeSet<CandidateId>> {
         let seen: u64 = cursor.strip_prefix(&format!("{:x}-", self.epoch))?.parse().ok()?;
         let exams = lock(&self.exams);

@@ -1,6 +1,8 @@
-//! An unfinished upload of evidence: its full chunks, each encrypted, one after the other. The last chunk is never stored here.
+//! An unfinished upload of evidence: a sequence of full chunks, each encrypted separately. The last chunk is never
+//! stored here.
 //!
-//! Nothing is synced, because the sender keeps the file until it has arrived whole. What a power cut loses or damages is sent again.
+//! Nothing is synced, because the sender keeps the file until it has arrived completely. Whatever a power cut loses or
+//! damages is sent again.
 
 use std::{
     fs::{self, OpenOptions},
@@ -20,7 +22,8 @@ pub(super) struct PartialFile<'a> {
 }
 
 impl<'a> PartialFile<'a> {
-    /// `bytes` is the length of the whole file. A torn chunk at the end does not count, and is overwritten.
+    /// Opens the upload of a file whose full length is `bytes`. A torn chunk at the end is ignored, and will be
+    /// overwritten.
     pub(super) fn open(path: &'a Path, key: &'a RecordKey, bytes: usize) -> Result<Self, Error> {
         let sealed_chunk_bytes = EVIDENCE_CHUNK_BYTES + key.seal_chunk(&[])?.len();
         let stored = if_present(fs::metadata(path))?.map_or(0, |file| file.len());
@@ -48,7 +51,7 @@ impl<'a> PartialFile<'a> {
         Ok(file.write_all_at(&self.key.seal_chunk(chunk)?, end as u64)?)
     }
 
-    /// Returns the whole file, or `None` if a stored chunk is damaged.
+    /// Returns the whole file, which is the stored chunks plus `last`, or `None` if a stored chunk is damaged.
     pub(super) fn finish(self, last: &[u8]) -> Result<Option<Vec<u8>>, Error> {
         let stored = if_present(fs::read(self.path))?.unwrap_or_default();
         let sealed = stored.chunks(self.sealed_chunk_bytes).take(self.chunks);

@@ -1,4 +1,5 @@
-//! Takes back from the centre the objections and evidence that this portal has lost. It cannot open them, so the centre does the merging.
+//! Restores from the centre the objections and evidence that this portal has lost. The portal cannot decrypt them, so
+//! the centre does the merging.
 
 use std::{fs, io};
 
@@ -9,12 +10,13 @@ use super::Objections;
 use crate::{data::if_present, disk::Claim};
 
 impl Objections {
-    /// Identifies this start of the portal, so that the centre knows when to compare the objections again.
+    /// Returns an identifier of this run of the portal. When it changes, the centre compares the objections again.
     pub(crate) fn instance(&self) -> String {
         format!("{:x}", self.changes.epoch)
     }
 
-    /// Stores a list by compare-and-swap. Returns false if the candidate has changed theirs since the centre read it.
+    /// Stores a list by compare-and-swap on its hash, `replaces`. Returns `false` if the candidate has changed the list
+    /// since the centre read it.
     pub(crate) fn restore_list(
         &self,
         exam: &str,

@@ -1,6 +1,7 @@
-//! How a request changes a candidate's list. Pure.
+//! The pure rules for how a request changes a candidate's list of objections.
 //!
-//! A request that changes nothing succeeds even after the closing time: its sender may have missed the first reply.
+//! A request that changes nothing succeeds even after the closing time, because its sender may have missed the first
+//! reply.
 
 use exams::portal::{Evidence, Objection};
 use portal_format::objections::{ListEntry, PromisedFile};
@@ -8,23 +9,24 @@ use protocol::{hash::Hash, ids::ItemNo, time::Instant};
 
 use crate::api::{Objecting, Refusal};
 
-/// Of one candidate, for one publication.
+/// The maximum number of evidence files that one candidate may attach in objections to one publication.
 const FILES_PER_ROUND_MAX: usize = 20;
 
-/// A checked request to store an objection.
+/// A validated request to store an objection.
 pub(crate) struct Draft {
-    /// Its `at` is the present time.
+    /// The objection, with `at` set to the current time.
     pub(crate) objection: Objection,
     pub(crate) promised: Option<PromisedFile>,
-    /// Whether the held version's evidence takes the place of its own.
+    /// Whether the stored version's evidence is kept, instead of the evidence in `objection`.
     pub(crate) keeps_evidence: bool,
     pub(crate) replaces: Option<Instant>,
-    /// Identifies the access code of the request.
+    /// A keyed hash of the access code that the request used.
     pub(crate) code: Hash,
 }
 
-/// Gives the version that the list then has.
-/// If a copy of an objection's first request arrives after its withdrawal, it is stored again. The candidate sees that, and can withdraw it.
+/// Adds or replaces an objection, and returns the version that the list then contains. If a duplicate of an objection's
+/// first request arrives after its withdrawal, the objection is stored again. The candidate sees that, and can withdraw
+/// it again.
 pub(crate) fn put(
     list: &mut Vec<ListEntry>,
     draft: Draft,
@@ -33,7 +35,7 @@ pub(crate) fn put(
     let (mut new, mut promised) = (draft.objection, draft.promised);
     let held = list.iter().find(|one| one.objection.place() == new.place());
     let standing = held.filter(|one| !one.objection.is_withdrawn);
-    // A promised file that has arrived, for this objection or for another, need not be sent again.
+    // A promised file that has already arrived, for this objection or another, need not be sent again.
     let with_same_file = list
         .iter()
         .find(|one| promised.is_some() && one.promised == promised);
@@ -87,7 +89,8 @@ pub(crate) fn put(
     Ok(new)
 }
 
-/// Gives a file to the objections that await it, whatever the time. Their `at` rises by a millisecond, so that the centre collects them again.
+/// Attaches `evidence` to the objections that await it, even after the closing time. Their `at` advances by a
+/// millisecond, so that the centre collects them again.
 pub(crate) fn attach(list: &mut [ListEntry], promised: PromisedFile, evidence: Evidence) {
     for one in list.iter_mut().filter(|one| one.awaited() == Some(promised)) {
         one.sent_at = Some(one.objection.at);
@@ -96,7 +99,8 @@ pub(crate) fn attach(list: &mut [ListEntry], promised: PromisedFile, evidence: E
     }
 }
 
-/// The words and the evidence stay. Only a file that has not arrived is given up.
+/// Marks an objection as withdrawn. Its text and evidence are kept; only a promised file that has not arrived is
+/// abandoned.
 pub(crate) fn withdraw(
     list: &mut [ListEntry],
     place: (u32, ItemNo),
@@ -120,7 +124,8 @@ fn has_file(entry: &ListEntry) -> bool {
     entry.promised.is_some() || entry.objection.evidence.is_some()
 }
 
-/// The centre keeps the later of two versions, so a clock that was set back must not make a new one look old.
+/// Returns a time for a new version that is after `held`. The centre keeps the later of two versions, so a clock that
+/// was set back must not make the new one look older.
 fn later(held: Instant, now: Instant) -> Instant {
     now.max(held.plus_ms(1))
 }

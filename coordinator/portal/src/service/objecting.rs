@@ -1,4 +1,5 @@
-//! Storing and withdrawing an objection. It is checked against what the candidate had, and by the function that the centre checks it with.
+//! Stores and withdraws objections. An objection is validated against the paper that the candidate had, and by the same
+//! function that the centre uses.
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use exams::portal::{EVIDENCE_BYTES_MAX, Ground, Objection, Question, plain_text};
@@ -16,17 +17,17 @@ use crate::{
     views::{SignedIn, my_objection},
 };
 
-/// What is objected to.
+/// The target of an objection.
 #[derive(Debug, Clone)]
 pub(crate) struct Subject {
     pub(crate) exam: String,
     pub(crate) publication: u32,
-    /// 0 for the result.
+    /// The question's number, or 0 for the result.
     pub(crate) item: ItemNo,
 }
 
 impl Portal {
-    /// Returns once it is on the disk.
+    /// Validates and stores an objection. Returns only once it is on disk.
     pub(crate) fn object(
         &self,
         credentials: &Credentials,
@@ -49,7 +50,8 @@ impl Portal {
         })
     }
 
-    /// Takes a chunk of a file that an objection has promised. The closing time does not apply: the objection has fixed the content.
+    /// Stores a chunk of a file that an objection has promised. The closing time does not apply, because the objection
+    /// has already fixed the content by its hash.
     pub(crate) fn receive_evidence(
         &self,
         credentials: &Credentials,
@@ -63,7 +65,7 @@ impl Portal {
         })
     }
 
-    /// Returns once that is on the disk.
+    /// Withdraws an objection. Returns only once the withdrawal is on disk.
     pub(crate) fn withdraw(&self, credentials: &Credentials, subject: &Subject) -> Result<(), Error> {
         self.in_exam(credentials, &subject.exam, |signed_in| {
             let is_newest = subject.publication == signed_in.newest.live.number();
@@ -82,7 +84,7 @@ impl Portal {
     }
 }
 
-/// With the content of its new evidence.
+/// Validates `new`, and returns it as a [`Draft`], with the content of the evidence file if one was included.
 fn draft(
     signed_in: &SignedIn<'_>,
     code: &str,
@@ -151,7 +153,7 @@ fn question(
         };
     }
     let Some(paper) = newest.paper() else {
-        // Somebody without a sheet can object only to that.
+        // A candidate without an answer sheet can object only to its absence, as item 0.
         return if item == ItemNo(0) {
             Ok(None)
         } else {

@@ -1,4 +1,5 @@
-//! Certificates. Whether one stands is what the newest live final result declares, proved against that publication's signed root.
+//! Issues and verifies certificates. The newest live final result decides whether a certificate is valid, and is proved
+//! against that publication's signed root.
 
 use exams::Stage;
 use portal_format::certificate::CertificateId;
@@ -19,7 +20,7 @@ use crate::{
     library::{Exam, Live},
 };
 
-/// A certificate as one publication has it.
+/// A certificate's status and details in one publication.
 struct Version<'a> {
     live: Live<'a>,
     status: CertificateStatus,
@@ -37,7 +38,7 @@ impl Version<'_> {
 }
 
 impl Snapshot {
-    /// `None` for a wrong number or check code.
+    /// Verifies a certificate. Returns `None` for a wrong number or check code.
     pub(crate) fn check(&self, id: &CertificateId) -> Result<Option<CertificateCheck>, Error> {
         let Some(exam) = self.catalogue.exams.get(&id.exam) else {
             return Ok(None);
@@ -47,7 +48,7 @@ impl Snapshot {
             return Ok(None);
         };
         let final_result = exam.live(self.now).find(|one| one.stage() == Stage::Final);
-        if self.has_lost_after(exam, final_result.map_or(0, |one| one.number())) {
+        if self.has_missing_publication_after(exam, final_result.map_or(0, |one| one.number())) {
             return Err(Error::Content("file"));
         }
         let Particulars {
@@ -78,20 +79,22 @@ impl Snapshot {
         }))
     }
 
-    /// The certificate in each live final or revised result, the newest first. Each is proved against its publication's root.
+    /// Returns the certificate's version in each live final or revised result, newest first. Each is proved against its
+    /// publication's root.
     fn versions<'a>(&self, exam: &'a Exam, id: &CertificateId) -> Result<Vec<Version<'a>>, Error> {
         let mut versions: Vec<Version<'a>> = Vec::new();
         for live in exam.live(self.now).filter(|one| one.stage().is_final()) {
-            // Nobody could print from a publication that went live after its successor.
+            // Skip a publication that went live after its successor, because nobody could print from it.
             if versions
                 .last()
                 .is_some_and(|next| next.since() < live.timing.live_at)
             {
                 continue;
             }
-            // Each publication has all earlier certificates, so a wrong code costs only one read.
+            // Each publication contains all earlier certificates, so the search can stop at the first miss, and a wrong
+            // code costs only one read.
             let Some(record) = live.file.certificate(&self.invitation.keys, id)? else {
-                // The code has opened a newer record, so a record that stays shut is damaged.
+                // The code has opened a newer record, so a record that it cannot open is damaged.
                 if !versions.is_empty() && live.file.has_certificate(id)? {
                     return Err(Error::Content("record"));
                 }
@@ -109,9 +112,9 @@ impl Snapshot {
         Ok(versions)
     }
 
-    /// Whether the schedule has a later publication live whose file is missing or does not open. It may have issued, revised
-    /// or cancelled the certificate.
-    fn has_lost_after(&self, exam: &Exam, number: u32) -> bool {
+    /// Returns whether a publication after `number` is due by the schedule, but its file is missing or cannot be
+    /// opened. It may have issued, revised or cancelled the certificate.
+    fn has_missing_publication_after(&self, exam: &Exam, number: u32) -> bool {
         let rounds = exam.schedule.iter().flat_map(|one| &one.rounds);
         let mut due = rounds.filter(|(later, round)| **later > number && round.timing.live_at <= self.now);
         due.any(|(later, _)| self.live(&exam.name, *later).is_err())
@@ -138,7 +141,7 @@ impl SignedIn<'_> {
     }
 }
 
-/// Each outdated paper once, the newest first.
+/// Returns each distinct outdated version that could once be printed, newest first.
 fn earlier(versions: &[Version<'_>], current: Option<&Particulars>) -> Vec<EarlierCertificate> {
     let mut papers: Vec<EarlierCertificate> = Vec::new();
     for (next, one) in versions.iter().zip(versions.iter().skip(1)) {
@@ -153,7 +156,8 @@ fn earlier(versions: &[Version<'_>], current: Option<&Particulars>) -> Vec<Earli
     papers
 }
 
-/// When the certificate was suspended or cancelled, or else when its lines last changed. A suspension that has ended is no change.
+/// Returns when the certificate was suspended or cancelled, or else when its details last changed. A suspension that
+/// has ended does not count as a change.
 fn changed_at(versions: &[Version<'_>]) -> Option<Instant> {
     let newest = versions.first()?;
     if !newest.stands() {
@@ -167,7 +171,7 @@ fn changed_at(versions: &[Version<'_>]) -> Option<Instant> {
         .map(|(next, _)| next.since())
 }
 
-/// Each other name that the certificate could be printed with, the oldest first.
+/// Returns each name other than `current` with which the certificate could once be printed, oldest first.
 fn former_names(versions: &[Version<'_>], current: &str) -> Vec<String> {
     let mut names = Vec::new();
     for one in versions.iter().rev().filter(|one| one.stands()) {
@@ -179,7 +183,7 @@ fn former_names(versions: &[Version<'_>], current: &str) -> Vec<String> {
     names
 }
 
-/// Of a certificate whose holder now has this status.
+/// Maps the holder's current `status` to the status of their certificate.
 pub(super) fn status_of(status: Option<Status>) -> CertificateStatus {
     match status {
         Some(Status::Qualified) => CertificateStatus::Stands,
@@ -188,7 +192,8 @@ pub(super) fn status_of(status: Option<Status>) -> CertificateStatus {
     }
 }
 
-/// No rows for an address of thousands of bytes. The number and the check code still work then.
+/// Renders `address` as the rows of a QR code. Returns no rows if it is too long (thousands of bytes); the number and
+/// check code can still be typed.
 fn qr(address: &str) -> Vec<String> {
     let Ok(code) = QrCode::with_error_correction_level(address, EcLevel::M) else {
         return Vec::new();

@@ -1,6 +1,7 @@
-//! "Was" and "is": compares a candidate's records in the results that they were shown, and finds the cause of each difference.
+//! Compares a candidate's records across the results that they were shown, and finds the cause of each difference.
 //!
-//! The portal does this and not the centre, because only the portal knows which publications went live. It works on the files of 0.5.0 too.
+//! The portal does this rather than the centre, because only the portal knows which publications went live. It also
+//! works on the files of 0.5.0.
 
 mod marks;
 mod raw;
@@ -18,8 +19,8 @@ use crate::{
 const PUBLICATIONS_MAX: usize = 32;
 
 impl<'a> SignedIn<'a> {
-    /// What `result` and the results before it have changed, the newest first. A revised result for somebody else adds nothing, so
-    /// the last explanation stays on the page.
+    /// Returns what `result` and the results before it changed for the candidate, newest first. A revised result that
+    /// changes nothing for them adds no entry, so the last explanation stays on the page.
     pub(super) fn revisions(&self, result: &Declaration<'a>) -> Result<Vec<Revision>, Error> {
         let sides = self.sides(result)?;
         let shows_marks = sides.first().is_some_and(|one| one.marks.is_some());
@@ -47,7 +48,7 @@ impl<'a> SignedIn<'a> {
         Ok(all)
     }
 
-    /// Whether an earlier final result gave a certificate with other lines than `result` gives.
+    /// Returns whether an earlier final result issued the certificate with details that differ from those in `result`.
     pub(super) fn needs_reprint(&self, result: &Declaration<'a>) -> Result<bool, Error> {
         let qualified = Some(results::Status::Qualified);
         let earlier = self.shown_before(result.live).into_iter();
@@ -67,7 +68,8 @@ impl<'a> SignedIn<'a> {
         Ok(false)
     }
 
-    /// Whether the sheet can have changed questions. It compares the same two publications as the sheet does, but scores neither.
+    /// Returns whether any input to the attempt's scoring has changed, so that the sheet may show changed questions. It
+    /// compares the same two publications as the sheet does, but scores neither.
     pub(super) fn is_rescored(&self, result: &Declaration<'a>) -> Result<bool, Error> {
         let oldest_first = self.shown_before(result.live).into_iter().rev();
         let Some(first) = self.first_of(oldest_first, |record| record.sitting == result.record.sitting)?
@@ -80,7 +82,8 @@ impl<'a> SignedIn<'a> {
             .is_some_and(|marks| !raw::changed_inputs(&was, &is, marks).is_empty()))
     }
 
-    /// The results from `result` backwards, and then the provisional key that came before the first result.
+    /// Returns the candidate's records in `result` and the results before it, newest first, followed by the provisional
+    /// key that preceded the first result.
     fn sides(&self, result: &Declaration<'a>) -> Result<Vec<Side<'a>>, Error> {
         let earlier = self.shown_before(result.live);
         let results = earlier
@@ -100,7 +103,7 @@ impl<'a> SignedIn<'a> {
         Ok(sides)
     }
 
-    /// `earlier` has the newest first.
+    /// Compares `is` with the `earlier` records, which are ordered newest first.
     fn changes(&self, earlier: &[Side<'_>], is: &Side<'_>) -> Result<Changes, Error> {
         let Some(was) = earlier.first() else {
             return Ok(Changes::default());

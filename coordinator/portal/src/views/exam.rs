@@ -1,5 +1,5 @@
-//! One of a candidate's exams, as the sign-in gives it. This is result day's hot path: it opens a record in each result, and scores
-//! only a sheet whose marks have changed for several reasons at once.
+//! Builds one of a candidate's exams for the sign-in reply. This is the hot path on result day: it opens one record in
+//! each result, and rescores a sheet only if its marks have changed for several reasons at once.
 
 use std::cmp::Reverse;
 
@@ -20,7 +20,7 @@ use crate::{
 };
 
 impl SignedIn<'_> {
-    /// `objections` is their stored list.
+    /// Builds the view of this exam. `objections` is the candidate's stored list.
     pub(crate) fn my_exam(&self, mut objections: Vec<ListEntry>) -> Result<MyExam, Error> {
         let (Declaration { live, record }, sheet) = (&self.newest, self.newest.sheet()?);
         let result = match self.result()? {
@@ -86,7 +86,8 @@ impl SignedIn<'_> {
         })
     }
 
-    /// The leaf has each section's total. Their order, maxima and minimums are the key's.
+    /// Builds the view of the `declared` marks. The leaf supplies each section's total; the sections' order, maxima and
+    /// minimums come from the answer key.
     fn my_marks(
         &self,
         result: &Declaration<'_>,

@@ -1,4 +1,4 @@
-//! A candidate's objections with the board's answers, and what they are told about a round that ended early.
+//! Builds the view of a candidate's objections with the board's answers, and the notice about a round that ended early.
 
 use exams::portal::{Objection, ResultAnswer};
 use portal_format::objections::ListEntry;
@@ -22,7 +22,8 @@ impl SignedIn<'_> {
         })
     }
 
-    /// An answer would give the next publication away, so it waits for that. None need follow a final result.
+    /// Returns the board's answer once it may be shown. An answer would reveal the next publication, so it waits until
+    /// that is live, except after a final result, which may be the last.
     fn answer(&self, objection: &Objection) -> Option<ResultAnswer> {
         let is_due = self.exam.live(self.snapshot.now).any(|one| {
             one.number() > objection.publication

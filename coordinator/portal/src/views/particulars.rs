@@ -1,4 +1,5 @@
-//! The lines of a certificate and of a statement of marks. They need nothing that the records of version 0.5.0 lack.
+//! Builds the details printed on a certificate and on a statement of marks. They use only data that the records of
+//! version 0.5.0 also have.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +38,8 @@ impl Snapshot {
         })
     }
 
-    /// An elective that the paper lacks was not examined, so it is left out.
+    /// Returns the candidate's electives with their sections. An elective that the paper lacks was not examined, and is
+    /// omitted.
     fn subjects(
         &self,
         live: Live<'_>,
@@ -84,8 +86,9 @@ impl SignedIn<'_> {
     }
 }
 
-/// Only the day is printed, so a log that arrives late with the exact start does not revise the certificate.
-/// If the sheet has neither a start nor a hand-in, the certificate has no date of the exam.
+/// Returns the start of the day, in Indian time, on which the attempt began or else was handed in. `None` if the sheet
+/// has neither time. Only the day is printed, so that a log which arrives late with the exact start does not revise the
+/// certificate.
 fn exam_day(attempt: &SheetAttempt) -> Option<Instant> {
     let handed_in = attempt.receipt.as_ref().map(|receipt| receipt.at);
     let at = attempt.time.map(|[start, _]| start).or(handed_in)?;

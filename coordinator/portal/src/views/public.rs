@@ -1,4 +1,4 @@
-//! What anybody sees.
+//! The public views, which need no sign-in.
 
 use std::cmp::Reverse;
 
@@ -10,7 +10,7 @@ use crate::{
 };
 
 impl Snapshot {
-    /// Reads no file.
+    /// Builds the view for the start page. It reads no file, so it does not block.
     pub(crate) fn board(&self) -> BoardView {
         let mut exams: Vec<_> = self
             .catalogue
@@ -33,7 +33,7 @@ impl Snapshot {
         }
     }
 
-    /// Two snapshots with the same version have the same [`Self::board`].
+    /// Returns a cache key: two snapshots with the same version have the same [`Self::board`].
     pub(crate) fn board_version(&self) -> (u64, usize) {
         let live = self.catalogue.exams.values().flat_map(|exam| exam.live(self.now));
         (self.catalogue.generation, live.count())

@@ -1,4 +1,5 @@
-//! A candidate's answers beside the key. The marks come from the scorer that the centre uses, and the order from the node's function.
+//! Builds the view of a candidate's answers beside the key. It uses the same scorer as the centre, and the same
+//! function for the order of questions as the node.
 
 use std::collections::BTreeMap;
 
@@ -40,7 +41,8 @@ impl SignedIn<'_> {
             .contents
             .questions(newest.live.file, &sheet.paper)?;
         sheet.order = order::of_candidate(&secret, self.candidate, &questions.outline);
-        // The scorer has left out the electives that they did not have, as the node did.
+        // Drop the electives that the candidate did not have, as the node did. The scorer has already omitted them from
+        // `questions`.
         sheet.order.retain(|place| {
             sheet
                 .questions
@@ -50,7 +52,7 @@ impl SignedIn<'_> {
         Ok(sheet)
     }
 
-    /// How a question of their sheet is answered. `None` if they did not have it.
+    /// Returns the form of response that `item` accepts, or `None` if the candidate did not have that question.
     pub(crate) fn outline_of(&self, item: ItemNo) -> Result<Option<ItemOutline>, Error> {
         let (newest, contents) = (&self.newest, &self.snapshot.catalogue.contents);
         let (sitting, paper) = newest
@@ -68,7 +70,7 @@ impl SignedIn<'_> {
         Ok(outline.filter(|_| key.electives.includes(chosen, item)).cloned())
     }
 
-    /// As an exam of one candidate. It has no order and no changes yet.
+    /// Scores the candidate's sheet as an exam with one candidate. The result has no `order` and no changes yet.
     fn scored(&self, declaration: &Declaration<'_>) -> Result<MySheet, Error> {
         let (Declaration { live, record }, contents) = (declaration, &self.snapshot.catalogue.contents);
         let (sitting, paper) = record.sitting.zip(declaration.paper()).ok_or(Refusal::NotFound)?;
@@ -136,7 +138,7 @@ impl SignedIn<'_> {
     }
 }
 
-/// Whether both have the same keys, sheet and marks, so that scoring the other would show no change.
+/// Returns whether both have the same keys, sheet and manual marks, so that scoring both would show no change.
 fn scores_alike(one: &Declaration<'_>, other: &Declaration<'_>) -> bool {
     one.live.file.manifest.keys == other.live.file.manifest.keys
         && (&one.record.sheet, &one.record.marks) == (&other.record.sheet, &other.record.marks)

@@ -1,4 +1,5 @@
-//! The sign-in: a number and a code whose key opens a live record. The portal has nothing else to compare a code with.
+//! The sign-in. A number and code are valid if the key that they unwrap decrypts a live record; the portal has nothing
+//! else to compare a code with.
 
 use exams::{
     sheet::{Identity, Sheet},
@@ -14,17 +15,17 @@ use crate::{
     library::{Exam, Live},
 };
 
-/// A candidate in one exam.
+/// A candidate who is signed in to one exam.
 pub(crate) struct SignedIn<'a> {
     pub(crate) snapshot: &'a Snapshot,
     pub(crate) exam: &'a Exam,
     pub(crate) candidate: CandidateId,
     pub(crate) key: RecordKey,
-    /// The newest live publication that has them.
+    /// The candidate's record in the newest live publication that includes them.
     pub(crate) newest: Declaration<'a>,
 }
 
-/// What one publication has of a candidate.
+/// A candidate's record, with the live publication that it comes from.
 #[derive(Clone)]
 pub(crate) struct Declaration<'a> {
     pub(crate) live: Live<'a>,
@@ -32,7 +33,8 @@ pub(crate) struct Declaration<'a> {
 }
 
 impl Snapshot {
-    /// `None` for a wrong number or code, and before the exam's first live time.
+    /// Signs a candidate in to `exam`. Returns `None` for a wrong number or code, and before the exam's first
+    /// publication is live.
     pub(crate) fn sign_in<'a>(
         &'a self,
         exam: &'a Exam,
@@ -53,7 +55,7 @@ impl Snapshot {
         }))
     }
 
-    /// The portal that takes objections, unless it is this one.
+    /// Returns the address of the portal that accepts objections, unless it is this portal.
     pub(super) fn other_objections_url(&self) -> Option<&str> {
         let url = self.catalogue.board.objections_url.as_deref();
         url.filter(|url| *url != self.invitation.url)
@@ -61,7 +63,8 @@ impl Snapshot {
 }
 
 impl<'a> SignedIn<'a> {
-    /// A centre that does not say so would fail to read the candidate's whole list, or show the objection to nobody.
+    /// Returns whether the centre has declared that it accepts objections about the answer sheet. An older centre would
+    /// fail to read the candidate's whole list, or show the objection to nobody.
     pub(crate) fn takes_sheet_objections(&self) -> bool {
         self.snapshot.catalogue.board.takes_sheet_objections
     }
@@ -81,7 +84,8 @@ impl<'a> SignedIn<'a> {
         }
     }
 
-    /// Of the newest result, or else of the provisional key; with that publication's number.
+    /// Returns the publication's number and the proof file of the candidate's newest result, or else of the provisional
+    /// key.
     pub(crate) fn proof(&self) -> Result<(u32, ProofFile), Error> {
         let result = self.result()?;
         let Declaration { live, record } = result.as_ref().unwrap_or(&self.newest);
@@ -89,7 +93,7 @@ impl<'a> SignedIn<'a> {
         Ok((live.number(), live.file.candidate_file(record, &keys)?))
     }
 
-    /// In the newest live publication with results.
+    /// Returns the candidate's record in the newest live publication that has results.
     pub(super) fn result(&self) -> Result<Option<Declaration<'a>>, Error> {
         if self.newest.live.stage().has_results() {
             return Ok(Some(self.newest.clone()));
@@ -100,14 +104,15 @@ impl<'a> SignedIn<'a> {
         self.first_of(results, |_| true)
     }
 
-    /// The live publications before one, the newest first.
+    /// Returns the live publications before `than`, newest first.
     pub(super) fn earlier(&self, than: Live<'a>) -> impl DoubleEndedIterator<Item = Live<'a>> {
         self.exam
             .live(self.snapshot.now)
             .filter(move |one| one.number() < than.number())
     }
 
-    /// Like [`Self::earlier`], without a publication whose time came only after a newer one was live. No candidate was shown that.
+    /// Like [`Self::earlier`], but skips any publication that went live only after a newer one, because no candidate
+    /// was shown it.
     pub(super) fn shown_before(&self, than: Live<'a>) -> Vec<Live<'a>> {
         let (mut shown, mut replaced_at) = (Vec::new(), than.timing.live_at);
         for one in self.earlier(than) {
@@ -119,7 +124,7 @@ impl<'a> SignedIn<'a> {
         shown
     }
 
-    /// In the first of these publications that has such a record of theirs.
+    /// Returns the candidate's record from the first publication in `all` where it satisfies `is_wanted`.
     pub(super) fn first_of(
         &self,
         all: impl Iterator<Item = Live<'a>>,
@@ -134,12 +139,12 @@ impl<'a> Declaration<'a> {
         serde_json::from_str(&self.record.sheet).map_err(|_| Error::Content("sheet"))
     }
 
-    /// Of the attempt that they may read.
+    /// Returns the paper of the attempt that the candidate may read.
     pub(crate) fn paper(&self) -> Option<&'a str> {
         Some(&self.live.file.head.sittings.get(&self.record.sitting?)?.paper)
     }
 
-    /// `sheet` is this record's.
+    /// Builds the candidate's personal details. `sheet` must be this record's parsed sheet.
     pub(super) fn person(&self, sheet: &Sheet) -> Result<Person, Error> {
         let identity: Identity =
             serde_json::from_str(&self.record.name).map_err(|_| Error::Content("name"))?;

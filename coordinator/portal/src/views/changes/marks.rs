@@ -1,5 +1,5 @@
-//! Compares two sides that both have marks. The margin over the pass mark moves in three parts: the earned marks, the awards, and the
-//! share that is needed. Each part has its own causes.
+//! Compares two records of a candidate that both have marks. The change in their margin over the pass mark is split
+//! into three parts: the earned marks, the awards, and the share needed to pass. Each part has its own causes.
 
 use std::cmp::Ordering;
 
@@ -27,7 +27,7 @@ pub(super) struct Comparison<'a> {
 type Pushes = Vec<(Cause, Ordering)>;
 
 impl<'a> Comparison<'a> {
-    /// `None` unless both sides have marks.
+    /// Returns `None` unless both `was` and `is` have marks.
     pub(super) fn new(
         catalogue: &Catalogue,
         was: &'a Side<'a>,
@@ -46,7 +46,7 @@ impl<'a> Comparison<'a> {
         }))
     }
 
-    /// The changes of all values that are marks.
+    /// Returns the changes in the counted, raw, awarded and needed marks.
     pub(super) fn changes(&self) -> Changes {
         let (old, new) = (self.old, self.new);
         let marks = Change::between(
@@ -73,8 +73,8 @@ impl<'a> Comparison<'a> {
         }
     }
 
-    /// Why the candidate has crossed the pass mark or a section's minimum. The parts that would have done it alone are named, or else
-    /// all parts that pushed that way.
+    /// Returns why the candidate crossed the pass mark or a section's minimum. It names the causes of the parts that
+    /// would each have sufficed alone, or else of all parts that pushed in that direction.
     pub(super) fn status_causes(&self) -> Vec<Cause> {
         let (old, new) = (self.old, self.new);
         let (Some(Points(before)), Some(Points(between)), Some(Points(after))) =
@@ -99,7 +99,8 @@ impl<'a> Comparison<'a> {
             let one_suffices = parts.iter().any(|(gain, _)| suffices(*gain));
             parts.retain(|(gain, _)| gain.cmp(&0) == direction && suffices(*gain) == one_suffices);
             for (_, mut pushes) in parts {
-                // With a new maximum, rounding can move the margin against the share. Then no cause has the part's direction.
+                // With a new maximum, rounding can move the margin in the opposite direction to the share. Then no
+                // cause has the part's direction, and all are kept.
                 if pushes.iter().any(|(_, way)| *way == direction) {
                     pushes.retain(|(_, way)| *way == direction);
                 }
@@ -117,14 +118,15 @@ impl<'a> Comparison<'a> {
                     .chain([Cause::Minimum]),
             );
         }
-        // Nobody passes with a maximum of 0, although they have the marks that are needed.
+        // Nobody passes with a maximum of 0, even with the needed marks, so the status can change without the margin
+        // crossing zero.
         if found.is_empty() {
             found.extend(causes(self.earned()));
         }
         found
     }
 
-    /// What has moved the raw marks.
+    /// Returns the causes that changed the raw marks.
     fn own(&self) -> Pushes {
         let steps = self
             .raw
@@ -135,7 +137,7 @@ impl<'a> Comparison<'a> {
             .collect()
     }
 
-    /// What has moved the marks before any award.
+    /// Returns the causes that changed the marks before awards.
     fn earned(&self) -> Pushes {
         let (old, new) = (self.old, self.new);
         let way = direction(old.earned(), new.earned());
@@ -160,8 +162,9 @@ impl<'a> Comparison<'a> {
         pushes
     }
 
-    /// What has changed in the equating itself. The portal cannot read the others' marks, so it cannot weigh these causes.
-    /// It names each corrected key and each group whose size changed, and names the others' marks alone only if nothing else changed.
+    /// Returns the causes within the equating itself. The portal cannot read other candidates' marks, so it cannot
+    /// weigh these causes. It names each corrected key and each group whose size changed, and otherwise blames the
+    /// others' marks only if nothing else changed.
     fn scale(&self, own: &Pushes) -> Vec<Cause> {
         let (was, is, paper) = (self.was, self.is, self.new.paper);
         let bases = was.base_paper(paper).zip(is.base_paper(paper));
@@ -169,7 +172,8 @@ impl<'a> Comparison<'a> {
             return vec![Cause::OtherBase];
         }
         let base = bases.map(|(_, new)| new);
-        // Without a base, the scale is the mean of the papers. Once it is fixed, only the candidate's own paper can move their marks.
+        // Without a base paper, the scale is the mean of all papers. Once the scale is fixed, only the candidate's own
+        // paper can change their marks.
         let is_fixed = is
             .live
             .file
@@ -205,7 +209,7 @@ impl<'a> Comparison<'a> {
         found
     }
 
-    /// The new awards and revocations, unless they leave the total as it would be without them.
+    /// Returns a cause for each new award and revocation, unless together they have no effect on the total.
     fn awards(&self) -> Pushes {
         let (old, new) = (self.was.awards(), self.is.awards());
         let given = new
@@ -220,7 +224,7 @@ impl<'a> Comparison<'a> {
         given.chain(revoked).filter(|_| have_effect).collect()
     }
 
-    /// What has moved the marks that are needed out of the new maximum.
+    /// Returns the causes that changed the marks needed to pass, apart from a change in the maximum.
     fn share_needed(&self) -> Pushes {
         let (old, new, max) = (&self.was.sheet, &self.is.sheet, self.new.counted.max);
         let steps = [
@@ -241,7 +245,7 @@ impl<'a> Comparison<'a> {
         pushes
     }
 
-    /// The new total in steps of [`Points`], if no award had been given or revoked since.
+    /// Returns what the new total would be with the old awards, in the integer units of [`Points`].
     fn with_old_awards(&self) -> i64 {
         let OutOf { total, max } = self.new.earned();
         let ordered: i64 = self.was.awards().iter().map(|(_, marks)| marks.0).sum();
@@ -259,7 +263,7 @@ fn causes(pushes: Pushes) -> impl Iterator<Item = Cause> {
     pushes.into_iter().map(|(cause, _)| cause)
 }
 
-/// `Greater` if the share of the maximum has risen.
+/// Compares two marks as fractions of their maxima. `Greater` means that `to` is higher.
 fn direction(from: OutOf, to: OutOf) -> Ordering {
     let product = |total: Points, max: Points| i128::from(total.0) * i128::from(max.0);
     product(to.total, from.max).cmp(&product(from.total, to.max))

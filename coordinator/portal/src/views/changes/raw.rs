@@ -1,5 +1,6 @@
-//! Why a candidate's raw marks differ. If only one of their inputs has changed, that is the cause. Otherwise the sheet is scored again
-//! with one input replaced at a time, so that an input which changed nothing for this candidate is not blamed.
+//! Finds why a candidate's raw marks differ between two publications. If only one scoring input changed, that is the
+//! cause. Otherwise the sheet is rescored with one input replaced at a time, so that an input with no effect on this
+//! candidate is not blamed.
 
 use exams::sheet::Sheet;
 use results::{Decisions, Inputs, Mark, OutOf, Scorer, SittingFacts, Table};
@@ -10,7 +11,7 @@ use super::{
 };
 use crate::{api::Cause, error::Error, library::Catalogue};
 
-/// What one cause did to the raw marks.
+/// The effect of one cause on the raw marks.
 #[derive(Clone, Copy)]
 pub(super) struct Step {
     pub(super) cause: Cause,
@@ -94,7 +95,7 @@ pub(super) fn changed_inputs(was: &Side<'_>, is: &Side<'_>, marks: Marks<'_>) ->
         .collect()
 }
 
-/// Scores the attempt with each input taken from the side that `source` gives for it.
+/// Scores the attempt, taking each input from the [`Side`] that `source` returns for it.
 fn score<'a>(
     catalogue: &Catalogue,
     Marks { sitting, paper, .. }: Marks<'_>,
@@ -112,7 +113,7 @@ fn score<'a>(
         ..source(Cause::Answers).sheet.clone()
     };
     let (key, marked) = (key_of(source(Cause::Key))?, source(Cause::Marking));
-    // People's marks are out of a question's worth, so they follow a key correction that changes the worth.
+    // Manual marks are relative to a question's maximum, so scale them if a key correction changed that maximum.
     let (marked_by, mut marks) = (key_of(marked)?, marked.record.marks.clone());
     for Mark { item, ruling, .. } in &mut marks {
         let [old, new] = [(&marked_by, &marked.sheet), (&key, &sheet)].map(|(key, sheet)| {

@@ -12,12 +12,12 @@ pub(super) struct Side<'a> {
     pub(super) record: Record,
     pub(super) sheet: Sheet,
     pub(super) name: String,
-    /// A provisional key has no status.
+    /// The declared status; `None` in a provisional key.
     pub(super) status: Option<Status>,
     pub(super) marks: Option<Marks<'a>>,
 }
 
-/// The marks that a publication showed. A provisional key has only the raw ones.
+/// The marks that a publication showed. A provisional key has only raw marks.
 #[derive(Clone, Copy)]
 pub(super) struct Marks<'a> {
     pub(super) sitting: SittingId,
@@ -61,7 +61,7 @@ impl<'a> Side<'a> {
         })
     }
 
-    /// The hash of the key that counts for a paper.
+    /// Returns the hash of the newest answer key for `paper`.
     pub(super) fn key_hash(&self, paper: &str) -> Option<Hash> {
         Some(
             self.live
@@ -74,13 +74,14 @@ impl<'a> Side<'a> {
         )
     }
 
-    /// What this publication's rules ask of the person on a sheet.
+    /// Returns the marks out of `max` that this publication's rules require of a candidate with this category and
+    /// disability status.
     pub(super) fn needed(&self, (category, has_disability): (&str, bool), max: Points) -> Option<Points> {
         let rules = &self.live.file.manifest.rules.last()?.rules;
         rules.needed(rules.relaxation(category, has_disability), max)
     }
 
-    /// The awards that the marks include, each with its number. A provisional key adds none.
+    /// Returns the order number and marks of each award that the marks include. A provisional key includes none.
     pub(super) fn awards(&self) -> Vec<(u32, Points)> {
         let orders = self.record.orders.iter().filter(|_| self.status.is_some());
         orders
@@ -88,7 +89,8 @@ impl<'a> Side<'a> {
             .collect()
     }
 
-    /// The paper that `own` is equated to. A file of 0.5.0 tells it only if the rules name it, or if there is just one other paper.
+    /// Returns the base paper that `own` is equated to. For a file of 0.5.0, it is known only if the rules name it, or
+    /// if there is just one other paper.
     pub(super) fn base_paper(&self, own: &str) -> Option<&'a str> {
         let file = self.live.file;
         let listed = file
@@ -112,7 +114,7 @@ impl<'a> Side<'a> {
             .map(String::as_str)
     }
 
-    /// How many are ranked on a paper. A file of 0.5.0 does not say.
+    /// Returns the number of candidates ranked on `paper`. `None` for a file of 0.5.0, which does not record it.
     pub(super) fn group_size(&self, paper: &str) -> Option<u32> {
         Some(
             self.live
@@ -127,7 +129,7 @@ impl<'a> Side<'a> {
 }
 
 impl Marks<'_> {
-    /// The marks before any award.
+    /// Returns the equated or else the raw marks, before any award.
     pub(super) fn earned(&self) -> OutOf {
         self.equated.unwrap_or(self.raw)
     }

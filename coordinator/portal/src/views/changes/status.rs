@@ -1,4 +1,4 @@
-//! The causes that have nothing to do with marks: orders, cancellations, resits, and answers that were missing.
+//! Finds the causes of a status change that do not involve marks: orders, cancellations, resits, and missing answers.
 
 use portal_format::publication::{OwnEffect, OwnOrder};
 use protocol::ids::SittingId;
@@ -7,9 +7,10 @@ use results::Status;
 use super::side::Side;
 use crate::api::Cause;
 
-/// Why the status differs, where at least one side declares no marks.
+/// Returns why the status differs, if at least one of `was` and `is` declares no marks.
 pub(super) fn causes(was: &Side<'_>, is: &Side<'_>) -> Vec<Cause> {
-    // Somebody who was taken out of the exam is disqualified without an order, and only as long as their sitting is not cancelled.
+    // A candidate who was removed from the exam is disqualified without an order, and only while their sitting is not
+    // cancelled. The end of that is not a reinstatement.
     let was_removed = was.sheet.removed && was.record.reason.is_empty() && is.marks.is_none();
     let mut found = match (was.status, is.status) {
         (_, Some(Status::Withheld)) => return vec![Cause::Withheld],
@@ -25,14 +26,14 @@ pub(super) fn causes(was: &Side<'_>, is: &Side<'_>) -> Vec<Cause> {
     } else if is.status == Some(Status::Absent) {
         found.extend(absence(was, is));
     }
-    // What remains is a sheet that names another sitting or place than before.
+    // The only remaining explanation is that the sheet names a different sitting or place than before.
     if found.is_empty() {
         found.push(Cause::Details);
     }
     found
 }
 
-/// Why another attempt counts than before, or none.
+/// Returns why a different attempt counts than before, or why none counts now.
 pub(super) fn other_attempt(was: &Side<'_>, is: &Side<'_>) -> Vec<Cause> {
     let gained = is.record.sitting.and_then(|new| {
         if was.sheet.attempt(new).is_some() {
@@ -55,7 +56,7 @@ pub(super) fn other_attempt(was: &Side<'_>, is: &Side<'_>) -> Vec<Cause> {
     lost.into_iter().chain(gained).collect()
 }
 
-/// Why somebody is absent whose sitting does not count, or did not count before.
+/// Returns why a candidate is now absent whose sitting does not count, or did not count before.
 fn absence(was: &Side<'_>, is: &Side<'_>) -> Option<Cause> {
     let is_revoked = |old: &OwnOrder| {
         is.record
@@ -77,7 +78,7 @@ fn is_annulled(side: &Side<'_>, sitting: SittingId) -> bool {
     side.record.orders.iter().any(|one| one.annuls(sitting))
 }
 
-/// The annulment that the record gives as the reason of its status.
+/// Returns the annulment in force that the record gives as the reason for its status.
 fn annulment<'a>(side: &'a Side<'_>) -> Option<&'a OwnOrder> {
     let mut standing = side.record.orders.iter().filter(|one| one.revoked.is_none());
     standing.find(|one| matches!(one.effect, OwnEffect::Annul(_)) && one.given.reason == side.record.reason)

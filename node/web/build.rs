@@ -1,18 +1,20 @@
-//! Makes the page's files of its sources: modules joined for each step in which they are loaded, without comments; the styles
-//! joined into one, the texts of each language joined into one; all compressed. Fails where a language lacks a text, where the
-//! places in a text differ between languages, and where a module is written in a way that the bundler does not understand.
+//! Builds the exam page's files from its sources. It bundles the modules into one file per loading step, strips
+//! comments, joins the styles, joins each language's texts, and compresses everything. The build fails if a language
+//! lacks a text, if a text's placeholders differ between languages, or if a module uses syntax that the bundler does
+//! not support.
 
 use std::{collections::BTreeMap, env, path::PathBuf};
 
 use bundler::{Failed, Later, Plan, embed, hash, languages, listed, scripts, style, written};
 use serde_json::json;
 
-/// What `parikshactl paper preview` shows questions with. It stands alone: a preview starts no exam page.
+/// The module with which `parikshactl paper preview` shows questions. It is bundled standalone, because a preview does
+/// not start the exam page.
 const PREVIEW: &str = "js/question/preview.js";
 
 const PLAN: Plan = Plan {
     start: "js/app.js",
-    // What a candidate needs from the sign-in on.
+    // Everything that a candidate needs from the sign-in on.
     parts: "js/parts.js",
     later: Later::AfterParts,
     standalone: &[PREVIEW],
@@ -30,7 +32,7 @@ fn main() -> Result<(), Failed> {
     for (language, words) in &languages {
         files.insert(format!("locales/{language}.json"), serde_json::to_string(words)?);
     }
-    // Served from the root, not with the version's files.
+    // The service worker is served from the root, not with the versioned files.
     let worker = files.remove("js/sw.js").ok_or("js/sw.js is missing")?;
     let of_page = files.iter().filter(|(name, _)| *name != PREVIEW);
     let all: BTreeMap<&String, String> = of_page.map(|(name, text)| (name, hash(text))).collect();

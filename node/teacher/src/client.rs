@@ -1,4 +1,4 @@
-//! The candidate API over HTTP, with failover: a node that does not answer is left for the next one that was named.
+//! A client for the candidate API over HTTP, with failover to the next known node when one does not answer.
 
 mod retry;
 
@@ -14,7 +14,7 @@ use super::{Given, Memory, Saved, SittingView, Started, Submitted};
 /// How long a node may take to answer before the client tries another.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// One candidate's client.
+/// The client of one simulated candidate.
 pub struct Client {
     http: reqwest::Client,
     nodes: Vec<String>,
@@ -24,50 +24,49 @@ pub struct Client {
     sign_in_token: String,
     access_code: String,
     sitting: Option<SittingId>,
-    /// What it was told.
+    /// Everything that nodes have acknowledged to this client.
     pub memory: Memory,
 }
 
-/// A problem as the node states it.
+/// The problem details in a node's error response.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Problem {
-    /// `urn:pariksha:problem:<slug>`.
+    /// The problem's type, as `urn:pariksha:problem:<slug>`.
     #[serde(rename = "type", default)]
     pub kind: String,
     /// The explanation for a person, in English.
     #[serde(default)]
     pub detail: String,
-    /// When to try again.
+    /// How long to wait before retrying, if the node says so.
     pub retry_after_ms: Option<u64>,
 }
 
-/// Why a call gave nothing.
+/// Why an API call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum Refused {
-    /// No node answered.
+    /// The node could not be reached, or its response could not be read.
     #[error("no node answers: {0}")]
     Unreachable(#[from] reqwest::Error),
-    /// The node said no.
+    /// The node returned an error, or a response of an unexpected shape.
     #[error("{status}: {} ({})", problem.detail, problem.kind)]
     Problem {
-        /// The HTTP status.
         status: StatusCode,
         /// The fields that every error body has.
         problem: Problem,
-        /// The whole body.
+        /// The complete response body.
         body: Value,
     },
 }
 
 impl Problem {
-    /// The slug, `submitted` of `urn:pariksha:problem:submitted`.
+    /// Returns the last part of the type, such as `submitted` for `urn:pariksha:problem:submitted`.
     pub fn slug(&self) -> &str {
         self.kind.rsplit(':').next().unwrap_or_default()
     }
 }
 
 impl Refused {
-    /// The problem's slug.
+    /// Returns the problem's slug, or `unreachable` if the node did not answer.
     pub fn slug(&self) -> &str {
         match self {
             Self::Unreachable(_) => "unreachable",
@@ -75,7 +74,8 @@ impl Refused {
         }
     }
 
-    /// Whether the same call may succeed later or at another node: this one is busy, full or gone.
+    /// Returns whether the error is transient: the node is busy, full or unreachable, so the same call may succeed
+    /// later or at another node.
     pub fn is_passing(&self) -> bool {
         match self {
             Self::Unreachable(_) => true,
@@ -101,7 +101,7 @@ struct Sittings {
 }
 
 impl Client {
-    /// A client that knows these nodes (the first is tried first).
+    /// Creates a client for the nodes with these base URLs. The first is tried first.
     pub fn new(http: reqwest::Client, nodes: Vec<String>, candidate: CandidateId, access_code: &str) -> Self {
         Self {
             http,
@@ -119,7 +119,7 @@ impl Client {
         }
     }
 
-    /// An HTTP client that many candidates may share. It trusts the CA that is given and no other.
+    /// Builds an HTTP client that many candidates may share. It trusts only `ca_certificate`.
     pub fn http(ca_certificate: Option<&[u8]>) -> Result<reqwest::Client, reqwest::Error> {
         let trusted = ca_certificate.map(reqwest::Certificate::from_pem_bundle);
         reqwest::Client::builder()
@@ -130,27 +130,26 @@ impl Client {
             .build()
     }
 
-    /// The node that is asked now.
+    /// Returns the URL of the node in use.
     pub fn node(&self) -> &str {
         &self.nodes[self.at]
     }
 
-    /// Goes on at the next node that is known.
+    /// Switches to the next known node.
     pub fn fail_over(&mut self) {
         self.at = (self.at + 1) % self.nodes.len();
     }
 
-    /// The token in use.
     pub fn token(&self) -> &str {
         &self.token
     }
 
-    /// Uses another token (tests forge them).
+    /// Replaces the token, so that tests can use forged ones.
     pub fn set_token(&mut self, token: &str) {
         token.clone_into(&mut self.token);
     }
 
-    /// Trades the access code for a token, and returns the candidate's sittings.
+    /// Exchanges the access code for a token, and returns the candidate's sittings.
     pub async fn sign_in(&mut self) -> Result<Vec<SittingView>, Refused> {
         let body = json!({ "candidate": self.memory.candidate, "access_code": self.access_code, "device": self.device });
         let answer: Value = self.call(Method::POST, "sign-in", Some(body)).await?;
@@ -161,13 +160,13 @@ impl Client {
         Ok(self.shape::<Sittings>(&answer)?.sittings)
     }
 
-    /// The sittings as they are now.
+    /// Fetches the current state of the candidate's sittings.
     pub async fn sittings(&self) -> Result<Vec<SittingView>, Refused> {
         let answer: Value = self.call(Method::GET, "sittings", None).await?;
         Ok(self.shape::<Sittings>(&answer)?.sittings)
     }
 
-    /// The sealed paper.
+    /// Downloads a sealed paper.
     pub async fn paper(&self, paper: &str) -> Result<Vec<u8>, Refused> {
         let url = format!("{}/api/v1/papers/{paper}", self.node());
         let answer = self.http.get(url).bearer_auth(&self.token).send().await?;
@@ -177,23 +176,24 @@ impl Client {
         Err(refused(answer.status(), answer.json().await.unwrap_or_default()))
     }
 
-    /// Starts, or goes on with, the attempt; from now on its token is used.
+    /// Starts or continues the attempt. Later calls use the attempt's token.
     pub async fn start(&mut self, sitting: SittingId) -> Result<Started, Refused> {
         self.start_with(sitting, json!({})).await
     }
 
-    /// Goes on at the node in use. Like the page, it shows the attempt's token, because that node may not have heard of the latest epoch.
+    /// Continues the attempt at the node in use. Like the page, it sends the attempt's token as proof, because that
+    /// node may not know the latest epoch.
     pub async fn resume(&mut self, sitting: SittingId) -> Result<Started, Refused> {
         self.start_with(sitting, json!({ "proof": self.token })).await
     }
 
-    /// Takes the attempt over from another device; an invigilator has unlocked it at the node in use.
+    /// Takes the attempt over from another device. An invigilator must have unlocked it at the node in use.
     pub async fn take_over(&mut self, sitting: SittingId) -> Result<Started, Refused> {
         self.start_with(sitting, json!({ "move": true })).await
     }
 
     async fn start_with(&mut self, sitting: SittingId, body: Value) -> Result<Started, Refused> {
-        // Until this is answered, the attempt's token stays in use: the node may be gone before it answers.
+        // Keep the current token until this call succeeds, because the node may fail before it answers.
         let path = format!("sittings/{sitting}/start");
         let started: Started = self
             .call_with(&self.sign_in_token, Method::POST, &path, Some(body))
@@ -203,7 +203,8 @@ impl Client {
         Ok(started)
     }
 
-    /// Saves responses and remembers what was acknowledged; what was sent without an answer is remembered as unknown.
+    /// Saves responses, and records the acknowledgements in `memory`. If the node does not answer, the responses are
+    /// recorded as unknown.
     pub async fn save(&mut self, responses: &[Given]) -> Result<Saved, Refused> {
         let body = json!({ "responses": responses });
         match self
@@ -223,7 +224,7 @@ impl Client {
         }
     }
 
-    /// The attempt as the node holds it.
+    /// Fetches the node's view of the attempt.
     pub async fn attempt(&self) -> Result<Value, Refused> {
         self.call(Method::GET, "attempt", None).await
     }
@@ -235,7 +236,7 @@ impl Client {
         Ok(())
     }
 
-    /// Hands in, with the digest of what was acknowledged.
+    /// Hands in, with the digest of the acknowledged responses.
     pub async fn submit(&mut self, submission: &str) -> Result<Submitted, Refused> {
         let body = json!({ "submission": submission, "digest": self.memory.digest() });
         let submitted: Submitted = self.call(Method::POST, "attempt/submit", Some(body)).await?;
@@ -244,7 +245,7 @@ impl Client {
         Ok(submitted)
     }
 
-    /// Any call of the API.
+    /// Calls any endpoint under `/api/v1/` with the current token.
     pub async fn call<T: DeserializeOwned>(
         &self,
         method: Method,

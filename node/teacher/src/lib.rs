@@ -1,6 +1,6 @@
-//! A candidate as a program: the same API that the page uses, with a memory of every acknowledgement. They sit the local
-//! system's sample exam, a node's drill, and the exams of the whole-system tests, which compare what each was told with what the centre
-//! holds.
+//! A simulated candidate. It uses the same API as the page, and remembers every acknowledgement. Simulated candidates
+//! sit the local system's sample exam, a node's drill, and the exams of the whole-system tests, which compare each
+//! candidate's acknowledgements with what the centre has stored.
 
 mod client;
 mod memory;
@@ -20,102 +20,102 @@ use protocol::{
 use rand::{Rng, RngCore};
 use serde::{Deserialize, Serialize};
 
-/// What starting gave.
+/// The response to starting an attempt.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Started {
     /// The token for this attempt.
     pub token: String,
-    /// Instant of the deadline, ms.
+    /// The deadline, in milliseconds since 1970.
     pub deadline: i64,
     /// The paper's key, base64.
     pub key: String,
     /// Items and options in the candidate's order.
     pub order: Vec<Place>,
-    /// What was given before.
+    /// The responses that the attempt already has.
     pub responses: Vec<Given>,
-    /// The next response's place.
+    /// The sequence number to use for the next response.
     pub next_seq: u32,
 }
 
-/// One response as it goes to and comes from the node.
+/// One response, as it is sent to and returned by the node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Given {
-    /// By its number in the paper, not by its position for this candidate.
+    /// The item's number in the paper, not its position for this candidate.
     pub item: ItemNo,
-    /// Its place among this device's responses.
+    /// The response's sequence number at this device.
     pub seq: u32,
-    /// What is given; `None` clears.
+    /// The response, or `None` to clear the answer.
     pub response: Option<Response>,
-    /// Whether it is marked for review.
+    /// Whether the item is marked for review.
     pub marked: bool,
 }
 
 /// A node's confirmation that a response is on its disk.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Acknowledgement {
-    /// As in the [`Given`] that was sent.
+    /// The `item` of the [`Given`] that was sent.
     pub item: ItemNo,
-    /// The response's place.
+    /// The `seq` of the [`Given`] that was sent.
     pub seq: u32,
-    /// The log that holds it.
+    /// The log that contains the response.
     pub log: String,
-    /// Its record's place there; 0 when it was superseded and needed no record.
+    /// The sequence of its record in that log, or 0 if the response was superseded and needed no record.
     pub sequence: u64,
     /// `saved`, `already-saved` or `superseded`.
     pub state: String,
-    /// Whether it came after the deadline.
+    /// Whether the response arrived late.
     pub late: bool,
 }
 
-/// A response that was not taken.
+/// A response that the node refused.
 #[derive(Debug, Clone, Deserialize)]
 pub struct RefusedResponse {
-    /// As in the [`Given`] that was sent.
+    /// The `item` of the [`Given`] that was sent.
     pub item: ItemNo,
-    /// Tells it from other responses to that item.
+    /// The `seq` of the [`Given`] that was sent.
     pub seq: u32,
-    /// Names the kind of refusal, for programs.
+    /// The machine-readable kind of refusal.
     pub problem: String,
     /// The reason in English.
     pub detail: String,
 }
 
-/// What saving gave.
+/// The node's reply to saving responses.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Saved {
-    /// `node` or `district`.
+    /// `district` if a second node has also stored the responses, and otherwise `node`.
     pub durability: String,
-    /// What is durable.
+    /// The responses that are now durable.
     pub acknowledged: Vec<Acknowledgement>,
-    /// What was not taken.
+    /// The responses that were refused.
     pub refused: Vec<RefusedResponse>,
 }
 
-/// What submitting gave.
+/// The response to handing in.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Submitted {
     /// The reference that a person can read out.
     pub reference: String,
-    /// The signed receipt, as the node gave it.
+    /// The signed receipt, as the node returned it.
     pub receipt: serde_json::Value,
     /// The digest of what was handed in.
     pub digest: Hash,
-    /// Whether the centre has it.
+    /// Whether the submission has reached the centre.
     pub delivered: bool,
 }
 
 /// A sitting as the candidate sees it.
 #[derive(Debug, Clone, Deserialize)]
 pub struct SittingView {
-    /// What [`Client::start`] takes.
+    /// The id to pass to [`Client::start`].
     pub id: SittingId,
     /// `waiting`, `open`, `started`, `submitted` or `closed`.
     pub state: String,
-    /// Whether the key may be had.
+    /// Whether the paper's key has been released.
     pub released: bool,
 }
 
-/// A plausible random response to an item.
+/// Generates a valid random response for an item of this kind.
 pub fn any_response(kind: &ResponseKind, random: &mut impl Rng) -> Response {
     match kind {
         KindOf::Parts(parts) => {
@@ -124,7 +124,7 @@ pub fn any_response(kind: &ResponseKind, random: &mut impl Rng) -> Response {
                 .zip(parts)
                 .map(|(no, kind)| (no, any_of_one(kind, random)))
                 .collect();
-            // Some leave a part out, but never the last one that is left.
+            // Sometimes leave a part unanswered, but never the only part.
             if given.len() > 1 && random.random_ratio(1, 4) {
                 given.pop_first();
             }
@@ -169,7 +169,7 @@ fn any_of_one<P, K>(kind: &KindOf<K>, random: &mut impl Rng) -> ResponseOf<P> {
     }
 }
 
-/// A random submission id, as the API takes it.
+/// Generates a random submission id, in the hexadecimal form that the API accepts.
 pub fn submission_id(random: &mut impl RngCore) -> String {
     let mut bytes = [0; 16];
     random.fill_bytes(&mut bytes);

@@ -1,4 +1,4 @@
-//! What a candidate's client was told: the oracle's one source of truth.
+//! The acknowledgements that a simulated candidate has received. They are the source of truth for the tests' oracle.
 
 use std::collections::BTreeMap;
 
@@ -15,28 +15,27 @@ use super::{Given, Saved};
 /// One response that was acknowledged as durable.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Acknowledged {
-    /// What was given.
     pub given: Given,
-    /// The log that holds it.
+    /// The log that contains the response.
     pub log: String,
-    /// Its place there.
+    /// The sequence of its record in that log.
     pub sequence: u64,
-    /// Whether only this node had it then.
+    /// `node` if only one node had the response when it was acknowledged, or `district` if two had.
     pub durability: String,
 }
 
-/// Everything one client was told.
+/// The acknowledgements and the receipt that one client has received.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Memory {
     /// The number with which the client signs in.
     pub candidate: CandidateId,
     /// Every acknowledgement, in order.
     pub acknowledged: Vec<Acknowledged>,
-    /// What counts now, by item: the acknowledged response with the greatest place.
+    /// The response that should count for each item: the acknowledged response with the greatest `seq`.
     pub standing: BTreeMap<ItemNo, Given>,
-    /// Responses that were sent but never acknowledged: they may count or not.
+    /// Responses that were sent but never acknowledged, and so may or may not count.
     pub unknown: Vec<Given>,
-    /// What a node lacked at the submission although it had been acknowledged: it was sent again.
+    /// Acknowledged responses that a node lacked at the submission, and that were therefore sent again.
     #[serde(default)]
     pub lacking: Vec<Acknowledged>,
     /// The receipt, once there is one.
@@ -46,7 +45,7 @@ pub struct Memory {
 }
 
 impl Memory {
-    /// Notes what a save told of the responses that it sent.
+    /// Records the acknowledgements in `saved` for the responses that were `sent`.
     pub fn note(&mut self, sent: &[Given], saved: &Saved) {
         for told in &saved.acknowledged {
             let Some(given) = sent
@@ -70,7 +69,7 @@ impl Memory {
         }
     }
 
-    /// Notes what a node lacked.
+    /// Records that a node lacked the acknowledged response `given`.
     pub(super) fn note_lacking(&mut self, given: &Given) {
         let told = self
             .acknowledged
@@ -80,7 +79,7 @@ impl Memory {
         self.lacking.extend(told);
     }
 
-    /// The responses that count.
+    /// Returns the responses that should count, without cleared ones.
     pub fn responses(&self) -> BTreeMap<ItemNo, Response> {
         let given = self.standing.values();
         given
@@ -88,7 +87,7 @@ impl Memory {
             .collect()
     }
 
-    /// The digest of the responses that count.
+    /// Returns the digest of the responses that should count.
     pub fn digest(&self) -> Hash {
         digest::of_responses(self.responses().iter().map(|(item, response)| (*item, response)))
     }

@@ -79,7 +79,7 @@ impl Authorities {
     /// expired. Returns `None` if none of these CAs issued it.
     pub fn issuer_of(&self, pem: &str) -> Option<Fingerprint> {
         let held = certificate::from_pem(pem).ok()?;
-        let at = certificate::while_good(&held).ok()?;
+        let at = certificate::time_within_validity(&held).ok()?;
         let mut each = self.certificates.chunks(1);
         each.find(|one| certificate::verify(&held, &[], one, Usage::Server, at).is_ok())
             .map(|one| Fingerprint::of(&one[0]))
@@ -120,7 +120,7 @@ impl Authorities {
         held: &Self,
         leaf: &CertificateDer<'_>,
     ) -> Result<(), CertificateError> {
-        let at = certificate::while_good(leaf)?;
+        let at = certificate::time_within_validity(leaf)?;
         held.verify(leaf, &self.certificates, Usage::Client, at)?;
         let issuing = &self.certificates[..1];
         certificate::verify(leaf, &[], issuing, Usage::Client, at)?;

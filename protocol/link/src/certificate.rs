@@ -100,7 +100,7 @@ pub fn https_names(pem: &str) -> Result<Vec<String>, CertificateError> {
 
 /// Returns an instant within the certificate's validity period. Verifying at that instant identifies the issuer even of
 /// an expired certificate.
-pub(crate) fn while_good(certificate: &CertificateDer<'_>) -> Result<UnixTime, CertificateError> {
+pub(crate) fn time_within_validity(certificate: &CertificateDer<'_>) -> Result<UnixTime, CertificateError> {
     Ok(unix_time(validity(certificate)?.not_before))
 }
 

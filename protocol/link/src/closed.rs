@@ -84,7 +84,7 @@ impl From<ConnectionError> for Closed {
             },
             ConnectionError::TransportError(error) => match alert(error.code.into()) {
                 Some(NO_APPLICATION_PROTOCOL) => Self::NoCommonVersion,
-                Some(_) => Self::RefusedHere(in_our_words(&error.reason).to_owned()),
+                Some(_) => Self::RefusedHere(strip_rustls_wrapper(&error.reason).to_owned()),
                 None => Self::Broken(error.to_string()),
             },
             ConnectionError::VersionMismatch | ConnectionError::CidsExhausted => {
@@ -95,7 +95,7 @@ impl From<ConnectionError> for Closed {
 }
 
 /// Strips the wrapper that rustls puts around our own verifiers' error messages. Any other text is returned unchanged.
-fn in_our_words(reason: &str) -> &str {
+fn strip_rustls_wrapper(reason: &str) -> &str {
     reason
         .strip_prefix("invalid peer certificate: Other(OtherError(")
         .and_then(|rest| rest.strip_suffix("))"))

@@ -75,8 +75,8 @@ impl Identity {
         let authorities = Authorities::from_pem(authority_pem)?;
         let name = certificate::member_name(&certificate)?;
         let validity = certificate::validity(&certificate)?;
-        let while_good = certificate::unix_time(validity.not_before);
-        authorities.verify(&certificate, &[], Usage::Client, while_good)?;
+        let time_within_validity = certificate::unix_time(validity.not_before);
+        authorities.verify(&certificate, &[], Usage::Client, time_within_validity)?;
         let parsed = EndEntityCert::try_from(&certificate).map_err(CertificateError::Unreadable)?;
         if parsed.subject_public_key_info().as_ref() != key.pair().subject_public_key_info() {
             return Err(IdentityError::KeyMismatch(name));

@@ -196,8 +196,12 @@ impl CertificateAuthority {
     ) -> Result<CertificateDer<'static>, PkiError> {
         let held = certificate::from_pem(certificate_pem)?;
         let shown = certificate::all_from_pem(certificate_pem)?;
-        self.authorities
-            .verify(&held, &shown[1..], usage, certificate::while_good(&held)?)?;
+        self.authorities.verify(
+            &held,
+            &shown[1..],
+            usage,
+            certificate::time_within_validity(&held)?,
+        )?;
         let parsed = EndEntityCert::try_from(&held).map_err(CertificateError::Unreadable)?;
         let request = read_request(signing_request_pem)?;
         if parsed.subject_public_key_info().as_ref() != request.public_key.subject_public_key_info() {
@@ -231,7 +235,7 @@ impl CertificateAuthority {
         let certificate = params
             .signed_by(&request.public_key, &self.issuer)
             .map_err(PkiError::NotSigned)?;
-        let at = certificate::while_good(certificate.der())?;
+        let at = certificate::time_within_validity(certificate.der())?;
         self.authorities
             .verify(certificate.der(), &[], Usage::Server, at)?;
         Ok(certificate)

@@ -158,9 +158,11 @@ impl Trust {
     ) -> Result<(), Refusal> {
         match self {
             Self::Anybody => Ok(()),
-            Self::Whenever(trust) => {
-                trust.check(end_entity, intermediates, certificate::while_good(end_entity)?)
-            }
+            Self::Whenever(trust) => trust.check(
+                end_entity,
+                intermediates,
+                certificate::time_within_validity(end_entity)?,
+            ),
             Self::Member { authorities, expect } => check_member(
                 end_entity,
                 intermediates,

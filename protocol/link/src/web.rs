@@ -187,7 +187,7 @@ impl WebAuthority {
         let leaf = leaf.map_err(PkiError::NotSigned)?;
         let (own, at) = (
             certificate::from_pem(&self.certificate_pem)?,
-            certificate::while_good(leaf.der())?,
+            certificate::time_within_validity(leaf.der())?,
         );
         match certificate::verify(leaf.der(), &[], &[own], Usage::Server, at) {
             Ok(()) => Ok(leaf.pem()),

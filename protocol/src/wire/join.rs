@@ -92,9 +92,9 @@ pub struct JoinRequest {
     pub newcomer: Newcomer,
     /// The token's secret.
     pub secret: [u8; 16],
-    /// A certificate signing request (DER) for the link.
+    /// A certificate signing request, in DER or PEM, for the link certificate.
     pub link_csr: Vec<u8>,
-    /// A certificate signing request (DER) for HTTPS.
+    /// A certificate signing request, in DER or PEM, for the HTTPS certificate.
     pub https_csr: Vec<u8>,
     /// Host names and addresses that the HTTPS certificate shall be for.
     pub https_names: Vec<String>,

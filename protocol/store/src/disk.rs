@@ -27,7 +27,7 @@ pub const TEND_EVERY: Duration = Duration::from_secs(1);
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
 /// A writer that waits for space logs an error once in this many polls.
-const SAY_EVERY: u32 = 150;
+const POLLS_PER_LOG_LINE: u32 = 150;
 
 /// With fewer free inodes than this, the next start may fail, since it creates a few dozen files.
 const FREE_FILES_MIN: u64 = 500;
@@ -175,7 +175,7 @@ impl Disk {
             if self.shared.is_closing.load(Ordering::Relaxed) {
                 return false;
             }
-            if looks % SAY_EVERY == 0 {
+            if looks % POLLS_PER_LOG_LINE == 0 {
                 let free_bytes = self.free_bytes();
                 tracing::error!(path = %self.shared.path.display(), free_bytes, "the disk is full: writing waits until there is room on it; make some");
             }

@@ -136,7 +136,7 @@ impl FrameLog {
         if is_complete(dir) {
             return Self::open_again(dir, expected, settings, visit);
         }
-        if let Err(error) = salvage::keep_before(dir) {
+        if let Err(error) = salvage::save_pre_open_copy(dir) {
             tracing::warn!(dir = %dir.display(), %error, "no copy is kept while the log is opened");
         }
         let verified = match verify::verify(dir, expected, settings, visit, progress) {
@@ -150,7 +150,7 @@ impl FrameLog {
             .write(log.mark)
             .and_then(|()| log.head.sync())
             .map_err(OpenError::io(dir))?;
-        salvage::forget_before(dir);
+        salvage::remove_pre_open_copy(dir);
         let head = log.mark;
         Ok(OpenOutcome::Opened { log, head })
     }
@@ -167,7 +167,7 @@ impl FrameLog {
             Ok(reader) => reader,
             Err(reason) => return Ok(OpenOutcome::Doubt { reason }),
         };
-        packing::forget_database(dir).map_err(refuse)?;
+        packing::remove_database(dir).map_err(refuse)?;
         let store = Durable::open(&dir.join(DATABASE), settings)?;
         let failed = |error: StoreError| refuse(io::Error::other(error));
         let mut from = Sequence(1);
@@ -205,7 +205,7 @@ impl FrameLog {
             Ok(packed) => {
                 let (log, published) = (self.log, Published::new(self.mark));
                 drop((self, reader));
-                if let Err(error) = packing::forget_database(&dir) {
+                if let Err(error) = packing::remove_database(&dir) {
                     tracing::warn!(dir = %dir.display(), %error, "a database that is not needed any more cannot be removed");
                 }
                 FrameReader {

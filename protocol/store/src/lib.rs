@@ -1,17 +1,17 @@
-//! The durable sled wrapper: what is committed here is on the disk, or the caller is told that it is not.
+//! The durable sled wrapper: a commit either reaches the disk or returns an error.
 //!
-//! Three layers, one direction:
+//! Its main modules are:
 //! * [`durable`]: rows in a sled tree that are really durable once [`durable::Durable::commit`] returns. The
-//!   coordinator's state machine stands on it directly.
-//! * [`frames`]: one log of frames in one directory, verified whole when it is opened, with its head kept outside sled.
-//!   A node's own log and its copies of peers' logs are these.
-//! * [`memory`]: a twin of the log in memory that can crash, for tests of what stands above.
+//!   coordinator's state machine uses it directly.
+//! * [`frames`]: one log of frames in one directory, built on [`durable`]. It is fully verified when it is opened, and
+//!   its head is stored outside sled. A node stores its own log and its copies of peers' logs this way.
+//! * [`memory`]: an in-memory log that can simulate crashes, for testing the code that uses logs.
 //!
-//! Beside them, [`whole_file`] writes what is small and stands alone, [`page_cache`] has files read from the disk itself,
-//! [`disk`] watches how full it is, and [`protected_files`] remembers what a daemon cannot start without.
+//! In addition, [`whole_file`] writes small files atomically, [`page_cache`] forces reads to come from the disk,
+//! [`disk`] monitors free space, and [`protected_files`] restores deleted files that a daemon needs in order to start.
 //!
-//! Doubt is a value, not a panic: a directory that cannot be trusted comes back as [`Doubt`], and
-//! [`frames::quarantine`] puts it aside without deleting a byte.
+//! Damage is reported as a value, not a panic. A directory that cannot be trusted yields a [`Doubt`], and
+//! [`frames::quarantine`] moves it aside without deleting anything.
 
 mod directory;
 pub mod disk;

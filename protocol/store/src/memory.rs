@@ -1,5 +1,5 @@
-//! A twin of the frame log in memory that can crash: for tests of committers and shippers, and for simulation. It keeps
-//! the same rules as the log on the disk, and forgets on a crash exactly what was not synced.
+//! An in-memory frame log that can simulate crashes, for tests of committers and shippers and for simulation. It
+//! enforces the same rules as the log on disk, and a crash loses exactly the frames that were not synced.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -14,7 +14,8 @@ use crate::{
     frames::{FrameStore, follows},
 };
 
-/// A log in memory. Clones share the same "disk", so that a test can keep one and crash it under the other's owner.
+/// A log in memory. Clones share the same simulated disk, so a test can keep one clone and inject failures while the
+/// code under test owns another.
 #[derive(Debug, Clone)]
 pub struct MemoryLog {
     log: LogId,
@@ -25,21 +26,22 @@ pub struct MemoryLog {
 #[derive(Debug, Default)]
 struct Disk {
     frames: Vec<Frame>,
-    /// Frames that were synced, from the first.
+    /// The number of frames, from the first, that were synced.
     synced_frames: usize,
-    /// A frame that was written, but whose sync failed: never acknowledged, and there again after a mere kill.
+    /// A frame that was written but whose sync failed. It was never acknowledged, but reappears after
+    /// [`MemoryLog::kill`].
     doubtful: Option<Frame>,
     appends_until_failure: Option<usize>,
     failed: Option<String>,
 }
 
 impl MemoryLog {
-    /// An empty log that syncs each frame.
+    /// Creates an empty log that syncs each frame.
     pub fn new(log: LogId) -> Self {
         Self::with_sync(log, SyncMode::Durable)
     }
 
-    /// An empty log; with [`SyncMode::Unsafe`] only [`FrameStore::checkpoint`] syncs.
+    /// Creates an empty log. With [`SyncMode::Unsafe`], only [`FrameStore::checkpoint`] syncs.
     pub fn with_sync(log: LogId, sync: SyncMode) -> Self {
         Self {
             log,
@@ -48,26 +50,29 @@ impl MemoryLog {
         }
     }
 
-    /// Lets the sync of the `nth` append from now fail (1 = the next): it is written, but not on the disk.
+    /// Makes the sync of the `nth` append from now fail, where 1 is the next append. That frame is written but not
+    /// durable.
     pub fn fail_append(&self, nth: usize) {
         self.disk().appends_until_failure = Some(nth);
     }
 
-    /// The power goes: what was not synced is gone, and so is a failure. What remains is the log after a restart.
+    /// Simulates a power cut, and returns the log after the restart. Unsynced frames are lost, and any failure is
+    /// cleared.
     #[must_use]
     pub fn crash(&self) -> Self {
         let disk = self.disk();
         self.restarted(disk.frames[..disk.synced_frames].to_vec())
     }
 
-    /// The process is killed, the machine goes on: all that was written is there, also what was never acknowledged.
+    /// Simulates killing the process, and returns the log after the restart. Every written frame survives, even if it
+    /// was never acknowledged.
     #[must_use]
     pub fn kill(&self) -> Self {
         let disk = self.disk();
         self.restarted(disk.frames.iter().chain(&disk.doubtful).cloned().collect())
     }
 
-    /// The same log on a disk that holds these frames.
+    /// Returns this log on a new simulated disk that contains `frames`.
     fn restarted(&self, frames: Vec<Frame>) -> Self {
         let disk = Disk {
             synced_frames: frames.len(),
@@ -81,12 +86,12 @@ impl MemoryLog {
         }
     }
 
-    /// The acknowledged frames from the one that holds `from` on.
+    /// Returns the acknowledged frames, starting with the frame that contains the sequence `from`.
     pub fn read(&self, from: Sequence) -> Vec<Frame> {
         self.read_some(from, usize::MAX)
     }
 
-    /// The same, at most so many frames.
+    /// Like [`Self::read`], but returns at most `frames_max` frames.
     pub fn read_some(&self, from: Sequence, frames_max: usize) -> Vec<Frame> {
         let disk = self.disk();
         let start = disk.frames.partition_point(|frame| frame.last() < from);
@@ -103,7 +108,7 @@ impl Disk {
         self.frames.last().map(Watermark::after).unwrap_or_default()
     }
 
-    /// The first failure, for ever.
+    /// Returns the first failure, if there was one. A failure is permanent.
     fn check(&self) -> Result<(), StoreError> {
         self.failed.as_ref().map_or(Ok(()), |why| {
             Err(StoreError::Failed {
@@ -113,7 +118,7 @@ impl Disk {
         })
     }
 
-    /// Counts one append down; whether it is the one that fails.
+    /// Counts one append, and returns whether it is the append that must fail.
     fn is_failing(&mut self) -> bool {
         self.appends_until_failure = self.appends_until_failure.map(|left| left.saturating_sub(1));
         self.appends_until_failure == Some(0)

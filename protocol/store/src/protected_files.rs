@@ -1,5 +1,6 @@
-//! Small files without which a daemon does not start again: its identity, its settings. Whoever empties its folders while it runs sees
-//! nothing of that before the next start. So they are remembered, and those that are gone are put back.
+//! Protects small files that a daemon needs in order to start, such as its identity and settings. If somebody deletes
+//! them while it runs, nothing fails until the next start. So their contents are kept in memory, and missing files are
+//! restored.
 
 use std::{
     fs::{self, DirBuilder},
@@ -11,13 +12,14 @@ use std::{
 
 use crate::{directory, whole_file};
 
-/// Longer files are not small.
+/// The maximum size of a protected file. Larger files are skipped.
 const BYTES_MAX: u64 = 1024 * 1024;
 
-/// More of them are not a few.
+/// The maximum number of protected files.
 const FILES_MAX: usize = 100;
 
-/// The files that were there when the daemon started, as they were seen last: certificates are renewed.
+/// The files that existed when the daemon started, with their latest contents. The contents are refreshed because
+/// certificates get renewed.
 pub struct ProtectedFiles {
     files: Vec<(PathBuf, Mutex<Vec<u8>>)>,
 }
@@ -31,7 +33,7 @@ impl std::fmt::Debug for ProtectedFiles {
 }
 
 impl ProtectedFiles {
-    /// Remembers these files, and those that lie in these directories.
+    /// Loads each of `places` that is a file, and the files directly inside each that is a directory.
     pub fn of(places: &[PathBuf]) -> io::Result<Self> {
         let mut files = Vec::new();
         for place in places {
@@ -43,7 +45,7 @@ impl ProtectedFiles {
                 Err(error) if error.kind() == ErrorKind::NotADirectory => vec![place.clone()],
                 Err(error) => return Err(error),
             };
-            for path in paths.into_iter().filter(|path| !is_passing(path)) {
+            for path in paths.into_iter().filter(|path| !is_temporary(path)) {
                 let data = fs::metadata(&path)?;
                 if data.is_file() && data.len() <= BYTES_MAX && files.len() < FILES_MAX {
                     files.push((path.clone(), fs::read(&path)?.into()));
@@ -53,7 +55,8 @@ impl ProtectedFiles {
         Ok(Self { files })
     }
 
-    /// Writes anew what is gone, and says what that was. Blocks on the disk.
+    /// Restores any missing files and returns their paths. Also refreshes the contents of the files that still exist.
+    /// Blocks on the disk.
     pub fn put_back(&self) -> io::Result<Vec<&Path>> {
         let mut gone = Vec::new();
         for (path, bytes) in &self.files {
@@ -78,8 +81,9 @@ impl ProtectedFiles {
     }
 }
 
-/// Whether a file only waits to take another's place (`ca.crt.new`, `https.next.crt`): it is meant to go.
-fn is_passing(path: &Path) -> bool {
+/// Returns whether a file is a temporary replacement for another (`ca.crt.new`, `https.next.crt`), and so is expected
+/// to disappear.
+fn is_temporary(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     name.split('.').skip(1).any(|part| matches!(part, "new" | "next"))
 }

@@ -1,28 +1,30 @@
-//! What may be set about a store, with defaults that work. Node and coordinator put these into their own configuration.
+//! A store's settings, with working defaults. Nodes and coordinators include them in their own configuration.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// Default page cache of one open log or state, in bytes.
+/// The default size of sled's page cache for one open store.
 const CACHE_BYTES: u64 = 64 * 1024 * 1024;
 
-/// Default time without progress after which an opening counts as hung, in seconds.
+/// The default time without progress after which opening a store counts as hung.
 const OPEN_LIMIT_SECONDS: u64 = 60;
 
-/// However little is set: waiting for another process's lock takes up to three seconds, and must not look like hanging.
+/// The minimum timeout for opening. Waiting for another process's lock takes up to three seconds, and must not be
+/// mistaken for a hang.
 const OPEN_LIMIT_SECONDS_MIN: u64 = 5;
 
 /// How a store is opened.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Settings {
-    /// Page cache in bytes. Several logs may be open in one process: lower it for copies that are mostly written.
+    /// The size of sled's page cache. Several logs may be open in one process, so lower it for copies that are mostly
+    /// written.
     pub cache_bytes: u64,
-    /// Seconds that opening may take without progress before the directory is doubted (at least 5 are given). sled's own recovery counts as
-    /// one step, to which one second for each 8 MiB of its file is added.
+    /// How long opening may make no progress before the directory counts as doubtful. Values below 5 are treated as 5.
+    /// sled's own recovery counts as one step, and gets one extra second for each 8 MiB of its file.
     pub open_limit_seconds: u64,
-    /// Whether commits reach the disk. Not in any configuration file: only a test may change it.
+    /// Whether commits are fsynced. It is not in any configuration file, because only tests may change it.
     #[serde(skip)]
     #[doc(hidden)]
     pub sync: SyncMode,
@@ -32,10 +34,10 @@ pub struct Settings {
 #[allow(clippy::manual_non_exhaustive)] // Not a placeholder: the second variant is real, and only for a harness.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum SyncMode {
-    /// It does; the only mode of a running system.
+    /// Commits are fsynced. A running system always uses this mode.
     #[default]
     Durable,
-    /// It does not: a harness that cuts the power uses this to show that it can see a missing fdatasync.
+    /// Commits are not fsynced. The power-cut test harness uses this to show that it detects a missing fdatasync.
     #[doc(hidden)]
     Unsafe,
 }
@@ -51,7 +53,6 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// These settings with another page cache.
     #[must_use]
     pub fn with_cache_bytes(self, cache_bytes: u64) -> Self {
         Self { cache_bytes, ..self }

@@ -1,5 +1,6 @@
-//! Atomic writes of small files beside the logs (marks, floors, tombstones, settings, keys): written whole, readable by their owner alone
-//! unless they are public, and on the disk when the call returns. A reader sees the old file or the new one, never half of either.
+//! Durable writes of small files beside the logs, such as markers, tombstones, settings and keys. A file is on disk
+//! when the call returns, and its contents are readable only by its owner unless it is public. Replacing is atomic: a
+//! reader sees either the old file or the new one.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -13,12 +14,13 @@ use crate::directory;
 const OWNER_ALONE: u32 = 0o600;
 const PUBLIC: u32 = 0o644;
 
-/// Writes the file beside its place (`<name>.new`) and moves it there. Blocks on the disk.
+/// Atomically replaces the file at `path`, by writing `<name>.new` and renaming it. Only the owner may read it. Blocks
+/// on the disk.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     replace_as(path, bytes, OWNER_ALONE)
 }
 
-/// The same for a file that everybody may read, such as a certificate.
+/// Like [`replace`], for a file that everybody may read, such as a certificate.
 pub fn replace_public(path: &Path, bytes: &[u8]) -> io::Result<()> {
     replace_as(path, bytes, PUBLIC)
 }
@@ -27,7 +29,7 @@ fn replace_as(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     let mut beside = path.as_os_str().to_owned();
     beside.push(".new");
     let beside = Path::new(&beside);
-    // One that a power cut left may be readable by others: it is not written into.
+    // A temporary file left by a power cut may be readable by others, so remove it rather than reuse it.
     match fs::remove_file(beside) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         _ => {}
@@ -43,13 +45,14 @@ pub fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
     sync_parent(path)
 }
 
-/// Puts an empty file there, which says by being there what it says. Blocks on the disk.
+/// Durably creates an empty marker file. Blocks on the disk.
 pub fn mark(path: &Path) -> io::Result<()> {
     File::create(path)?.sync_all()?;
     sync_parent(path)
 }
 
-/// Puts a note for people into a directory that lacks it: what lies there, and that it must stay. Nothing depends on it.
+/// Writes `text` to a `README.txt` in `directory` unless one exists, to tell people what is there and that it must
+/// stay. Failures are only logged, because nothing depends on the file.
 pub fn note(directory: &Path, text: &str) {
     let path = directory.join("README.txt");
     if !path.exists()
@@ -59,7 +62,7 @@ pub fn note(directory: &Path, text: &str) {
     }
 }
 
-/// Makes the name of a file or directory durable: that it was created, renamed, or removed. Blocks on the disk.
+/// Fsyncs the parent directory of `path`, which makes its creation, renaming or removal durable. Blocks on the disk.
 pub fn sync_parent(path: &Path) -> io::Result<()> {
     directory::sync(&directory::parent(path))
 }

@@ -1,6 +1,8 @@
-//! `support-bundle`: what an engineer needs to know of a machine, as one text that its sender can read first.
+//! The `support-bundle` command. It collects what an engineer needs to know about a machine into one text file, which
+//! the sender can read first.
 //!
-//! It opens no log of answers, no roster and no key; of the data directory it has the sizes of the folders alone.
+//! It opens no log of answers, no roster and no key. From the data directory, it includes only the sizes of the
+//! folders.
 
 use std::{
     fmt::{Display, Write},
@@ -12,10 +14,10 @@ use daemon::stdout;
 
 use crate::{package::Package, system::run};
 
-/// Lines of the journal at most.
+/// The maximum number of journal lines to include.
 const JOURNAL_LINES_MAX: &str = "20000";
 
-/// Fields of log lines that hold a candidate's number, or what a person typed.
+/// The log fields that may contain a candidate's number, or text that a person typed.
 const PERSONAL: [&str; 5] = ["candidate", "attempt", "why", "note", "detail"];
 
 /// The flags of `support-bundle`.
@@ -26,12 +28,12 @@ pub struct Flags {
     out: PathBuf,
 }
 
-/// The text while it is made.
+/// The text of a support bundle that is being built.
 #[derive(Debug, Default)]
 pub struct Bundle(String);
 
 impl Bundle {
-    /// Adds a part, or why there is none.
+    /// Appends a section with `text`, or with the error if the text could not be obtained.
     pub fn add(&mut self, title: &str, text: Result<impl Display>) {
         let text = text.map_or_else(
             |error| format!("not to be had: {error:#}"),
@@ -41,7 +43,7 @@ impl Bundle {
         let _ = writeln!(self.0, "===== {title}\n{}\n", text.trim_end());
     }
 
-    /// Adds what the machine says of itself, and writes the file.
+    /// Appends the output of system commands and the redacted journal, and writes the file.
     pub fn write(mut self, package: Package, data: &Path, flags: &Flags) -> Result<()> {
         let data = data.to_string_lossy();
         let commands: [(&str, &[&str]); 10] = [
@@ -92,12 +94,13 @@ impl Bundle {
                 "--no-pager",
             ],
         );
-        self.add("journal", journal.map(|journal| without_people(&journal)));
+        self.add("journal", journal.map(|journal| redact_personal_fields(&journal)));
         let out = flags.out.display();
         store::whole_file::create(&flags.out, self.0.as_bytes())
             .with_context(|| format!("{out} cannot be written; name another file with --out"))?;
         if let Some(user) = std::env::var("SUDO_UID").ok().and_then(|user| user.parse().ok()) {
-            // Whoever typed sudo attaches it to a mail. A stick knows no owners.
+            // Give the file to the user who ran sudo, so that they can attach it to an email. This fails harmlessly on
+            // a USB drive that stores no owners.
             let _ = std::os::unix::fs::lchown(&flags.out, Some(user), None);
         }
         Ok(stdout::line(format_args!(
@@ -106,8 +109,9 @@ impl Bundle {
     }
 }
 
-/// Cuts each line off at its first personal field, in either format of the log. What goes on in a further line goes too.
-fn without_people(journal: &str) -> String {
+/// Truncates each journal line at its first personal field, in either the text or the JSON format. Continuation lines
+/// are dropped.
+fn redact_personal_fields(journal: &str) -> String {
     let lines = journal.lines().filter(|line| !line.starts_with(' ')).map(|line| {
         let marks = PERSONAL
             .iter()
@@ -129,7 +133,7 @@ mod tests {
         let journal = "INFO more time sitting=1 candidate=100002 why=\"Asha fainted\"\n     in row 3\n\
                        {\"message\":\"opened again\",\"why\":\"Asha pressed submit\"}\nWARN the link ended";
         assert_eq!(
-            without_people(journal),
+            redact_personal_fields(journal),
             "INFO more time sitting=1 [left out]\n{\"message\":\"opened again\", [left out]\nWARN the link ended"
         );
     }

@@ -1,4 +1,5 @@
-//! The way to the centre: whether its names are found, whether it answers by UDP and by TCP, and what its clock says. Changes nothing there.
+//! Checks the connection to the centre: whether its names resolve, whether it answers over UDP and over TCP, and what
+//! its clock shows. It changes nothing at the centre.
 
 use std::{net::SocketAddr, time::Duration};
 
@@ -17,24 +18,24 @@ use tokio::time::timeout;
 
 use crate::finding::Finding;
 
-/// How long a name server may take.
+/// The timeout for a DNS lookup.
 const LOOK_UP_MAX: Duration = Duration::from_secs(6);
 
-/// A clock that is further off is worth a look; ten times as far, it is wrong.
+/// A clock that is off by more than this is a warning. At ten times as much, it is a fault.
 const CLOCK_OFF_MS_MAX: i64 = 10_000;
 
-/// What came of a look at all coordinators.
+/// The results of probing all coordinators.
 #[derive(Debug)]
 pub struct Reachability {
     looks: Vec<ProbeResult>,
     tcp_port: u16,
 }
 
-/// What came of a look at one.
+/// The result of probing one coordinator.
 #[derive(Debug)]
 struct ProbeResult {
     name: String,
-    /// Where it answered, or else its first address. None where the name was not found.
+    /// The address at which the coordinator answered, or else its first address. `None` if its name did not resolve.
     found: Option<SocketAddr>,
     udp: Reply,
     tcp: Reply,
@@ -42,22 +43,22 @@ struct ProbeResult {
 
 #[derive(Debug)]
 enum Reply {
-    /// With how far this machine's clock is ahead, in milliseconds.
+    /// The coordinator's answer, and the milliseconds by which this machine's clock is ahead of it.
     Answer(ProbeAnswer, i64),
-    /// A coordinator of a version that knows no probes.
+    /// The coordinator runs an older version that does not support probes.
     Earlier,
-    /// Somebody answers who is no coordinator of this cluster.
+    /// The machine that answered is not a coordinator of this cluster.
     Stranger,
     Silent,
 }
 
-/// The addresses behind `host:port`; none where it is not found in time.
+/// Resolves `host:port`. Returns no addresses if the lookup fails or times out.
 pub async fn look_up(name: &str) -> Vec<SocketAddr> {
     let found = timeout(LOOK_UP_MAX, link::addresses(name)).await;
     found.ok().and_then(Result::ok).unwrap_or_default()
 }
 
-/// The version of the coordinator at `host:port`, if it says one.
+/// Returns the program version of the coordinator at `name` (`host:port`), if it answers a probe over UDP.
 pub async fn version_at(name: &str, known: &TrustAnchor) -> Option<String> {
     let found = look_up(name).await;
     match ask_any(&found, known, Carrier::Udp, Probe::default(), &Limits::default())
@@ -69,7 +70,8 @@ pub async fn version_at(name: &str, known: &TrustAnchor) -> Option<String> {
     }
 }
 
-/// Asks at all addresses of a name, as a link does: a line may carry only one of IPv4 and IPv6. Gives the first that answers.
+/// Probes all `addresses` at once, because a network may carry only IPv4 or only IPv6. Returns the first address that
+/// answers, with its reply.
 async fn ask_any(
     addresses: &[SocketAddr],
     known: &TrustAnchor,
@@ -128,7 +130,7 @@ impl Reply {
 }
 
 impl Reachability {
-    /// Looks at all of them at once, by both carriers, and has the token looked at.
+    /// Probes all `coordinators` at once over both carriers, and asks them to check `token`.
     pub async fn to(
         coordinators: &[String],
         known: &TrustAnchor,
@@ -153,7 +155,7 @@ impl Reachability {
         }
     }
 
-    /// Those that answer, as they were named.
+    /// Returns the names of the coordinators that answered.
     pub fn answering(&self) -> Vec<String> {
         let there = self
             .looks
@@ -162,7 +164,7 @@ impl Reachability {
         there.map(|look| look.name.clone()).collect()
     }
 
-    /// The addresses at which they answered.
+    /// Returns the addresses at which coordinators answered.
     pub fn answering_addresses(&self) -> impl Iterator<Item = SocketAddr> {
         let there = self
             .looks
@@ -171,7 +173,8 @@ impl Reachability {
         there.filter_map(|look| look.found)
     }
 
-    /// Those that answer by UDP and not by TCP, where that is tried.
+    /// Returns the names of the coordinators that answer over UDP but not over TCP, among those for which TCP is
+    /// enabled.
     pub fn without_tcp(&self, limits: &Limits) -> Vec<String> {
         let is_tried = |look: &&ProbeResult| look.found.is_some_and(|udp| limits.tcp_address(udp).is_some());
         let lacking = self.looks.iter().filter(is_tried);
@@ -179,13 +182,14 @@ impl Reachability {
         lacking.map(|look| look.name.clone()).collect()
     }
 
-    /// What the centre says of the token. One coordinator that knows it is enough: another may lag behind.
+    /// Returns the centre's verdict on the join token. One coordinator that accepts it is enough, because the others
+    /// may lag behind.
     pub fn token(&self) -> Option<Result<GoodToken, String>> {
         let said = self.answers().filter_map(|(answer, _)| answer.token.clone());
         said.max_by_key(Result::is_ok)
     }
 
-    /// The same as a finding; `again` makes a new invitation at the centre.
+    /// Reports [`Self::token`] as a finding. `again` is the command that makes a new invitation at the centre.
     pub fn token_finding(&self, again: &str) -> Option<Finding> {
         Some(match self.token()? {
             Ok(good) => Finding::good("invitation", format!("For {}.", good.whose)),
@@ -199,7 +203,8 @@ impl Reachability {
         })
     }
 
-    /// Whether the coordinators' names are found. `by_address` is the remedy that does without names.
+    /// Reports whether the coordinators' names resolve, or `None` if all are given as IP addresses. `by_address` is the
+    /// remedy, a command that uses an address instead.
     pub fn names(&self, by_address: &str) -> Option<Finding> {
         let named = self
             .looks
@@ -219,7 +224,8 @@ impl Reachability {
         Some(Finding::warning("DNS", said, by_address))
     }
 
-    /// Whether the centre answers, and by what. Where it does not, that is as grave as `grave` makes it.
+    /// Reports whether the centre answers, and whether UDP gets through. If no coordinator answers, `grave` creates the
+    /// finding, and so decides between a warning and a fault.
     pub fn lines(&self, grave: fn(&'static str, String, String) -> Finding) -> Vec<Finding> {
         let (there, all, port) = (self.answering().len(), self.looks.len(), self.tcp_port);
         let address = self.looks.iter().find_map(|look| look.found);
@@ -261,7 +267,7 @@ impl Reachability {
         ]
     }
 
-    /// This machine's clock against the centre's.
+    /// Compares this machine's clock with the centre's.
     pub fn clock(&self) -> Finding {
         let Some(ahead_ms) = self
             .answers()
@@ -290,8 +296,9 @@ impl Reachability {
     }
 }
 
-/// The command that sets this machine's clock to `time`, in India. `set-time` alone is refused while NTP is on, also
-/// where no time server can be reached. The machine's own zone is often UTC, and Debian 12's systemd refuses a zone within the time.
+/// Returns the shell command that sets this machine's clock to `time`, in Indian time. It turns NTP off meanwhile,
+/// because `set-time` is refused while NTP is on, even if no time server is reachable. It sets `TZ`, because the
+/// machine's zone is often UTC and Debian 12's systemd refuses a zone within the time.
 pub fn set_clock(time: &str) -> String {
     format!(
         "sudo timedatectl set-ntp false; sudo TZ={} timedatectl set-time '{time}'; sudo timedatectl set-ntp true",
@@ -299,7 +306,7 @@ pub fn set_clock(time: &str) -> String {
     )
 }
 
-/// What to tell a person who has a watch and no line.
+/// Returns the advice for setting the clock by hand, when there is no connection.
 pub fn set_clock_by_hand() -> String {
     format!(
         "Set the clock right, for example: {}",
@@ -317,7 +324,7 @@ fn clock_finding(ahead_ms: i64) -> Finding {
         120..172_800 => format!("{} h {} min", (seconds + 30) / 3600, (seconds + 30) / 60 % 60),
         _ => format!("{} days", (seconds + 43_200) / 86_400),
     };
-    // A step instead of a time: it is still right when somebody types it tomorrow.
+    // Suggest a relative step rather than a time, so that the command is still right if somebody types it tomorrow.
     let (way, step) = if ahead_ms > 0 {
         ("ahead of", format!("{seconds}s ago"))
     } else {

@@ -1,4 +1,5 @@
-//! Which folders can hold a second copy of the data. What a hypervisor or a file server does with its disks cannot be seen from here.
+//! Finds the folders that can store a second copy of the data. How a hypervisor or a file server arranges its disks
+//! cannot be seen from here.
 
 mod service_mount;
 
@@ -17,13 +18,13 @@ use crate::{
     volatile,
 };
 
-/// How many devices on top of each other are followed.
+/// The maximum depth of stacked block devices that is followed.
 const DEPTH_MAX: u8 = 8;
 /// Desktops and people mount drives and shares below these folders.
 const MOUNTED_BELOW: [&str; 3] = ["/media", "/run/media", "/mnt"];
 
-/// Refuses a folder that would be lost together with `data`. The system's disk is refused too, because it has the key and every empty
-/// mount point.
+/// Fails if `folder` would be lost together with `data`, or is volatile. It also refuses the system's disk, which has
+/// the key and on which every unmounted mount point lies.
 pub fn check_separate(folder: &Path, data: &Path) -> Result<()> {
     let (all, sys) = (mounts::all(), Path::new("/sys"));
     let own = disks(&all, sys, &folder.canonicalize()?, DEPTH_MAX);
@@ -39,7 +40,8 @@ pub fn check_separate(folder: &Path, data: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Lists the mount points of the drives that this process can write to, and that are separate from `data`. A dead share blocks it.
+/// Lists the mount points of the drives that this process can write to, and that are separate from `data`. An
+/// unresponsive network share blocks this call.
 #[must_use]
 pub fn writable(data: &Path) -> BTreeSet<PathBuf> {
     let points = mounts::all()
@@ -56,7 +58,7 @@ pub fn writable(data: &Path) -> BTreeSet<PathBuf> {
         .collect()
 }
 
-/// Finds the top folder of the drive that holds `folder`.
+/// Returns the mount point of the drive that contains `folder`.
 #[must_use]
 pub fn mount_point(folder: &Path) -> Option<PathBuf> {
     Some(
@@ -66,13 +68,13 @@ pub fn mount_point(folder: &Path) -> Option<PathBuf> {
     )
 }
 
-/// Says how much this process may still write to the drive that holds `folder`.
+/// Returns the free space that is available on the drive that contains `folder`.
 pub fn free_bytes(folder: &Path) -> io::Result<u64> {
     let stat = rustix::fs::statvfs(folder)?;
     Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
 }
 
-/// Names the file system that holds a path, and every disk below it.
+/// Returns identifiers for the file system that contains `path`, and for every block device underneath it.
 fn disks(all: &[Mount], sys: &Path, path: &Path, depth: u8) -> BTreeSet<PathBuf> {
     let Some(mount) = mounts::holding(all, path) else {
         return BTreeSet::new();

@@ -1,5 +1,5 @@
-//! Whether a data folder lies on a disk that dm-crypt encrypts, as LUKS does. Encryption by a hypervisor, a drive or a file system cannot
-//! be seen from here, so the doctors only warn.
+//! Checks whether a data folder is on a disk that dm-crypt encrypts, as with LUKS. Encryption by a hypervisor, a drive
+//! or a file system cannot be detected here, so the `doctor` commands only warn.
 
 use std::{fs, path::Path};
 
@@ -7,13 +7,14 @@ use crate::{Finding, machine::nearest, system::run};
 
 const SUBJECT: &str = "encryption";
 
-/// How many block devices on top of each other are followed.
+/// The maximum depth of stacked block devices that is followed.
 const DEPTH_MAX: u8 = 8;
 
-/// Checks the disk of `data`. `contents` says what a thief could read there, such as "names and answers".
+/// Checks whether `data` is on an encrypted disk. `contents` describes what a thief could read there, such as "names
+/// and answers".
 pub fn check(data: &Path, contents: &str) -> Finding {
     let place = nearest(data).display().to_string();
-    // The folder's own device number would not do: Btrfs invents one for each subvolume.
+    // Look up the mount's source, not the folder's device number, because Btrfs invents a number for each subvolume.
     let sources = run(
         "findmnt",
         &["-n", "--nofsroot", "-o", "SOURCE", "--target", &place],
@@ -32,7 +33,8 @@ pub fn check(data: &Path, contents: &str) -> Finding {
     Finding::warning(SUBJECT, said, "lsblk -o NAME,TYPE,MOUNTPOINT")
 }
 
-/// `device` is a folder of sysfs. A volume that spans several disks is encrypted only if all of them are.
+/// Returns whether `device`, a folder in sysfs, is encrypted. A volume that spans several disks is encrypted only if
+/// all of them are.
 fn is_encrypted(device: &Path, depth: u8) -> bool {
     // Cryptsetup also makes devices that only check integrity, as `CRYPT-VERITY` and `CRYPT-INTEGRITY`.
     let uuid = fs::read_to_string(device.join("dm/uuid")).unwrap_or_default();

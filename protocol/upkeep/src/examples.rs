@@ -28,7 +28,7 @@ fn attach_below(command: Command, path: &str, examples: &str) -> Command {
     command.after_help(format!("Examples:\n{}", own.join("\n")))
 }
 
-/// Breaks a long example before a flag, as a shell takes it. Clap would wrap it without the backslash.
+/// Breaks a long example before a flag, with a backslash as the shell needs. Clap would wrap it without the backslash.
 fn fold(example: &str) -> String {
     const COLUMNS_MAX: usize = 74;
     let mut parts = example.split(" --");
@@ -42,7 +42,7 @@ fn fold(example: &str) -> String {
     text
 }
 
-/// Like [`clap::Parser::try_parse_from`], for a program whose help has been added to.
+/// Like [`clap::Parser::try_parse_from`], but for a `program` to which examples were attached.
 pub fn parse<T: FromArgMatches>(
     program: Command,
     arguments: impl IntoIterator<Item = OsString>,
@@ -50,7 +50,8 @@ pub fn parse<T: FromArgMatches>(
     T::from_arg_matches(&program.try_get_matches_from(arguments)?)
 }
 
-/// The examples that the program does not take, each with its error. Double quotes are the only shell syntax that they may use.
+/// Returns the examples that `program` fails to parse, each with its error. Double quotes are the only shell syntax
+/// that examples may use.
 pub fn refused(program: &Command, examples: &str) -> Vec<String> {
     let mut program = program.clone();
     let refusal = |line: &str| {

@@ -1,4 +1,5 @@
-//! What a check has found, and how a list of findings is shown. Whatever is not in order has one remedy that can be typed.
+//! The results of checks, and how a list of them is shown. Every warning or fault comes with a command that remedies
+//! it.
 
 use std::fmt;
 
@@ -7,18 +8,17 @@ use serde::Serialize;
 /// What one check has found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    /// What was looked at, in a word or two.
+    /// What was checked, in a word or two.
     pub subject: &'static str,
-    /// How it stands.
     pub verdict: Verdict,
     /// What was found, in sentences.
     pub said: String,
-    /// The command that helps.
+    /// The command that fixes the problem, or helps to find it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub remedy: Option<String>,
 }
 
-/// How something stands.
+/// The severity of a finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
@@ -26,16 +26,16 @@ pub enum Verdict {
     Good,
     /// Exams can be held, but somebody should look.
     Warning,
-    /// It must be mended.
+    /// The problem must be fixed before an exam.
     Fault,
 }
 
-/// All that was found.
+/// The findings of a run of checks, in order.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct Findings(pub Vec<Finding>);
 
 impl Finding {
-    /// A check that passed, with what it saw.
+    /// Creates the finding for a check that passed.
     pub fn good(subject: &'static str, said: impl Into<String>) -> Self {
         Self {
             subject,
@@ -45,7 +45,6 @@ impl Finding {
         }
     }
 
-    /// Exams can be held, but somebody should look.
     pub fn warning(subject: &'static str, said: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             verdict: Verdict::Warning,
@@ -54,7 +53,6 @@ impl Finding {
         }
     }
 
-    /// It must be mended.
     pub fn fault(subject: &'static str, said: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             verdict: Verdict::Fault,
@@ -69,12 +67,12 @@ impl Findings {
         self.0.extend(more);
     }
 
-    /// Whether nothing must be mended.
+    /// Returns whether no finding is a fault. Warnings are allowed.
     pub fn are_sound(&self) -> bool {
         self.subjects(Verdict::Fault).is_empty()
     }
 
-    /// The last line of `setup` and `doctor`.
+    /// Returns the summary line that `setup` and `doctor` print last.
     pub fn conclusion(&self) -> String {
         let (faults, warnings) = (self.subjects(Verdict::Fault), self.subjects(Verdict::Warning));
         match (faults.as_str(), warnings.as_str()) {
@@ -84,7 +82,7 @@ impl Findings {
         }
     }
 
-    /// All of them and the conclusion, for a person or as JSON.
+    /// Formats all findings and the conclusion, as text or as JSON.
     pub fn shown(&self, as_json: bool) -> String {
         if as_json {
             let all = serde_json::json!({ "ready": self.are_sound(), "findings": self.0 });
@@ -105,7 +103,7 @@ impl Findings {
     }
 }
 
-/// Returns what people read for a subject. The JSON keeps the released names.
+/// Returns the label that people see for a subject. The JSON output keeps the released names.
 fn label(subject: &str) -> &str {
     match subject {
         "centre" => "main server",

@@ -1,6 +1,6 @@
-//! Whether this machine's packet filter drops every new TCP connection from another machine to a port. It reads the rules of nftables and
-//! iptables, which ufw and firewalld write, and that takes root. A condition that it does not understand may or may not hold, so it
-//! never blames a firewall that lets anybody in.
+//! Checks whether this machine's packet filter drops every new TCP connection from other machines to a port. It reads
+//! the rules of nftables and iptables, which ufw and firewalld write, and so needs root. It treats a condition that it
+//! does not understand as possibly true, so it never blames a firewall that lets some connection in.
 
 mod iptables;
 mod nftables;
@@ -9,17 +9,17 @@ use std::{collections::BTreeMap, net::SocketAddr};
 
 use crate::system::run;
 
-/// How deep chains may call each other. The kernel allows nftables 16 levels.
+/// The maximum depth of jumps between chains that is followed. The kernel allows nftables 16 levels.
 const DEPTH_MAX: usize = 32;
 
-/// The first packet of a connection from the hall.
+/// The packet that is simulated: the first packet of a TCP connection from the hall.
 struct Packet {
     to: SocketAddr,
-    /// The network card that has the address, where it is known.
+    /// The network interface that has the address `to`, if it is known.
     card: Option<String>,
 }
 
-/// Whether a condition holds for the packet. The least of several is their conjunction, and the greatest their disjunction.
+/// Whether a condition is true of the packet, in three-valued logic. `min` is AND, and `max` is OR.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Holds {
     No,
@@ -36,22 +36,23 @@ enum Action {
     Goto(String),
 }
 
-/// Chains by name, with the rules that end or leave them.
+/// A firewall's chains by name, reduced to the rules that accept, drop, return or jump.
 #[derive(Debug, Default)]
 struct Ruleset {
     chains: BTreeMap<String, Vec<(Holds, Action)>>,
-    /// The chains that every incoming packet passes, each with whether its policy accepts.
+    /// The input chains that every incoming packet passes through, each with whether its default policy is to accept.
     inputs: Vec<(String, bool)>,
 }
 
-/// What a chain may do with the packet, beside dropping it.
+/// What a chain might do with the packet, other than drop it.
 #[derive(Debug, Clone, Copy, Default)]
 struct Fate {
     may_accept: bool,
     may_return: bool,
 }
 
-/// The chain that drops every connection to this address of the machine, for people. `None` where none does, or the rules cannot be read.
+/// Names the chain that drops every connection to `to`, an address of this machine. Returns `None` if no chain does, or
+/// if the rules cannot be read.
 pub fn blocker(to: SocketAddr) -> Option<String> {
     if !rustix::process::geteuid().is_root() || to.ip().is_loopback() {
         return None;
@@ -89,7 +90,8 @@ impl Holds {
 }
 
 impl Packet {
-    /// The hall may be reached by another card too, but never by loopback.
+    /// Returns whether the packet arrives on the interface `card`. It may also arrive on an interface that does not
+    /// have its address, but never on loopback.
     fn comes_by(&self, card: &str) -> Holds {
         match card {
             "lo" => Holds::No,
@@ -98,7 +100,8 @@ impl Packet {
         }
     }
 
-    /// The hall's addresses are not known, but neither they nor the packet's destination are those of loopback.
+    /// Returns whether the packet's source or destination is in `network`. The hall's addresses are unknown, so the
+    /// only certainty is that neither is a loopback address.
     fn has_address_in(network: &str) -> Holds {
         let is_loopback = network.starts_with("127.") || matches!(network, "::1" | "::1/128");
         if is_loopback { Holds::No } else { Holds::Maybe }

@@ -1,17 +1,18 @@
-//! Keeping a machine: what the commands `setup`, `doctor`, `upgrade`, `config set` and `support-bundle` share at nodes and coordinators.
-//! They run beside the service, mostly as root, and speak to a person who is no expert.
+//! Machine maintenance: the code that the commands `setup`, `doctor`, `upgrade`, `config set` and `support-bundle`
+//! share on nodes and coordinators. These commands run beside the service, mostly as root, and their messages are for
+//! people who are not experts.
 //!
-//! | module | what |
+//! | module | purpose |
 //! |---|---|
-//! | [`package`] | where a package puts things, and its service |
-//! | [`finding`] | what a check says, with its remedy |
-//! | [`machine`], [`encryption`], [`centre`] | the checks of this machine, and of its way to the centre |
-//! | [`network`], [`firewall`] | the networks that this machine is plugged into, and whether it lets them in |
-//! | [`drives`] | which folders can hold a backup, and mounting a drive for the service |
-//! | [`prompt`] | what only a person knows: the invitation, an address |
-//! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
+//! | [`package`] | a package's paths and its service |
+//! | [`finding`] | the result of a check, with its remedy |
+//! | [`machine`], [`encryption`], [`centre`] | checks of this machine, and of its connection to the centre |
+//! | [`network`], [`firewall`] | the networks that this machine is attached to, and whether its firewall lets them in |
+//! | [`drives`] | which folders can store a backup, and mounting a drive for the service |
+//! | [`prompt`] | asking a person for the invitation or an address |
+//! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; switching between them |
 //! | [`examples`] | the examples in every program's `--help` |
-//! | [`setting`], [`bundle`] | changing one setting; all that an engineer needs, in one file |
+//! | [`setting`], [`bundle`] | changing one setting; the support bundle for an engineer |
 
 pub mod bundle;
 pub mod centre;

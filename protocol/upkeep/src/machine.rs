@@ -22,25 +22,27 @@ use crate::{
     volatile,
 };
 
-/// With less room the programs refuse new things, or soon will.
+/// Less free space than this is a fault: the programs refuse new work, or soon will.
 const FREE_BYTES_MIN: u64 = 256 << 20;
 
-/// With less, a large exam day may not fit.
+/// Less free space than this is a warning, because a large exam day may not fit.
 const FREE_BYTES_RECOMMENDED: u64 = 2 << 30;
 
-/// Writes that are timed.
+/// The number of writes that the speed check times.
 const WRITES: usize = 15;
 
-/// Each answer waits for one write; the other node is waited for five times as long.
+/// A slower fsynced write is a warning, because each answer waits for one. For comparison, a node waits five times as
+/// long for its peer's copy.
 const WRITE_MAX: Duration = Duration::from_millis(50);
 
-/// Each candidate's connection is an open file.
+/// The lowest limit on open files that gives no warning. Each candidate's connection needs a file descriptor.
 const OPEN_FILES_MIN: u64 = 16_384;
 
-/// The subject of the finding that a folder will not outlast a restart.
+/// The subject of the finding that a folder will not survive a restart.
 pub const VOLATILE: &str = "storage";
 
-/// The room and the speed of the disk on which `data` lies, or will. That it will not outlast a restart is a warning.
+/// Checks the free space and speed of the disk that contains `data`, or will once it is created. Volatile storage is
+/// only a warning.
 pub fn disk(data: &Path) -> Vec<Finding> {
     let mut findings = node_disk(data);
     for finding in findings.iter_mut().filter(|finding| finding.subject == VOLATILE) {
@@ -49,7 +51,7 @@ pub fn disk(data: &Path) -> Vec<Finding> {
     findings
 }
 
-/// The same for a node, where that is a fault: its disk may have the only copy of an answer.
+/// Like [`disk`], but volatile storage is a fault, because a node's disk may have the only copy of an answer.
 pub fn node_disk(data: &Path) -> Vec<Finding> {
     let mut findings = storage(data);
     if findings.iter().all(|finding| finding.verdict != Verdict::Fault) {
@@ -58,7 +60,8 @@ pub fn node_disk(data: &Path) -> Vec<Finding> {
     findings
 }
 
-/// The room on that disk, and whether it outlasts a restart. It writes nothing, so it may be asked during an exam.
+/// Checks the free space for `data`, and whether it survives a restart. It writes nothing, so it is safe during an
+/// exam.
 pub fn storage(data: &Path) -> Vec<Finding> {
     let there = nearest(data);
     let volatile = volatile::cause(there).map(|cause| {
@@ -132,7 +135,7 @@ fn speed(there: &Path) -> Finding {
     }
 }
 
-/// The median time of a small write that waits for the disk.
+/// Measures the median time of a small write followed by an fsync.
 fn write_time(folder: &Path) -> io::Result<Duration> {
     let path = folder.join(format!("disk-check-{}", std::process::id()));
     let mut file = File::create_new(&path)?;
@@ -148,7 +151,7 @@ fn write_time(folder: &Path) -> io::Result<Duration> {
     Ok(times[WRITES / 2])
 }
 
-/// Whether the ports are free that a service needs which does not run.
+/// Checks that the ports which a service needs are free. The service must not be running.
 pub fn ports(tcp: &[SocketAddr], udp: &[SocketAddr]) -> Vec<Finding> {
     let tcp = tcp
         .iter()
@@ -170,7 +173,7 @@ pub fn ports(tcp: &[SocketAddr], udp: &[SocketAddr]) -> Vec<Finding> {
                 );
                 taken.push(Finding::fault("ports", said, "hostname -I"));
             }
-            // Who is not root cannot try the low ones.
+            // Other errors count as free, because only root can bind ports below 1024.
             Ok(()) | Err(_) => free.push(format!("{kind} {}", address.port())),
         }
     }
@@ -180,7 +183,8 @@ pub fn ports(tcp: &[SocketAddr], udp: &[SocketAddr]) -> Vec<Finding> {
     taken
 }
 
-/// Which program has a port of this `kind`, "TCP" or "UDP", as a sentence; and the command that frees it.
+/// Returns a sentence that names the program using a port, and a command that helps to free it. `kind` is "TCP" or
+/// "UDP".
 pub fn port_holder(kind: &str, address: SocketAddr) -> (String, String) {
     let port = address.port();
     let flags = if kind == "TCP" { "-Hltnp" } else { "-Hlunp" };
@@ -198,8 +202,8 @@ pub fn port_holder(kind: &str, address: SocketAddr) -> (String, String) {
     (said, format!("sudo ss {flags} 'sport = :{port}'"))
 }
 
-/// The process in the lines of `ss` whose socket is in the way of an address. One at another address is not: systemd-resolved has port 53
-/// at 127.0.0.53.
+/// Finds, in the output of `ss`, the id of the process whose socket conflicts with `address`. A socket on another
+/// address does not conflict, such as systemd-resolved's port 53 on 127.0.0.53.
 fn process_at(listening: &str, address: SocketAddr) -> Option<&str> {
     let is_in_the_way = |line: &&str| {
         let local = line
@@ -218,7 +222,7 @@ fn process_at(listening: &str, address: SocketAddr) -> Option<&str> {
     line.split("pid=").nth(1)?.split(',').next()
 }
 
-/// This machine's IPv4 addresses, without loopback; its IPv6 addresses where it has none.
+/// Returns this machine's IPv4 addresses without loopback, or its stable IPv6 addresses if it has none.
 pub fn addresses() -> Vec<IpAddr> {
     let listed = run("hostname", &["-I"]).unwrap_or_default();
     let all = listed.split_whitespace().filter_map(|word| word.parse().ok());
@@ -230,12 +234,12 @@ pub fn addresses() -> Vec<IpAddr> {
     }
 }
 
-/// Whether an address is one of this machine's: nobody else's can be listened at.
+/// Returns whether `address` belongs to this machine, by trying to bind it.
 pub fn is_here(address: IpAddr) -> bool {
     UdpSocket::bind((address, 0)).is_ok()
 }
 
-/// How many files the process may open that runs on `data`.
+/// Checks the limit on open files of the process that runs on `data`. Returns `None` if that process cannot be found.
 pub fn open_files(package: Package, data: &Path) -> Option<Finding> {
     let process: u32 = fs::read_to_string(data.join("running"))
         .ok()?
@@ -260,7 +264,7 @@ pub fn open_files(package: Package, data: &Path) -> Option<Finding> {
     })
 }
 
-/// How long the certificate lasts by which this machine links. `remedy` renews it.
+/// Checks how long this machine's link certificate remains valid. `remedy` is the command that renews it.
 pub fn certificate(identity: &Identity, now: Instant, remedy: &str) -> Finding {
     match days_until(identity.validity().not_after.into(), now) {
         ..0 => Finding::fault(
@@ -285,7 +289,8 @@ pub fn certificate(identity: &Identity, now: Instant, remedy: &str) -> Finding {
     }
 }
 
-/// That a service does not answer, and how to go on. Its `ports` are tried unless it holds them itself.
+/// Reports that the service does not answer, with a remedy. It also runs the check `ports`, unless the service is
+/// active and so uses those ports itself.
 pub fn silent_service(package: Package, ports: impl FnOnce() -> Vec<Finding>) -> Vec<Finding> {
     let name = package.name;
     let state = run("systemctl", &["show", "--value", "-p", "ActiveState", name]).unwrap_or_default();

@@ -8,11 +8,11 @@ use std::{
 /// A line of `/proc/self/mountinfo`.
 #[derive(Debug)]
 pub(crate) struct Mount {
-    /// Major and minor number, as in `/sys/dev/block`.
+    /// The device's major and minor number, as in `/sys/dev/block`.
     pub(crate) device: String,
     pub(crate) point: PathBuf,
     pub(crate) kind: String,
-    /// The device's file or the share's address.
+    /// The device file, or the address of a network share.
     pub(crate) source: String,
     pub(crate) options: String,
 }
@@ -38,7 +38,7 @@ pub(crate) fn parse(mountinfo: &str) -> Vec<Mount> {
     mountinfo.lines().filter_map(mount).collect()
 }
 
-/// Finds the mount that holds a canonical path. Of several mounts at one point, the last covers the others.
+/// Finds the mount that contains the canonical `path`. Of several mounts on one point, the last hides the others.
 pub(crate) fn holding<'a>(mounts: &'a [Mount], path: &Path) -> Option<&'a Mount> {
     let around = mounts.iter().filter(|mount| path.starts_with(&mount.point));
     around.max_by_key(|mount| mount.point.as_os_str().len())

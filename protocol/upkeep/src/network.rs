@@ -1,4 +1,5 @@
-//! The networks that this machine is plugged into. Read from `/proc`, because the service may not open a netlink socket.
+//! The networks that this machine is attached to. They are read from `/proc`, because the service may not open a
+//! netlink socket.
 
 use std::{
     fs,
@@ -7,7 +8,8 @@ use std::{
 
 use ipnet::IpNet;
 
-/// Flags of `/proc/net/if_inet6`: temporary, failed duplicate detection, deprecated.
+/// The flags in `/proc/net/if_inet6` that mark an address as temporary, as having failed duplicate detection, or as
+/// deprecated.
 const UNSTABLE: u32 = 0x01 | 0x08 | 0x20;
 
 /// The routing table.
@@ -18,11 +20,12 @@ pub struct Routes(Vec<Route>);
 struct Route {
     interface: String,
     destination: IpNet,
-    /// Unspecified where the destination is reached without a router.
+    /// The gateway, or the unspecified address if the destination is reached directly.
     gateway: IpAddr,
 }
 
-/// Whether one site could have all of a network. Wider routes without a gateway are those of PPP links and VPNs: the whole Internet.
+/// Returns whether `network` is small enough to belong to one site. Wider routes without a gateway belong to PPP links
+/// and VPNs, and lead to the whole Internet.
 pub fn is_office_sized(network: IpNet) -> bool {
     match network {
         IpNet::V4(network) => network.prefix_len() >= 8,
@@ -30,7 +33,7 @@ pub fn is_office_sized(network: IpNet) -> bool {
     }
 }
 
-/// The global IPv6 addresses that stay: not those that privacy extensions replace every day.
+/// Returns this machine's stable global IPv6 addresses, excluding those that privacy extensions replace every day.
 pub(crate) fn stable_ipv6_addresses() -> Vec<IpAddr> {
     stable_in(&fs::read_to_string("/proc/net/if_inet6").unwrap_or_default())
 }
@@ -54,13 +57,13 @@ fn ipv6(hex: &str) -> Option<IpAddr> {
 }
 
 impl Routes {
-    /// This machine's; empty where it cannot be read.
+    /// Reads this machine's routing table, which is empty if it cannot be read.
     pub fn read() -> Self {
         let read = |path| fs::read_to_string(path).unwrap_or_default();
         Self::parse(&read("/proc/net/route"), &read("/proc/net/ipv6_route"))
     }
 
-    /// From the texts of `/proc/net/route` and `/proc/net/ipv6_route`.
+    /// Parses the contents of `/proc/net/route` and `/proc/net/ipv6_route`.
     pub fn parse(route: &str, ipv6_route: &str) -> Self {
         let of_ipv4 = |line: &str| {
             let fields: Vec<&str> = line.split_whitespace().collect();
@@ -83,7 +86,7 @@ impl Routes {
         Self(routes.chain(ipv6_route.lines().filter_map(of_ipv6)).collect())
     }
 
-    /// The network in which this machine reaches an address without a router.
+    /// Returns the narrowest local network in which this machine reaches `address` without a router.
     pub fn network_of(&self, address: IpAddr) -> Option<IpNet> {
         let direct = self.0.iter().filter(|route| route.gateway.is_unspecified());
         direct
@@ -93,7 +96,8 @@ impl Routes {
             .max_by_key(IpNet::prefix_len)
     }
 
-    /// The interfaces through which this machine reaches a network without a router. Cable and Wi-Fi may lead to the same one.
+    /// Returns the interfaces through which this machine reaches `network` without a router. There may be several, such
+    /// as cable and Wi-Fi.
     pub fn interfaces_to(&self, network: IpNet) -> impl Iterator<Item = &str> {
         let direct = self.0.iter().filter(|route| route.gateway.is_unspecified());
         direct
@@ -101,7 +105,8 @@ impl Routes {
             .map(|route| route.interface.as_str())
     }
 
-    /// The routers of the default routes, but for link-local ones, which cannot be dialled by their address alone.
+    /// Returns the gateways of the default routes. Link-local IPv6 gateways are omitted, because they cannot be dialled
+    /// by their address alone.
     pub fn default_gateways(&self) -> impl Iterator<Item = IpAddr> {
         let default = self.0.iter().filter(|route| route.destination.prefix_len() == 0);
         default

@@ -1,4 +1,4 @@
-//! Where a package puts things, and its service. `deploy/debian` has the same names.
+//! A Debian package's paths and its systemd service. `deploy/debian` uses the same names.
 
 use std::{
     fs, io,
@@ -10,26 +10,26 @@ use anyhow::{Context, Result, ensure};
 
 use crate::{finding::Finding, system::run, versions::Versions};
 
-/// As whom the services run.
+/// The system user that the services run as.
 pub const USER: &str = "pariksha";
 
 /// A package with a service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Package {
-    /// That of the package, its program and its service.
+    /// The name shared by the package, its program and its service.
     pub name: &'static str,
-    /// Its data directory.
+    /// The service's data directory.
     pub data: &'static str,
 }
 
 impl Package {
-    /// A district's node.
+    /// The node's package.
     pub const NODE: Self = Self {
         name: "pariksha-node",
         data: "/var/lib/pariksha-node",
     };
 
-    /// The paths and the service of the coordinator's package.
+    /// The coordinator's package.
     pub const COORDINATOR: Self = Self {
         name: "pariksha-coordinator",
         data: "/var/lib/pariksha-coordinator",
@@ -41,17 +41,18 @@ impl Package {
         data: "/var/lib/pariksha",
     };
 
-    /// The versions that lie on this machine.
+    /// Returns the versions of the program that are installed on this machine.
     pub fn versions(self) -> Versions {
         Versions::at(Path::new("/usr/lib").join(self.name), self.name)
     }
 
-    /// Whether the package's service is what runs on this data.
+    /// Returns whether the package is installed and `data` is its service's data directory.
     pub fn serves(self, data: &Path) -> bool {
         data == Path::new(self.data) && self.versions().running().is_some()
     }
 
-    /// Refuses who is not root, and machines without the package or without systemd.
+    /// Checks that `command` may change the service: the package is installed, the caller is root, and systemd is
+    /// running.
     pub fn may_be_changed(self, command: &str) -> Result<()> {
         let name = self.name;
         ensure!(
@@ -66,7 +67,7 @@ impl Package {
         Ok(())
     }
 
-    /// Refuses who may not look into the data directory, with the remedy.
+    /// Fails, with advice to use sudo, if this user may not read the directory `data`.
     pub fn may_be_read(self, data: &Path) -> Result<()> {
         let is_closed =
             fs::read_dir(data).is_err_and(|error| error.kind() == io::ErrorKind::PermissionDenied);
@@ -79,13 +80,14 @@ impl Package {
         Ok(())
     }
 
-    /// `systemctl VERB` for the service. A start waits until the service is ready.
+    /// Runs `systemctl VERB` on the service. A start waits until the service is ready.
     pub fn systemctl(self, verb: &str) -> Result<()> {
         let done = run("systemctl", &[verb, self.name]).map(drop);
         done.with_context(|| format!("see why with: sudo journalctl -u {} -n 20", self.name))
     }
 
-    /// Gives the data to the service's user, and has it start now and with the machine.
+    /// Makes the service's user the owner of the data, enables the service and its upgrade timer, and starts the
+    /// service.
     pub fn enable(self) -> Result<()> {
         give_to_user(Path::new(self.data))?;
         self.systemctl("enable")?;
@@ -96,7 +98,7 @@ impl Package {
         self.systemctl("start")
     }
 
-    /// Stops the service for some seconds at most, whatever becomes of this process.
+    /// Stops the service, and has a systemd timer start it again after `seconds`, even if this process dies.
     pub fn stop_for(self, seconds: u32) -> Result<()> {
         let after = format!("--on-active={seconds}");
         // By default systemd lets a timer be up to a minute late.
@@ -116,7 +118,8 @@ impl Package {
         self.systemctl("stop")
     }
 
-    /// What a command of root's wrote into the data directory belongs to the service again, which could not read it otherwise.
+    /// Gives files that a command run by root wrote into the data directory back to the directory's owner. Otherwise
+    /// the service could not read them.
     pub fn hand_back(self) -> io::Result<()> {
         let data = Path::new(self.data);
         match fs::metadata(data) {
@@ -127,7 +130,7 @@ impl Package {
         }
     }
 
-    /// Whether the service starts with the machine and as the package means it to, and which version it is.
+    /// Reports leftovers of a manual installation that shadow the package's unit or program, and which version runs.
     pub fn findings(self) -> Vec<Finding> {
         let name = self.name;
         let own_unit = PathBuf::from(format!("/etc/systemd/system/{name}.service"));
@@ -150,7 +153,7 @@ impl Package {
         findings
     }
 
-    /// Whether it starts after a power cut.
+    /// Checks that the service is enabled, so that it starts after a power cut.
     pub fn starts_with_the_machine(self) -> Finding {
         match self.systemctl("is-enabled") {
             Ok(()) => Finding::good("service", "It starts with the machine."),
@@ -163,14 +166,15 @@ impl Package {
     }
 }
 
-/// Gives a file, or a directory with all in it, to the services' user.
+/// Makes the services' user the owner of `path`, recursively.
 pub fn give_to_user(path: &Path) -> Result<()> {
     let number = |which| Ok::<u32, anyhow::Error>(run("id", &[which, USER])?.parse()?);
     give(path, (number("-u")?, number("-g")?))
         .with_context(|| format!("{} cannot be given to {USER}", path.display()))
 }
 
-/// Follows no link. What goes away meanwhile is no error: the service may run.
+/// Changes the owner of `path` recursively, without following symbolic links. Files that vanish meanwhile are ignored,
+/// because the service may be running.
 fn give(path: &Path, (user, group): (u32, u32)) -> io::Result<()> {
     let given = || {
         let found = fs::symlink_metadata(path)?;

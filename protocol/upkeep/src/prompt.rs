@@ -1,4 +1,4 @@
-//! What `setup` cannot find out and asks a person: the invitation, and which address others are to use.
+//! Asks a person for what `setup` cannot discover: the invitation, and the address that other machines should use.
 
 use std::{
     fs::{self, File},
@@ -12,19 +12,20 @@ use protocol::wire::invitation::Invitation;
 
 use crate::{machine, package::Package, system::run};
 
-/// The folder on a stick, as `parikshactl node invite --stick` makes it.
+/// The folder that `parikshactl node invite --stick` creates on a USB drive.
 pub const STICK_FOLDER: &str = "pariksha";
 
-/// How an invitation's file ends.
+/// The extension of an invitation's file.
 pub const EXTENSION: &str = "invitation";
 
-/// Where sticks are mounted, and how deep below.
+/// The folders under which USB drives are mounted, each with the depth to search.
 const MOUNTS: [(&str, u8); 3] = [("/media", 2), ("/run/media", 2), ("/mnt", 1)];
 
-/// More is no invitation.
+/// The maximum size of an invitation that is read.
 const BYTES_MAX: u64 = 8192;
 
-/// A person's answer to a question; an error that names the flag where nobody is there.
+/// Asks `question` at the terminal and returns the answer. Without a terminal, it fails with an error that names `flag`
+/// as the alternative.
 pub fn ask(question: &str, flag: &str) -> Result<String> {
     ensure!(
         io::stdin().is_terminal(),
@@ -39,7 +40,7 @@ pub fn ask(question: &str, flag: &str) -> Result<String> {
     Ok(answer.trim().to_owned())
 }
 
-/// The same where the answer may be an invitation, which mail breaks into lines.
+/// Like [`ask`], but keeps reading while the answer is an incomplete invitation, because mail breaks it into lines.
 pub fn ask_for_invitation(question: &str, flag: &str) -> Result<String> {
     let mut text = ask(question, flag)?;
     while text.contains("pkj1") && text.parse::<Invitation>().is_err() && (text.len() as u64) < BYTES_MAX {
@@ -51,7 +52,8 @@ pub fn ask_for_invitation(question: &str, flag: &str) -> Result<String> {
     Ok(text)
 }
 
-/// The invitation that was given, as itself or as a file; else the one on a stick; else one that a person pastes.
+/// Obtains the invitation from `given`, which is its text or a file. Without `given`, it looks on USB drives, and then
+/// asks the person to paste it.
 pub fn invitation(given: Option<&str>) -> Result<Invitation> {
     let text = match given {
         Some(given) if Path::new(given).is_file() => read(Path::new(given))?,
@@ -69,7 +71,7 @@ pub fn invitation(given: Option<&str>) -> Result<Invitation> {
     )
 }
 
-/// Refuses the invitation of another centre than that of this machine, which is set up already.
+/// Fails if the invitation `given` is from a different centre than the one that this machine has already joined.
 pub fn refuse_another_centre(package: Package, given: &str) -> Result<()> {
     let (Package { name, data }, invited) = (package, invitation(Some(given))?.token);
     let identity = link::Identity::load(&Path::new(data).join("identity"))?;
@@ -82,7 +84,8 @@ pub fn refuse_another_centre(package: Package, given: &str) -> Result<()> {
     Ok(())
 }
 
-/// By which of its addresses others reach this machine. `likely` ones are taken without a question.
+/// Chooses the address by which others reach this machine. It uses `given`, or else the first of `likely` that the
+/// machine has, or else its only address, and otherwise asks.
 pub fn address(given: Option<IpAddr>, likely: &[IpAddr]) -> Result<IpAddr> {
     let own = machine::addresses();
     let listed = own.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
@@ -115,12 +118,12 @@ fn read(file: &Path) -> Result<String> {
     let mut bytes = Vec::new();
     let read = File::open(file).and_then(|file| file.take(BYTES_MAX).read_to_end(&mut bytes));
     read.with_context(|| format!("{} cannot be read", file.display()))?;
-    // Notepad's "Unicode" has a zero beside each letter, and two bytes before them.
+    // Notepad's "Unicode" is UTF-16, so drop its zero bytes and its byte order mark.
     bytes.retain(|byte| !matches!(byte, 0 | 0xfe | 0xff));
     Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
-/// The one invitation there, the one with this machine's name, or the one that a person chooses.
+/// Finds an invitation file on a USB drive. If there are several, it picks the one named after this machine, or asks.
 fn on_a_stick() -> Result<Option<PathBuf>> {
     let mut files: Vec<PathBuf> = MOUNTS
         .iter()

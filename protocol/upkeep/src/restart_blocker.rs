@@ -1,53 +1,55 @@
-//! Why a service is not to be restarted just now. The running service says it, because it knows the sittings; `upgrade` heeds it.
+//! Reasons not to restart a service now. The running service reports them, because it knows the sittings, and `upgrade`
+//! obeys them.
 
 use std::fmt;
 
 use protocol::{sitting::Sitting, time::Instant};
 use serde::{Deserialize, Serialize};
 
-/// So long before a sitting opens people are in the hall, and sign in.
+/// How long before a sitting opens people are already in the hall and signing in.
 const NEAR_MS: i64 = 60 * 60_000;
 
-/// So long before and after a sitting nothing is changed unless somebody says so.
+/// The period before and after a sitting in which an upgrade needs an explicit flag.
 const EXAM_DAYS_MS: i64 = 3 * 24 * 3_600_000;
 
-/// The machines of a district, or of the centre, take turns of this length.
+/// The length of the turns in which the machines of a district, or of the centre, may upgrade one at a time.
 const TURN_MS: i64 = 10 * 60_000;
 
-/// Why a service is not to be restarted.
+/// A reason not to restart a service now.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RestartBlocker {
-    /// Somebody sits an exam.
+    /// A candidate is sitting an exam.
     Sitting,
-    /// Somebody may begin this sitting now or within the hour.
+    /// Somebody may begin the named sitting now or within the hour.
     Near(String),
-    /// This sitting is within three days, before or after.
+    /// The named sitting is less than three days away, or ended less than three days ago.
     ExamDays(String),
-    /// This other machine would not stand in.
+    /// The named other machine does not answer, so it could not take over during the restart.
     Alone(String),
-    /// Another machine may switch just now.
+    /// It is another machine's turn to upgrade.
     NotItsTurn,
-    /// One that a later version knows.
+    /// A reason that only a later version knows.
     #[serde(untagged)]
     Other(serde_json::Value),
 }
 
-/// Who wants the restart, and how much.
+/// How strongly a restart is requested. Each level overrides more blockers than the one before.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ForceLevel {
     /// An unattended upgrade, started by a timer.
     Timer,
     /// A person who gave no flag to override anything.
     Person,
-    /// One who knows that these are exam days.
+    /// A person who passed `--exam-days`.
     ExamDays,
-    /// One who must.
+    /// A person who passed `--force`.
     Force,
 }
 
 impl RestartBlocker {
-    /// What a sitting means now. `may_begin` says whether anybody has yet to begin it.
+    /// Returns the blocker that `sitting` causes at `now`, if any. `may_begin` returns whether any candidate has yet to
+    /// begin it.
     pub fn of_sitting(sitting: &Sitting, now: Instant, may_begin: impl FnOnce() -> bool) -> Option<Self> {
         let name = || format!("sitting {} ({})", sitting.id, sitting.title);
         if now >= sitting.opens.plus_ms(-NEAR_MS) && now < sitting.closes && may_begin() {
@@ -57,13 +59,14 @@ impl RestartBlocker {
         days.contains(&now).then(|| Self::ExamDays(name()))
     }
 
-    /// Whether it is the turn of the machine that stands at `place` among `machines`.
+    /// Returns [`Self::NotItsTurn`] unless it is now the turn of the machine with the index `place` among `machines`.
     pub fn of_turn(place: usize, machines: usize, now: Instant) -> Option<Self> {
         let turn = now.0.div_euclid(TURN_MS).rem_euclid(machines.max(1) as i64);
         (turn != place as i64).then_some(Self::NotItsTurn)
     }
 
-    /// Whether it keeps this one from restarting. Nobody restarts while somebody sits.
+    /// Returns whether this blocker prevents a restart at `force_level`. No level allows a restart while a candidate is
+    /// sitting.
     pub fn holds_back(&self, force_level: ForceLevel) -> bool {
         match self {
             Self::Sitting => true,

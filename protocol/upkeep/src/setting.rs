@@ -1,4 +1,4 @@
-//! `config set`: changes one setting in a configuration file, and leaves the rest as people wrote it.
+//! The `config set` command. It changes one setting in a configuration file, and preserves the rest of the file's text.
 
 use std::{fs, path::Path};
 
@@ -6,8 +6,8 @@ use anyhow::{Context, Result, ensure};
 use store::whole_file;
 use toml_edit::{DocumentMut, Item, Table, Value};
 
-/// Sets `key` in `file`, if `loads` takes the file that comes of it. A value is TOML, or a text, or texts with commas between them;
-/// an empty one gives the setting its default back.
+/// Sets `key` in `file`, provided that `loads` accepts the resulting file. `value` is tried as TOML, then as a string,
+/// then as a comma-separated list of strings. An empty value restores the default.
 pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<()>) -> Result<()> {
     let text = fs::read_to_string(file).with_context(|| format!("{} cannot be read", file.display()))?;
     let document: DocumentMut = text
@@ -31,7 +31,7 @@ pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<
         fs::remove_file(&trial)?;
         match loaded {
             Ok(()) => return Ok(whole_file::replace_public(file, changed.as_bytes())?),
-            // That of a reading which could be loaded says most.
+            // Prefer an error from an interpretation that did load as settings, because it says more than a type error.
             Err(error) if refusal.is_none() || !error.is::<daemon::SettingsError>() => refusal = Some(error),
             Err(_) => {}
         }

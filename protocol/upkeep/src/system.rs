@@ -1,4 +1,4 @@
-//! Running the machine's own programs, and waiting.
+//! Helpers for running system programs and for waiting.
 
 use std::{
     process::{Command, Stdio},
@@ -7,10 +7,10 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 
-/// How often a condition is looked at.
+/// The interval at which [`within`] polls its condition.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-/// What a program prints; an error with its words where it fails.
+/// Runs a program and returns its trimmed stdout. If it fails, the error includes its stderr.
 pub(crate) fn run(program: &str, arguments: &[&str]) -> Result<String> {
     let line = || format!("{program} {}", arguments.join(" "));
     let mut command = Command::new(program);
@@ -26,7 +26,8 @@ pub(crate) fn run(program: &str, arguments: &[&str]) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// Does a command's asynchronous work. A look-up at a name server that does not answer is not waited for afterwards.
+/// Runs a command's asynchronous work on a new runtime. Afterwards it does not wait for DNS lookups that are still
+/// hanging.
 pub fn block_on<T>(work: impl Future<Output = T>) -> Result<T> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.context("the runtime cannot be started")?;
@@ -35,7 +36,7 @@ pub fn block_on<T>(work: impl Future<Output = T>) -> Result<T> {
     Ok(done)
 }
 
-/// Whether something comes true within a time.
+/// Polls `is_so` until it is true or `limit` has passed, and returns whether it became true.
 pub fn within(limit: Duration, mut is_so: impl FnMut() -> bool) -> bool {
     let began = tokio::time::Instant::now();
     while !is_so() {

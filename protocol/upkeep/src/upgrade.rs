@@ -1,6 +1,8 @@
-//! `upgrade`: switches the service to the version that was installed last, or back.
+//! The `upgrade` command. It switches the service to the version that was installed last, or back to the previous
+//! version.
 //!
-//! The other version is tried by a file in `/run`, which no power cut survives. Only when it serves does it become the one that starts.
+//! The other version is first tried through a systemd drop-in file in `/run`, which a power cut removes. It becomes the
+//! default only once it is serving.
 
 use std::{
     fs::{self, File},
@@ -18,7 +20,7 @@ use crate::{
     system::{run, within},
 };
 
-/// How long a version that has started may take to answer.
+/// The time that a newly started version has to begin answering.
 const ANSWERS_WITHIN: Duration = Duration::from_mins(1);
 
 /// The flags of `upgrade`.
@@ -42,18 +44,18 @@ pub struct Flags {
     lay: bool,
 }
 
-/// The service as `upgrade` asks it.
+/// The queries that `upgrade` makes of the running service.
 pub trait Running {
-    /// Why it is not to be restarted; an error where it does not answer.
+    /// Returns the reasons not to restart now. Fails if the service does not answer.
     fn restart_blockers(&self) -> Result<Vec<RestartBlocker>>;
 
-    /// Refuses a program that could not read what is stored by now.
+    /// Fails if the program to switch to could not read the data that is stored by now.
     fn may_go_to(&self, _program: &Path) -> Result<()> {
         Ok(())
     }
 }
 
-/// Carries the command out. `number` is this program's version.
+/// Runs the `upgrade` command. `number` is this program's version.
 pub fn upgrade(package: Package, number: &str, flags: &Flags, service: &dyn Running) -> Result<()> {
     let versions = package.versions();
     if flags.lay {
@@ -120,7 +122,7 @@ impl Flags {
 fn may_restart(package: Package, force_level: ForceLevel, service: &dyn Running) -> Result<(), String> {
     let mut blockers = match service.restart_blockers() {
         Ok(blockers) => blockers,
-        // Nobody sits at a service that does not run, and another version may be what it needs.
+        // A stopped service has no candidates to disturb, and another version may be what it needs.
         Err(_) if force_level > ForceLevel::Timer && package.systemctl("is-active").is_err() => Vec::new(),
         Err(error) => return Err(format!("{error:#}")),
     };

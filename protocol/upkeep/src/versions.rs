@@ -1,12 +1,13 @@
-//! Versions side by side (`docs/decisions/0024`). A package brings its program to `/usr/bin`, and a copy is laid into a folder of its own.
-//! The service starts the copy that the link `running` names, so installing a package changes nothing of what a restart brings.
+//! Keeps several versions of a program side by side (`docs/decisions/0024`). A package installs its program in
+//! `/usr/bin`, and a copy goes into a folder for that version. The service starts the copy that the symbolic link
+//! `running` points to, so installing a package does not change what a restart runs.
 //!
-//! | link | names |
+//! | link | points to |
 //! |---|---|
-//! | `running` | what the service starts |
-//! | `newest` | what the last package brought |
-//! | `before` | what ran before the last switch |
-//! | `left` | what somebody went back from, or what did not start: no timer switches to it |
+//! | `running` | the version that the service starts |
+//! | `newest` | the version of the latest package |
+//! | `before` | the version that ran before the last switch |
+//! | `left` | a version that was rolled back or failed to start; the timer does not switch to it |
 
 use std::{
     fs::{self, File},
@@ -21,7 +22,8 @@ use crate::finding::Finding;
 
 const LINKS: [&str; 4] = ["running", "newest", "before", "left"];
 
-/// The versions of one program. Each is named by its number and the beginning of its hash: `0.1.0-3fa2c1d9`.
+/// The installed versions of one program. Each is named by its number and the start of its hash, such as
+/// `0.1.0-3fa2c1d9`.
 #[derive(Debug, Clone)]
 pub struct Versions {
     folder: PathBuf,
@@ -33,17 +35,17 @@ impl Versions {
         Self { folder, program }
     }
 
-    /// What the service starts.
+    /// Returns the version that the service starts, or `None` if the package is not installed.
     pub fn running(&self) -> Option<String> {
         self.named("running")
     }
 
-    /// What was installed and does not run yet.
+    /// Returns the newest installed version, unless it is already running.
     pub(crate) fn waiting(&self) -> Option<String> {
         self.other("newest")
     }
 
-    /// What it can go back to.
+    /// Returns the version to roll back to.
     pub(crate) fn before(&self) -> Option<String> {
         self.other("before")
     }
@@ -52,12 +54,13 @@ impl Versions {
         self.named("left").as_deref() == Some(version)
     }
 
-    /// The program of a version.
+    /// Returns the path of a version's executable.
     pub(crate) fn program(&self, version: &str) -> PathBuf {
         self.folder.join(version).join(self.program)
     }
 
-    /// Lays a copy of a program beside the others; the first one is what runs. What no link names any more is deleted.
+    /// Installs a copy of `program` as the newest version, and returns that version's name. The first version also
+    /// becomes the running one. Versions that no link points to any more are deleted.
     pub(crate) fn lay(&self, program: &Path, number: &str) -> io::Result<String> {
         let hash = blake3::Hasher::new()
             .update_reader(File::open(program)?)?
@@ -86,7 +89,7 @@ impl Versions {
         Ok(version)
     }
 
-    /// From now on the service starts this one.
+    /// Makes `version` the one that the service starts, and remembers the previous version as `before`.
     pub(crate) fn switch_to(&self, version: &str) -> io::Result<()> {
         if let Some(running) = self.running() {
             self.name("before", &running)?;
@@ -94,7 +97,7 @@ impl Versions {
         self.name("running", version)
     }
 
-    /// No timer switches to this one any more.
+    /// Marks `version` as abandoned, so that the timer does not switch to it.
     pub(crate) fn leave(&self, version: &str) -> io::Result<()> {
         self.name("left", version)
     }
@@ -131,10 +134,10 @@ impl Versions {
             .ok()
     }
 
-    /// In one step, and on the disk.
+    /// Points the symbolic link `link` at `version`, atomically and durably.
     fn name(&self, link: &str, version: &str) -> io::Result<()> {
         let (link, beside) = (self.folder.join(link), self.folder.join("link.new"));
-        // One that a power cut left.
+        // Remove a temporary link that a power cut may have left.
         let _ = fs::remove_file(&beside);
         symlink(version, &beside)?;
         fs::rename(&beside, &link)?;

@@ -1,5 +1,5 @@
-//! Whether a folder is known to lose its files at a restart. Many school PCs are set up so on purpose. What a hypervisor or a card in the
-//! machine discards cannot be seen from here.
+//! Detects folders that lose their files at a restart. Many school PCs are set up that way on purpose. Changes that a
+//! hypervisor or a hardware restore card discards cannot be detected here.
 
 use std::{fs, path::Path};
 
@@ -8,7 +8,7 @@ use crate::mounts::{self, Mount};
 /// File systems that have no disk.
 const IN_MEMORY: [&str; 5] = ["tmpfs", "ramfs", "rootfs", "devtmpfs", "hugetlbfs"];
 
-/// File systems that write to another one, and report its size as their own.
+/// File systems that write to another file system, and report its size as their own.
 const LAYERED: [&str; 6] = [
     "overlay",
     "aufs",
@@ -18,10 +18,10 @@ const LAYERED: [&str; 6] = [
     "ecryptfs",
 ];
 
-/// How many devices and files on top of each other are followed.
+/// The maximum depth of stacked devices and backing files that is followed.
 const DEPTH_MAX: u8 = 6;
 
-/// What `statvfs` says of a file system's size.
+/// A file system's size, as `statvfs` reports it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Size {
     blocks: u64,
@@ -29,16 +29,17 @@ struct Size {
     has_reserve: bool,
 }
 
-/// What is known of the machine. Tests make their own.
+/// The facts about the machine that the check needs. Tests substitute their own.
 struct Machine<'a> {
     mounts: Vec<Mount>,
     size: &'a dyn Fn(&Path) -> Option<Size>,
-    /// Where `/sys/dev/block` is.
+    /// The path of `/sys/dev/block`.
     devices: &'a Path,
     memory_pages: u64,
 }
 
-/// Why files in this folder will not outlast a restart, as words that continue its name. `None` where nothing says so.
+/// Returns why files in `folder` will not survive a restart, as a phrase to follow the folder's name. Returns `None` if
+/// there is no sign of that.
 pub(crate) fn cause(folder: &Path) -> Option<&'static str> {
     let size = |path: &Path| {
         let stat = rustix::fs::statvfs(path).ok()?;
@@ -80,8 +81,9 @@ impl Machine<'_> {
             .then_some("lies on an overlay that keeps all changes in memory")
     }
 
-    /// The upper layer's path says little: it is often outside this mount namespace, or was left behind in the initial RAM disk. So it
-    /// is known by its size: that of a visible file system in memory, or the one that tmpfs has by default.
+    /// Returns whether an overlay of this `size` keeps its upper layer in memory. The upper layer's path is of little
+    /// use, because it is often outside this mount namespace or in the initial RAM disk. So this compares the size with
+    /// those of the visible in-memory file systems, and with the default size of a tmpfs.
     fn writes_to_memory(&self, size: Size, depth: u8) -> bool {
         let is_like_tmpfs =
             size.files > 0 && (size.files == size.blocks || size.files == self.memory_pages / 2);
@@ -97,7 +99,8 @@ impl Machine<'_> {
             || self.is_memory_device(&self.devices.join(&mount.device), depth)
     }
 
-    /// Follows loop devices to their files, and the device mapper to the devices below.
+    /// Returns whether `device` is backed by memory. It follows loop devices to their files, and the device mapper to
+    /// the underlying devices.
     fn is_memory_device(&self, device: &Path, depth: u8) -> bool {
         let (Some(depth), Ok(mut device)) = (depth.checked_sub(1), device.canonicalize()) else {
             return false;
@@ -110,7 +113,7 @@ impl Machine<'_> {
             return true;
         }
         if let Ok(file) = fs::read_to_string(device.join("loop/backing_file")) {
-            // A path that is not here is one of another mount namespace, and says nothing.
+            // A path that does not exist here belongs to another mount namespace, and proves nothing.
             let file = Path::new(file.trim_end());
             return file.to_string_lossy().ends_with(" (deleted)")
                 || (file.exists() && self.cause(file, depth).is_some());
@@ -145,7 +148,8 @@ mod tests {
         }
     }
 
-    /// The root is mounted as given and has this size. `/run` is a tmpfs with a size of its own.
+    /// Checks `path` on a simulated machine whose root is mounted as in `root` and has this `size`. `/run` is a tmpfs
+    /// of a different size.
     fn cause_at(path: &str, root: &str, size: Size, devices: &Path) -> Option<&'static str> {
         let mountinfo = format!(
             "1 0 {root}\n2 1 0:9 / /run rw shared:2 - tmpfs tmpfs rw\n3 1 8:2 / /my\\040disk rw - ext4 /dev/sda2 rw"

@@ -1,5 +1,5 @@
-//! The patient half of a candidate's client: the same call again, at whichever node answers, until it is done or refused
-//! for good.
+//! The client's retry logic. It repeats a call, failing over between nodes, until the call succeeds, is refused
+//! permanently, or runs out of tries.
 
 use std::time::Duration;
 
@@ -10,11 +10,11 @@ use serde_json::Value;
 use super::{Client, Refused};
 use crate::{Given, Saved, SittingView, Started, Submitted};
 
-/// Before another node is asked when one is full: they may all be.
+/// The pause before trying another node after one reported a full disk, since they may all be full.
 const FULL_PAUSE: Duration = Duration::from_millis(50);
 
 impl Client {
-    /// Signs in, again and again until a node answers.
+    /// Signs in, retrying transient errors up to `tries` times.
     pub async fn sign_in_with_retry(&mut self, tries: usize) -> Result<Vec<SittingView>, Refused> {
         for _ in 0..tries {
             match self.sign_in().await {
@@ -25,7 +25,7 @@ impl Client {
         self.sign_in().await
     }
 
-    /// Starts, again and again until a node answers.
+    /// Starts the attempt, retrying transient errors up to `tries` times.
     pub async fn start_with_retry(&mut self, sitting: SittingId, tries: usize) -> Result<Started, Refused> {
         for _ in 0..tries {
             match self.start(sitting).await {
@@ -36,7 +36,7 @@ impl Client {
         self.start(sitting).await
     }
 
-    /// Saves, again and again, at whichever node answers, until it is acknowledged or refused for good.
+    /// Saves responses, retrying transient errors up to `tries` times and failing over if necessary.
     pub async fn save_with_retry(&mut self, responses: &[Given], tries: usize) -> Result<Saved, Refused> {
         for _ in 0..tries {
             match self.save(responses).await {
@@ -47,8 +47,8 @@ impl Client {
         self.save(responses).await
     }
 
-    /// Hands in, again and again until it is answered. A node that took over from one that is gone may lack what only
-    /// that one had: it is sent again first, as the page does.
+    /// Hands in, retrying up to `tries` times. After a failover, the new node may lack answers that only the failed
+    /// node had. Like the page, the client then resends those first.
     pub async fn submit_with_retry(&mut self, submission: &str, tries: usize) -> Result<Submitted, Refused> {
         for _ in 0..tries {
             match self.submit(submission).await {
@@ -63,8 +63,8 @@ impl Client {
         self.submit(submission).await
     }
 
-    /// Sends again what was acknowledged and this node does not hold, as later responses of this device. A node that does
-    /// not answer is no error here: the next try says so.
+    /// Resends, with new sequence numbers, the acknowledged responses that differ from the node's `held` responses. A
+    /// transient error is ignored, because the caller's next try will meet it again.
     async fn send_missing(&mut self, held: &[Given]) -> Result<(), Refused> {
         let stands = self.memory.standing.values();
         let last = stands.clone().chain(held).map(|given| given.seq).max();
@@ -90,7 +90,7 @@ impl Client {
         }
     }
 
-    /// Waits as the node asked, or goes on at the next node when this one is gone.
+    /// Prepares for a retry: waits as long as a busy node asked, or fails over if the node is full or unreachable.
     async fn pause_or_move(&mut self, error: &Refused) {
         if let Refused::Problem {
             status: StatusCode::INSUFFICIENT_STORAGE,
@@ -112,7 +112,7 @@ impl Client {
         self.go_on_at(None).await;
     }
 
-    /// Goes on at the first of the named nodes that is known, or at the next one.
+    /// Switches to the first known node among `named`, or else to the next node, and resumes the attempt there.
     async fn go_on_at(&mut self, named: Option<&Vec<Value>>) {
         let known = named.into_iter().flatten().find_map(|url| {
             self.nodes
@@ -124,7 +124,7 @@ impl Client {
             None => self.fail_over(),
         }
         if let Some(sitting) = self.sitting {
-            // Not answered either: the next try says so.
+            // Ignore a failure: the caller's next try will meet it again.
             let _ = self.resume(sitting).await;
         }
     }

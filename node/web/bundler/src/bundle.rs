@@ -1,8 +1,9 @@
-//! Bundles a page's modules into one file for each step in which a browser loads them: what the document starts, what follows
-//! while the candidate types, and each part that only some need. Within a file the modules stand one after the other, each in a
-//! block of its own, and reach each other through `pageModules`.
+//! Bundles a page's modules into one file per loading step: the entry point, the modules that load while the candidate
+//! types, and each part that is loaded on demand. Within a file, each module is wrapped in its own block, and modules
+//! share their exports through the `pageModules` object.
 //!
-//! It understands the plain kind of modules that the page is written in, and refuses everything else by file and line.
+//! It supports only the simple module syntax that the page is written in, and rejects anything else with its file and
+//! line.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -12,19 +13,20 @@ use std::{
 /// How a page's modules are divided into the files that a browser loads. Modules are named by the paths at which they are served.
 #[derive(Debug)]
 pub struct Plan {
-    /// The module that the document starts.
+    /// The entry point, which the HTML document loads.
     pub start: &'static str,
-    /// The module of the second step, which also imports whatever later files share.
+    /// The module of the second step. It must also import every module that several on-demand files share.
     pub parts: &'static str,
-    /// Which step the files behind every other `import()` build on.
+    /// Whether the files for all other `import()` calls depend on the second step.
     pub later: Later,
-    /// Modules that get a file with all that they import, for use without the page.
+    /// Modules that are bundled with all their imports, for use without the page.
     pub standalone: &'static [&'static str],
-    /// The prefix of the page's own modules. Other modules are borrowed: they may go unused, and their `import()` is not followed.
+    /// The path prefix of the page's own modules. Other modules are borrowed from another page: they may be unused, and
+    /// their `import()` calls are not followed.
     pub own_prefix: &'static str,
 }
 
-/// Which step a file builds on that is loaded on demand.
+/// Whether a file that is loaded on demand depends on the second step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Later {
     /// The file always loads [`Plan::parts`].
@@ -33,13 +35,13 @@ pub enum Later {
     AfterPartsIfNeeded,
 }
 
-/// The modules by their paths, without comments, every line where its author wrote it.
+/// The modules' texts by path, with comments blanked so that line numbers are unchanged.
 pub(crate) type Sources = BTreeMap<String, String>;
 
-/// A file for browsers.
+/// One output file of bundled modules.
 #[derive(Debug, Default)]
 pub(crate) struct Bundle {
-    /// The path of the module for whose sake it is loaded.
+    /// The path of the bundle's root module, which is also the file's name.
     pub(crate) name: String,
     pub(crate) lines: Vec<Line>,
 }
@@ -47,26 +49,26 @@ pub(crate) struct Bundle {
 /// A line of a bundle.
 #[derive(Debug)]
 pub(crate) struct Line {
-    /// What a browser reads.
     pub(crate) text: String,
-    /// The module and the number of the line, from 0, that its author wrote; none for what the bundler added.
+    /// The source module and line number (from 0), or `None` for a line that the bundler added.
     pub(crate) source: Option<(String, usize)>,
 }
 
-/// A module as far as others are concerned.
+/// A parsed module.
 #[derive(Default)]
 struct Module {
-    /// Its own lines with their numbers, without what it imports and exports.
+    /// The module's lines with their numbers. Imports are rewritten to read from `pageModules`, and export syntax is
+    /// removed.
     lines: Vec<(usize, String)>,
-    /// What runs before it.
+    /// The modules that it imports statically, which must run before it.
     imports: Vec<String>,
-    /// What it may load later.
+    /// The modules that it loads on demand with `import()`.
     later: BTreeSet<String>,
-    /// The names that it exports, each with what makes it a field of an object.
+    /// The exported names, each with the source text of its field in the module's exports object.
     exports: BTreeMap<String, String>,
 }
 
-/// All files that browsers load modules from.
+/// Bundles `sources` according to `plan`. Fails if one of the page's own modules is never imported.
 pub(crate) fn bundle(plan: &Plan, sources: &Sources) -> Result<Vec<Bundle>, String> {
     let page = Page::read(sources, [plan.start, plan.parts])?;
     let mut places = BTreeMap::new();
@@ -99,7 +101,7 @@ pub(crate) fn bundle(plan: &Plan, sources: &Sources) -> Result<Vec<Bundle>, Stri
 
 struct Page<'a> {
     modules: BTreeMap<&'a str, Module>,
-    /// The files of the first two steps, which later ones build on.
+    /// The root modules of the first two steps, on which later files may depend.
     steps: [&'a str; 2],
 }
 
@@ -112,8 +114,8 @@ impl<'a> Page<'a> {
         Ok(Self { modules, steps })
     }
 
-    /// Bundles a module with all that it imports and that is not in `before`, the file that is loaded earlier, or before that.
-    /// `places` says which file each module is in.
+    /// Bundles the module `name` with those of its imports that are not in an earlier step. `before` is the bundle from
+    /// which it imports `pageModules`. `places` maps each module to its bundle, and is updated.
     fn file(
         &'a self,
         name: &'a str,
@@ -154,7 +156,8 @@ impl<'a> Page<'a> {
         Ok(file)
     }
 
-    /// Puts a module after all that it imports.
+    /// Appends `name` to `order` after all its transitive imports. `way` is the current import path, for detecting
+    /// cycles.
     fn follow(
         &'a self,
         name: &'a str,
@@ -178,7 +181,6 @@ impl<'a> Page<'a> {
 }
 
 impl Bundle {
-    /// The whole text.
     pub(crate) fn text(&self) -> String {
         self.lines
             .iter()
@@ -211,7 +213,7 @@ impl Bundle {
 
 // === One module
 
-/// Reads a module. What it imports must be there.
+/// Parses a module. Everything that it imports must be in `sources`.
 fn module(name: &str, text: &str, sources: &Sources) -> Result<Module, String> {
     let mut module = Module::default();
     let mut has_begun = false;
@@ -261,7 +263,7 @@ fn module(name: &str, text: &str, sources: &Sources) -> Result<Module, String> {
 }
 
 impl Module {
-    /// Exports names of its own, or those of another module.
+    /// Records `names` as exports: the module's own, or re-exported from the module `from`.
     fn export(&mut self, names: &[&str], from: Option<&str>) {
         for name in names {
             let value = from.map_or((*name).to_owned(), |from| {
@@ -272,7 +274,7 @@ impl Module {
     }
 }
 
-/// The names in `{ one, two } from "./module.js";`, and the module where one is named.
+/// Parses `{ one, two } from "./module.js";` into its names and, if there is a `from` clause, the path.
 fn names_from(statement: &str) -> Option<(Vec<&str>, Option<&str>)> {
     let (names, rest) = statement.strip_prefix('{')?.split_once('}')?;
     let names = names.split(',').map(str::trim);
@@ -285,7 +287,7 @@ fn names_from(statement: &str) -> Option<(Vec<&str>, Option<&str>)> {
     is_plain.then_some((names, path))
 }
 
-/// The name that a line declares.
+/// Returns the name of the constant, function or class that `line` declares.
 fn declared(line: &str) -> Option<&str> {
     let kinds = ["const ", "function ", "async function ", "class "];
     let rest = kinds.iter().find_map(|kind| line.strip_prefix(kind))?;
@@ -299,15 +301,16 @@ fn is_of_name(one: char) -> bool {
 
 // === Addresses relative to a module
 
-/// What a line finds relative to its module: `import("./other.js")`, `new URL("./other.css", import.meta.url)`.
+/// A path in a line that is relative to its module, as in `import("./other.js")` or
+/// `new URL("./other.css", import.meta.url)`.
 struct Address {
-    /// Where in the line its path stands.
+    /// The byte range of the path within the line.
     path: Range<usize>,
-    /// Whether it is a module, to be loaded later.
+    /// Whether the path is that of a dynamic `import()`.
     is_module: bool,
 }
 
-/// The addresses in a line, in the order in which they stand there.
+/// Finds the relative paths in `line`, from left to right.
 fn addresses(line: &str) -> Result<Vec<Address>, &'static str> {
     const URL: &str = "new URL(";
     let mut found = Vec::new();
@@ -339,7 +342,7 @@ fn addresses(line: &str) -> Result<Vec<Address>, &'static str> {
     Ok(found)
 }
 
-/// A line of a module with its addresses as they are from the file that it was joined into.
+/// Rewrites the relative paths in a line of `module`, so that they are relative to the bundle `file`.
 fn moved(line: &str, module: &str, file: &str) -> String {
     let mut moved = line.to_owned();
     for Address { path, .. } in addresses(line).into_iter().flatten().rev() {
@@ -348,7 +351,7 @@ fn moved(line: &str, module: &str, file: &str) -> String {
     moved
 }
 
-/// The path that a module means.
+/// Resolves `path` relative to `module`.
 fn resolved(module: &str, path: &str) -> String {
     let mut parts: Vec<&str> = module.split('/').collect();
     parts.pop();
@@ -362,7 +365,7 @@ fn resolved(module: &str, path: &str) -> String {
     parts.join("/")
 }
 
-/// How a file names another: by way of the folder that both are in.
+/// Returns the path from `file` to `other`, by way of their common root folder.
 fn relative(file: &str, other: &str) -> String {
     "../".repeat(file.matches('/').count()) + other
 }

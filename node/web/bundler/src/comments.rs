@@ -1,8 +1,9 @@
-//! Takes out what is for authors only.
+//! Strips comments from scripts and styles.
 
-/// The text with its comment lines empty: those that begin with `//`, and blocks that begin and end with their lines; and
-/// without indentation and types within a line. Every line stays where it is, so that an error in a browser names the line
-/// that its author sees. What only looks like a comment, in a text over several lines, is refused.
+/// Blanks comment lines, and removes indentation and inline type annotations. It recognises lines that begin with `//`,
+/// and block comments that occupy whole lines. Line numbers are preserved, so that a browser's error points to the
+/// right source line. Template literals that span lines are refused, because their content could be mistaken for a
+/// comment.
 pub(crate) fn without_comments(text: &str, name: &str) -> Result<String, String> {
     let mut lean = String::with_capacity(text.len());
     let mut is_in_block = false;
@@ -28,7 +29,7 @@ pub(crate) fn without_comments(text: &str, name: &str) -> Result<String, String>
     Ok(lean)
 }
 
-/// A line without `/** @type … */` before a value in it.
+/// Removes inline `/** @type … */` annotations from `line`.
 fn without_types(line: &str) -> String {
     let mut lean = String::with_capacity(line.len());
     let mut rest = line;

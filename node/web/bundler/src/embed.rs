@@ -6,7 +6,8 @@ use flate2::{Compression, write::GzEncoder};
 
 use crate::files::{Failed, Files};
 
-/// Writes `files.rs` into `OUT_DIR`: the constant `FILES`, and then `constants`. The crate that includes it has `page::File` in scope.
+/// Writes `files.rs` into `OUT_DIR`, with the constant `FILES` followed by `constants`. The crate that includes it must
+/// have `page::File` in scope.
 pub fn embed(files: &Files, constants: &str) -> Result<(), Failed> {
     let out = PathBuf::from(env::var("OUT_DIR")?);
     let mut entries = String::new();
@@ -23,7 +24,7 @@ pub fn embed(files: &Files, constants: &str) -> Result<(), Failed> {
             Ok(format!("Some({})", embed(kind, &packed)?))
         };
         let plain = embed("plain", text.as_bytes())?;
-        // Compressing source maps would take as long as everything else, and few ever ask for them.
+        // Compressing source maps would take as long as everything else, and they are rarely requested.
         let (gzip, brotli) = match name.strip_suffix(".map") {
             Some(_) => ("None".to_owned(), "None".to_owned()),
             None => (smaller("gz", gzip(text)?)?, smaller("br", brotli(text)?)?),

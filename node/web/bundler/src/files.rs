@@ -1,4 +1,4 @@
-//! Reads a page's scripts and styles, and makes the files that are served of them.
+//! Reads a page's scripts and styles, and builds the files that are served.
 
 use std::{
     collections::BTreeMap,
@@ -17,15 +17,15 @@ use crate::{
 /// Why a page cannot be built. A build script only prints it.
 pub type Failed = Box<dyn error::Error>;
 
-/// Files by the names under which they are served.
+/// File contents, keyed by the names under which they are served.
 pub type Files = BTreeMap<String, String>;
 
-/// The exam page's scripts that are no modules: they run before the page, or beside it.
+/// The exam page's scripts that are not modules. They run before the page, or beside it as its service worker.
 pub const SCRIPTS: [&str; 2] = ["js/first.js", "js/sw.js"];
-/// Digits of a file's hash in the list: they tell a damaged file from a whole one, and no more.
+/// The number of hexadecimal digits of a file's hash in `files.json`. They only need to detect accidental damage.
 const HASH_DIGITS: usize = 8;
 
-/// The first digits of a text's SHA-256, which browsers can compute.
+/// Returns the first digits of a text's SHA-256, a hash that browsers can compute too.
 pub fn hash(text: &str) -> String {
     let digest = Sha256::digest(text.as_bytes());
     format!("{digest:x}")[..HASH_DIGITS].to_owned()
@@ -36,7 +36,7 @@ pub fn scripts(written: &Files, plan: &Plan) -> Result<(Files, Files), Failed> {
     let (mut files, mut modules, mut maps) = (Files::new(), Files::new(), Files::new());
     for (name, text) in written {
         let lean = without_comments(text, name)?;
-        // A module of types alone is nothing to a browser.
+        // Skip a module that contains only type annotations.
         if lean.trim().is_empty() || lean.trim() == "export {};" {
             continue;
         }
@@ -57,7 +57,7 @@ pub fn scripts(written: &Files, plan: &Plan) -> Result<(Files, Files), Failed> {
     Ok((files, maps))
 }
 
-/// Scripts and styles below a folder as their authors wrote them.
+/// Reads all files under `root/folder` unchanged, keyed by their paths relative to `root`.
 pub fn written(root: &Path, folder: &str) -> Result<Files, Failed> {
     let mut found = Files::new();
     let mut folders = vec![root.join(folder)];
@@ -89,7 +89,7 @@ pub fn style(paths: &[PathBuf]) -> Result<String, Failed> {
     Ok(joined)
 }
 
-/// The files of a folder that have this extension, sorted by name.
+/// Lists the files in `folder` that have `extension`, sorted by name.
 pub fn listed(folder: &Path, extension: &str) -> Result<Vec<PathBuf>, Failed> {
     let entries = fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
     let mut paths = entries.collect::<Result<Vec<_>, _>>()?;

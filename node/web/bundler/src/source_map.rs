@@ -1,5 +1,5 @@
-//! Source maps (version 3), by which a browser's developer tools show the file and line that the author wrote for each line of a
-//! joined file. Nobody else fetches them.
+//! Source maps (version 3), with which a browser's developer tools show the original file and line for each line of a
+//! bundle. Only those tools fetch them.
 
 use std::collections::BTreeMap;
 
@@ -9,19 +9,20 @@ use crate::bundle::Bundle;
 
 const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-/// The map of a file; `texts` has the modules as their authors wrote them.
+/// Builds the source map of `file`. `texts` has the modules' original sources.
 pub(crate) fn source_map(file: &Bundle, texts: &BTreeMap<String, String>) -> String {
     let mut sources: Vec<&str> = Vec::new();
     let mut mappings = String::new();
     let mut before = (0, 0);
     for line in &file.lines {
         if let Some((name, number)) = &line.source {
-            // The lines of a module stand together.
+            // A module's lines are contiguous, so only the last source needs comparing.
             if sources.last() != Some(&name.as_str()) {
                 sources.push(name);
             }
             let now = (sources.len() as i64 - 1, *number as i64);
-            // From the line's first column: the source, its line, and its first column, each as the difference to the last.
+            // One segment per line: output column, source index, source line and source column, each as a difference
+            // from the previous segment.
             for difference in [0, now.0 - before.0, now.1 - before.1, 0] {
                 write_number(difference, &mut mappings);
             }
@@ -37,7 +38,8 @@ pub(crate) fn source_map(file: &Bundle, texts: &BTreeMap<String, String>) -> Str
     .to_string()
 }
 
-/// Writes a number in base 64: five bits a digit, the lowest first with the sign, the sixth where more follow.
+/// Appends `number` as a base-64 VLQ. Each digit carries five bits, lowest first, and its sixth bit means that more
+/// follow. The very lowest bit is the sign.
 fn write_number(number: i64, text: &mut String) {
     let mut rest = number.unsigned_abs() << 1 | u64::from(number < 0);
     loop {

@@ -116,7 +116,7 @@ fn classify(dir: &Path, error: sled::Error) -> OpenError {
             if matches!(
                 source.kind(),
                 PermissionDenied | StorageFull | ReadOnlyFilesystem | QuotaExceeded | OutOfMemory
-            ) || is_the_machines(&source) =>
+            ) || is_machine_fault(&source) =>
         {
             OpenError::io(dir)(source)
         }
@@ -126,7 +126,7 @@ fn classify(dir: &Path, error: sled::Error) -> OpenError {
 
 /// Returns whether the error is `EIO`, `EMFILE` or `ENFILE`, which have no `ErrorKind` of their own. A disk that cannot
 /// be read now is no reason to quarantine a good log, because the next start may read it.
-fn is_the_machines(error: &io::Error) -> bool {
+fn is_machine_fault(error: &io::Error) -> bool {
     matches!(error.raw_os_error(), Some(EIO | 23 | 24))
 }
 
@@ -134,12 +134,13 @@ const EIO: i32 = 5;
 const ENOSPC: i32 = 28;
 
 /// The messages of I/O errors, with their codes, for recognising them when sled reports only a string.
-const MACHINES_WORDS: [(&str, i32); 2] = [("Input/output error", EIO), ("No space left on device", ENOSPC)];
+const IO_ERROR_MESSAGES: [(&str, i32); 2] =
+    [("Input/output error", EIO), ("No space left on device", ENOSPC)];
 
 /// Classifies a failure that sled reported only as text: an I/O error if the disk is unreadable or full, and otherwise
 /// a [`Doubt`].
 pub(crate) fn unusable(dir: &Path, why: String) -> OpenError {
-    if let Some((_, code)) = MACHINES_WORDS.iter().find(|(words, _)| why.contains(words)) {
+    if let Some((_, code)) = IO_ERROR_MESSAGES.iter().find(|(words, _)| why.contains(words)) {
         return OpenError::io(dir)(io::Error::from_raw_os_error(*code));
     }
     doubt(dir, Doubt::Database(why))

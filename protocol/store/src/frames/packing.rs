@@ -44,7 +44,7 @@ pub(super) fn write(dir: &Path, reader: &FrameReader) -> io::Result<Packed> {
 }
 
 /// Removes a complete log's database, or whatever remains of it.
-pub(super) fn forget_database(dir: &Path) -> io::Result<()> {
+pub(super) fn remove_database(dir: &Path) -> io::Result<()> {
     match fs::remove_dir_all(dir.join(DATABASE)) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
         _ => directory::sync(dir),

@@ -1,4 +1,4 @@
-//! Reading a log while its owner appends: for shippers, peers and auditors, from any thread.
+//! Reads a log from any thread while its owner appends to it. Used for shipping, for peers and for audits.
 
 use std::{
     io,
@@ -14,7 +14,7 @@ use protocol::{
 use super::{HEAD, frame_at, head::HeadFile, key, packed::Packed};
 use crate::{StoreError, SyncMode, directory, durable::Durable};
 
-/// The head that readers may see: only what is durable.
+/// The end of the log that readers may see. It advances only once a frame is durable.
 #[derive(Debug, Clone)]
 pub(super) struct Published(Arc<RwLock<Watermark>>);
 
@@ -32,16 +32,16 @@ impl Published {
     }
 }
 
-/// Where the frames lie.
+/// Where a log's frames are stored.
 #[derive(Debug, Clone)]
 pub(super) enum Source {
-    /// In a database, to which more may be appended.
+    /// A database, to which more frames may be appended.
     Database(Durable),
-    /// In a plain file.
+    /// The plain file of a complete log.
     Packed(Arc<Packed>),
 }
 
-/// Reads a log up to its durable head. Cheap to clone; the directory stays in use while one lives.
+/// Reads a log up to its durable head. It is cheap to clone, and the log's files stay open while any clone lives.
 #[derive(Debug, Clone)]
 pub struct FrameReader {
     pub(super) source: Source,
@@ -50,18 +50,18 @@ pub struct FrameReader {
 }
 
 impl FrameReader {
-    /// Which log it is.
     pub fn id(&self) -> LogId {
         self.log
     }
 
-    /// How far the log goes, durably.
+    /// Returns the end of the durable part of the log.
     pub fn head(&self) -> Watermark {
         self.published.get()
     }
 
-    /// The frames from the one that holds `from` on, verified, up to `bytes_max` together but at least one; none when the
-    /// log ends before `from`. Reads the disk: call it from a thread that may wait.
+    /// Reads and verifies frames, starting with the frame that contains the sequence `from`. Their total size is at
+    /// most `bytes_max`, except that one frame is always allowed. Returns no frames if the log ends before `from`.
+    /// Blocks on the disk.
     pub fn read(&self, from: Sequence, bytes_max: usize) -> Result<Vec<Frame>, StoreError> {
         let (from, head) = (Sequence(from.0.max(1)), self.head());
         if from > head.sequence {
@@ -80,11 +80,12 @@ impl FrameReader {
         head: Watermark,
         bytes_max: usize,
     ) -> Result<Vec<Frame>, StoreError> {
-        // What was verified at opening and is wrong now: the disk is failing, so nothing more is acknowledged here.
+        // These frames were verified when the log was opened or written. If one is wrong now, the disk is failing, so
+        // poison the store.
         let damaged = |at: Sequence, why: &str| {
             store.fail(format!("the frame at sequence {at} cannot be read back: {why}"))
         };
-        // The frame that holds `from` may begin before it.
+        // The frame that contains `from` may begin at an earlier sequence.
         let Some(start) = store.range_to(&key(from)).next_back().transpose()? else {
             return Err(damaged(from, "it is missing"));
         };
@@ -113,7 +114,7 @@ impl FrameReader {
         Ok(frames)
     }
 
-    /// Whether somebody deleted the log's files.
+    /// Returns whether the log's files were deleted while it was open.
     pub fn is_deleted(&self) -> bool {
         match &self.source {
             Source::Database(store) => store.is_deleted(),
@@ -121,7 +122,7 @@ impl FrameReader {
         }
     }
 
-    /// Writes the files of a deleted log anew. Nothing more is appended to it here: open it again.
+    /// Recreates the files of a deleted log. The open log accepts no more frames afterwards, so open it again.
     pub fn put_back(&self) -> io::Result<()> {
         let dir = match &self.source {
             Source::Database(store) => {

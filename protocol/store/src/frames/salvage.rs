@@ -1,8 +1,8 @@
-//! What can still be read of a directory that is in doubt: frames are found by their magic and prove themselves by their
-//! hash, wherever in a damaged file they lie. And the copy that makes it worth while: sled overwrites what it cannot read
-//! when it opens, so the raw files are copied aside before and removed once the log was verified.
+//! Salvages frames from a damaged directory. Frames are found by their magic anywhere in the raw files, and verified by
+//! their hash.
 //!
-//! It reads and copies; it never changes what it looks at.
+//! sled overwrites what it cannot read when it opens a database. So the raw files are copied aside before each opening,
+//! and the copy is removed once the log has been verified. This module never modifies the original files.
 
 use std::{
     collections::HashSet,
@@ -23,18 +23,19 @@ use protocol::{
 use super::{DATABASE, packed::PACKED};
 use crate::directory;
 
-/// Where the raw files lie while a log is being opened.
+/// The subdirectory for the copy of the raw files that is kept while a log is opened.
 const BEFORE: &str = "before";
 
-/// A larger database is opened without a copy: what is damaged there comes back from the peer and the centre.
+/// The largest database that is copied before opening. Damaged frames of a larger one must be refetched from the peer
+/// or the centre.
 const BEFORE_BYTES_MAX: u64 = 512 * 1024 * 1024;
 
-/// Bytes that are looked through at a time.
+/// The number of bytes that are scanned at a time.
 const WINDOW_BYTES: usize = 4 * 1024 * 1024;
 
 const MAGIC: &[u8] = b"PKF";
 
-/// Frames that were found, in the order of their logs. Their bytes stay on the disk until they are asked for.
+/// The locations of the frames that were found, sorted by log and sequence. Their bytes are read only on demand.
 #[derive(Debug, Default)]
 pub struct Salvage {
     files: Vec<PathBuf>,
@@ -51,7 +52,7 @@ struct Found {
 }
 
 impl Salvage {
-    /// Looks through a log's directory, quarantined or not. Blocks while it reads.
+    /// Scans a log's directory, quarantined or not, for intact frames. Blocks while it reads.
     pub fn of(dir: &Path) -> io::Result<Self> {
         let mut salvage = Self::default();
         let mut seen = HashSet::new();
@@ -68,17 +69,16 @@ impl Salvage {
         Ok(salvage)
     }
 
-    /// How many different frames were found.
+    /// Returns the number of distinct frames that were found.
     pub fn len(&self) -> usize {
         self.found.len()
     }
 
-    /// Whether none was.
     pub fn is_empty(&self) -> bool {
         self.found.is_empty()
     }
 
-    /// The frames, each read and verified again. What cannot be read any more is left out.
+    /// Reads and verifies each frame again, skipping any that are no longer readable.
     pub fn frames(&self) -> impl Iterator<Item = Frame> {
         self.found.iter().filter_map(|found| {
             let mut bytes = vec![0; found.bytes];
@@ -96,7 +96,7 @@ impl Salvage {
             let wanted = (WINDOW_BYTES - window.len()) as u64;
             let read = (&mut file).take(wanted).read_to_end(&mut window)?;
             let is_last = read == 0;
-            // A frame that begins before here lies whole in this window.
+            // Any frame that begins before this offset lies entirely within the window.
             let sure = if is_last {
                 window.len()
             } else {
@@ -138,7 +138,7 @@ impl Salvage {
 fn find(bytes: &[u8]) -> Option<usize> {
     let mut at = 0;
     loop {
-        // One byte first: the standard library searches for it many at a time.
+        // Search for the first byte alone, which is much faster than comparing the whole magic at each offset.
         at += bytes[at..].iter().position(|byte| *byte == MAGIC[0])?;
         if bytes[at..].starts_with(MAGIC) {
             return Some(at);
@@ -147,7 +147,7 @@ fn find(bytes: &[u8]) -> Option<usize> {
     }
 }
 
-/// The database's file and its blobs.
+/// Lists a sled database's main file and its blob files.
 fn files_of(database: &Path) -> io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     let file = database.join("db");
@@ -169,9 +169,9 @@ fn files_of(database: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// Copies the raw files aside before sled touches them. A copy that is there already is of an opening that did not end,
-/// and closer to what was: it stays.
-pub(super) fn keep_before(dir: &Path) -> io::Result<()> {
+/// Copies the raw files aside before sled touches them, unless they are too large or the disk is too full. An existing
+/// copy is kept: it comes from an opening that did not succeed, and is closer to the original data.
+pub(super) fn save_pre_open_copy(dir: &Path) -> io::Result<()> {
     let before = dir.join(BEFORE);
     let files = files_of(&dir.join(DATABASE))?;
     let mut bytes = 0;
@@ -195,8 +195,8 @@ pub(super) fn keep_before(dir: &Path) -> io::Result<()> {
     fs::rename(&unfinished, &before)
 }
 
-/// The log was verified: the copy is not needed any more.
-pub(super) fn forget_before(dir: &Path) {
+/// Removes the copy of the raw files, once the log has been verified.
+pub(super) fn remove_pre_open_copy(dir: &Path) {
     let before = dir.join(BEFORE);
     if before.exists()
         && let Err(error) = fs::remove_dir_all(&before).and_then(|()| directory::sync(dir))

@@ -1,5 +1,6 @@
-//! Opening a log whole: every frame is read, its hash and its place in the chain are checked, and the chain must pass
-//! through the head that is kept outside sled. Runs beside the caller, who folds the frames and notices when it hangs.
+//! Verifies a whole log when it is opened. Every frame's hash and position in the chain are checked, and the chain must
+//! pass through the watermark in the head file. The work runs on a separate thread, while the caller processes the
+//! frames and detects a hang.
 
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},
@@ -23,25 +24,26 @@ use crate::{
     durable::{Durable, opening},
 };
 
-/// Frames that travel to the caller together, and how many such batches may wait: at most 60 MiB in the worst case.
+/// The number of frames that are sent to the caller in one batch. With [`BATCHES_WAITING`] batches queued, that is at
+/// most 60 MiB.
 const BATCH_FRAMES: usize = 128;
 const BATCHES_WAITING: usize = 8;
 
-/// What the opening thread says, in this order: frames many times, then one end.
+/// A message from the opening thread. It sends `Opened`, then any number of `Frames`, and finally one `End`.
 enum Step {
     Opened,
     Frames(Vec<Frame>),
     End(Result<Verified, OpenError>),
 }
 
-/// A log whose every frame was seen.
+/// An open log whose frames have all been verified.
 pub(super) struct Verified {
     pub(super) store: Durable,
     pub(super) head: HeadFile,
     pub(super) mark: Watermark,
 }
 
-/// Verifies the log in `dir`; the fold and the progress run on the calling thread.
+/// Verifies the log in `dir`. `visit` and `progress` are called on the calling thread.
 pub(super) fn verify(
     dir: &Path,
     expected: Option<LogId>,
@@ -131,7 +133,7 @@ impl Job {
             Ok(Err(error)) => Err(error),
             Err(panic) => Err(opening::unusable(&self.dir, opening::panic_text(&*panic))),
         };
-        // A caller that gave up waiting is gone: then everything is dropped here.
+        // If the caller has timed out, the send fails and the result is dropped here.
         let _ = self.sender.send(Step::End(end));
     }
 
@@ -173,7 +175,7 @@ impl Job {
         Ok(mark)
     }
 
-    /// The mark after the frame, when it follows and does not contradict the head.
+    /// Checks that `frame` continues `mark` and does not contradict the head file, and returns the new watermark.
     fn link(&self, mark: Watermark, frame: &Frame) -> Result<Watermark, OpenError> {
         let why = match mark.continuity(frame) {
             Continuity::Next => {
@@ -196,7 +198,7 @@ impl Job {
         }))
     }
 
-    /// Hands a step over; when the caller is gone, the rest is not needed.
+    /// Sends a step to the caller. Fails if the caller has timed out, which ends the work early.
     fn send(&self, step: Step) -> Result<(), OpenError> {
         self.sender
             .send(step)

@@ -17,11 +17,11 @@ use crate::{
 };
 
 const DESCRIPTION: &str = "Pariksha's backup drive";
-/// These file systems store no owners, so the mount says whose the files are.
+/// File systems that store no owners, so a mount option must set the files' owner.
 const WITHOUT_OWNERS: [&str; 3] = ["vfat", "exfat", "ntfs"];
 
-/// Takes a drive's device or a folder on it, and returns where the service finds that. `check` may refuse the folder before the drive
-/// is taken over for good. This needs root.
+/// Mounts a drive for the service, and returns the path at which the service finds `given`. `given` is the drive's
+/// device or a folder on it. `check` may refuse the folder before the mount is made permanent. This needs root.
 pub fn mount_for_service(
     package: Package,
     given: &Path,
@@ -68,7 +68,7 @@ pub fn mount_for_service(
     } else {
         String::new()
     };
-    // A second mount of a FAT drive would keep the first one's owner.
+    // Unmount first, because a second mount of a FAT drive would keep the first mount's owner.
     for mounted in points {
         run("umount", &[&mounted.to_string_lossy()])
             .context("close the windows and terminals that show this drive")?;
@@ -95,7 +95,8 @@ pub fn mount_for_service(
     mounted.map(|()| folder)
 }
 
-/// The drive supplies these values, and they go into a unit file, so only plain ones pass.
+/// Reads the file system tag `name` of `device` with `blkid`. The drive controls the value and it goes into a unit
+/// file, so only letters, digits and dashes are accepted.
 fn tag(device: &str, name: &str) -> Result<String> {
     let value = run("blkid", &["--output", "value", "--match-tag", name, device]).unwrap_or_default();
     ensure!(
@@ -108,7 +109,7 @@ fn tag(device: &str, name: &str) -> Result<String> {
     Ok(value)
 }
 
-/// Undoes [`mount_for_service`] for the folder that it returned, and says whether there was anything to undo.
+/// Undoes [`mount_for_service`] for the folder that it returned. Returns whether there was anything to undo.
 pub fn release_from_service(package: Package, folder: &Path) -> Result<bool> {
     let parent = Path::new("/media").join(package.name);
     let Some(point) = folder.ancestors().find(|point| point.parent() == Some(&parent)) else {

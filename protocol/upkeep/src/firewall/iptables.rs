@@ -5,7 +5,7 @@ use super::{Action, Holds, Packet, Ruleset};
 pub(super) fn parse(saved: &str, packet: &Packet) -> Ruleset {
     let mut ruleset = Ruleset::default();
     for line in saved.lines() {
-        // Comments and prefixes of log lines stand in quotes, and may hold anything.
+        // Remove quoted strings, such as comments and log prefixes, which may contain anything.
         let unquoted: String = line.replace("\\\"", "").split('"').step_by(2).collect();
         match &unquoted.split_whitespace().collect::<Vec<_>>()[..] {
             [declared, policy, ..] if declared.starts_with(':') => {
@@ -24,7 +24,7 @@ pub(super) fn parse(saved: &str, packet: &Packet) -> Ruleset {
     ruleset
 }
 
-/// `None` for a rule that only counts or logs.
+/// Parses one rule into its condition and action. Returns `None` for a rule that only counts or logs.
 fn rule(words: &[&str], packet: &Packet) -> Option<(Holds, Action)> {
     let mut all = Holds::Yes;
     for (at, option) in words.iter().enumerate().filter(|(_, word)| word.starts_with('-')) {
@@ -46,7 +46,7 @@ fn rule(words: &[&str], packet: &Packet) -> Option<(Holds, Action)> {
     None
 }
 
-/// A target that is no chain counts as an unknown chain, which may do anything.
+/// Parses a `-j` target. An unknown target is treated as a jump to an unknown chain, which may do anything.
 fn action(target: &str) -> Option<Action> {
     Some(match target {
         "ACCEPT" => Action::Accept,
@@ -73,7 +73,7 @@ fn has_port(ports: &str, port: u16) -> Holds {
 mod tests {
     use super::{super::packet, *};
 
-    /// In the manner of ufw.
+    /// Rules in the style that ufw writes.
     const RULES: &str = r#"*filter
 :INPUT DROP [0:0]
 :before - [0:0]

@@ -33,7 +33,7 @@ pub(super) fn parse(json: &str, packet: &Packet) -> Option<Ruleset> {
     Some(ruleset)
 }
 
-/// A rule with a verdict map becomes one rule for each of its entries.
+/// Parses the statements of one rule. A rule with a verdict map becomes one rule for each entry of the map.
 fn rules(statements: &[Value], table: &str, packet: &Packet) -> Vec<(Holds, Action)> {
     let (mut all, mut found) = (Holds::Yes, Vec::new());
     for statement in statements {
@@ -50,7 +50,8 @@ fn rules(statements: &[Value], table: &str, packet: &Packet) -> Vec<(Holds, Acti
                 })),
                 None => found.push((all.min(Holds::Maybe), Action::Accept)),
             },
-            // What iptables wrote cannot be read here, and a program may decide anything.
+            // An iptables extension cannot be interpreted here, and a queue's program may decide anything, so assume
+            // that it may accept.
             "xt" | "queue" | "synproxy" if body["type"] != "match" => {
                 found.push((all.min(Holds::Maybe), Action::Accept));
             }
@@ -83,7 +84,7 @@ fn holds(left: &Value, operator: Option<&str>, right: &Value, packet: &Packet) -
         word(&left["payload"]["field"]),
     );
     let other_family = if packet.to.is_ipv4() { "ip6" } else { "ip" };
-    // A condition on a header that the packet lacks fails, also when it is negated.
+    // A condition on a header that the packet lacks is false, even when it is negated.
     if [
         other_family,
         "udp",
@@ -119,7 +120,8 @@ fn holds(left: &Value, operator: Option<&str>, right: &Value, packet: &Packet) -
     }
 }
 
-/// Whether it holds for a value, or for any in a list or an anonymous set. A named set may change at any time.
+/// Evaluates `holds` for the value `right`, or for any element if that is a list or an anonymous set. A named set
+/// yields `Maybe`, because it can change at any time.
 fn any(right: &Value, holds: &dyn Fn(&Value) -> Holds) -> Holds {
     match right["set"].as_array().or(right.as_array()) {
         Some(values) => values
@@ -145,7 +147,8 @@ fn has_port(value: &Value, port: u16) -> Holds {
 mod tests {
     use super::{super::packet, *};
 
-    /// Printed by nft: a table in the manner of firewalld, a second one that closes port 8005, and one for IPv6 alone.
+    /// Output of nft with three tables: one in the style of firewalld, one that closes port 8005, and one for IPv6
+    /// only.
     const RULES: &str = include_str!("sample.json");
 
     #[test]

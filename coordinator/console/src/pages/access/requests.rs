@@ -1,4 +1,4 @@
-//! The second officer reads a request, and approves or rejects it.
+//! The pages on which the second officer reads a request, and approves or rejects it.
 
 use ops_api::{
     ActKind, SharesMade, SittingRow,
@@ -28,7 +28,7 @@ struct Decision<'a> {
     shown: Option<Shown>,
     /// The sittings of the paper that would be released.
     sittings: Vec<SittingRow>,
-    /// Why it cannot be carried out any more.
+    /// Why the request can no longer be carried out, or `None` if it can.
     obstacle: Option<String>,
 }
 
@@ -45,7 +45,7 @@ struct Answered {
 }
 
 impl Decision<'_> {
-    /// Whether nodes must learn of the act, which those without a line do not.
+    /// Returns whether the act must reach the nodes. Nodes without a line to the centre will not learn of it.
     fn reaches_nodes(&self) -> bool {
         use ActKind::{Change, Plan, Release, Resit, Schedule, Unlock, Withdrawal};
         matches!(
@@ -64,7 +64,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let id = cx.form.text("request");
     let (request, failure) = match cx.call(GetRequest { request: id.clone() }).await {
         Ok(request) => (request, None),
-        // It must still be possible to reject it.
+        // The preview failed. Fall back to the list's entry, so that the request can still be rejected.
         Err(error) => {
             let (why, all) = (error.message.sentence(), cx.call(ListRequests {}).await?);
             (all.into_iter().find(|one| one.id == id).ok_or(error)?, Some(why))
@@ -118,7 +118,7 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
         ActKind::KeyCorrection => {
             return Ok(stored_scores::key_is_corrected(&cx, asked.exam, "/batches").await);
         }
-        // That page says by itself how far the closing is.
+        // No message is needed, because the closing's page shows its progress.
         ActKind::Closing => return Ok(Reply::done(in_exam("/closing"), "")),
         ActKind::Exception => in_exam("/exceptions"),
         ActKind::Release | ActKind::Schedule | ActKind::Resit if asked.exam.is_some() => in_exam(""),
@@ -155,7 +155,7 @@ pub(crate) async fn reject(cx: Context) -> PageResult {
     Ok(Reply::done("/today", t("requests.request_is_rejected_nothing")))
 }
 
-/// What became of the caller's request, which has just left the top of their page.
+/// Shows the outcome of the caller's request, which has just disappeared from the top of their page.
 pub(crate) async fn outcome(cx: Context) -> PageResult {
     let entries = cx
         .call(ListAudit {
@@ -174,7 +174,8 @@ pub(crate) async fn outcome(cx: Context) -> PageResult {
     };
     let is_request =
         |entry: &AuditEntry| entry.outcome == AuditOutcome::Requested && entry.by == cx.audit_name();
-    // One that has lapsed has no answer, and must not get that of an earlier one.
+    // Search back only to the caller's latest request: a request that expired has no answer, and must not be shown with
+    // the answer to an earlier one.
     Reply::fragment(&Answered {
         entry: entries
             .into_iter()

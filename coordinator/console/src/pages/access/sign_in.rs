@@ -1,4 +1,4 @@
-//! Coming in and going out: signing in, activating an account, and one's own password.
+//! Signing in and out, activating an account, and changing one's own password.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use ops_api::{
@@ -19,18 +19,18 @@ struct SignInPage;
 #[template(path = "access/sign_in/activate.html")]
 struct ActivationPage;
 
-/// Asks an officer for the code of their app.
+/// The field that asks an officer for the code from their authenticator app.
 #[derive(Template)]
 #[template(path = "access/sign_in/code.html")]
 struct CodeField {
-    /// During an activation: the QR code as Base64 of an SVG, and its key for typing.
+    /// During an activation, the QR code as a Base64-encoded SVG, and the TOTP key for typing by hand.
     setup: Option<(String, String)>,
 }
 
 #[derive(Template)]
 #[template(path = "access/sign_in/me.html")]
 struct OwnAccount {
-    /// The papers of which they can fetch a share.
+    /// The papers for which the person can fetch a share of the key.
     shares: Vec<String>,
     profile: Profile,
 }
@@ -52,7 +52,7 @@ pub(crate) async fn unknown(_: Context) -> PageResult {
     Err(ServiceError::not_found(t("sign_in.console_has_no_page")))
 }
 
-/// What a page polls that has no live content of its own.
+/// Returns the layout around an empty page. Pages without live content of their own poll this.
 pub(crate) async fn layout_only(_: Context) -> PageResult {
     Ok(Reply::Page(Page {
         title: String::new(),
@@ -79,7 +79,7 @@ pub(crate) async fn sign_in(cx: Context) -> PageResult {
     )
 }
 
-/// The next request shows whether the token is worth anything.
+/// Signs in with the session token from a link. The token is not checked here, but by the next request.
 pub(crate) async fn by_link(cx: Context) -> PageResult {
     Ok(Reply::Session(cx.form.text("session").replace(
         |sign: char| sign == ';' || !sign.is_ascii_graphic(),
@@ -129,7 +129,8 @@ pub(crate) async fn change_password(cx: Context) -> PageResult {
     session(cx.call(ChangePassword { body }).await?)
 }
 
-/// Without a leader the person's other sessions cannot be ended, but this browser must still forget its own.
+/// Signs the caller out. Without a leader their other sessions cannot be ended, but this browser's cookie is still
+/// cleared.
 pub(crate) async fn sign_out(cx: Context) -> PageResult {
     if cx.has_leader() {
         cx.call(SignOut {}).await?;

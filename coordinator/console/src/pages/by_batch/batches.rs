@@ -1,4 +1,4 @@
-//! The one door to the roster and to sittings by batch. The menu has it only in a cluster that has some.
+//! The only entry point to the roster and to sittings by batch. The menu shows it only in a cluster that uses them.
 
 use ops_api::{SittingRow, prepare::sittings::ListSittings};
 
@@ -8,7 +8,7 @@ use crate::{navigation, pages::mark::stored_scores, prelude::*};
 #[template(path = "by_batch/batches.html")]
 struct Batches<'a> {
     cx: &'a Context,
-    /// The newest first, without reserves that nobody sat.
+    /// The sittings by batch, the newest first, without reserves that nobody sat.
     sittings: Vec<SittingRow>,
 }
 
@@ -25,7 +25,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     Reply::page(t("batches.title"), &Batches { cx: &cx, sittings })
 }
 
-/// Serves the older addresses that listed all sittings for marking and for results.
+/// Redirects the older addresses that listed all sittings for marking and for results.
 pub(crate) async fn older_list(cx: Context) -> PageResult {
     Ok(Reply::Moved(navigation::batches_or_exams(&cx).into()))
 }

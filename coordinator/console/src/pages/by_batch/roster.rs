@@ -1,5 +1,6 @@
-//! Importing a roster. The check hands the browser the file of access codes and the roster in chunks. The browser then sends one chunk
-//! after another, so nobody gets a code before the officer has it, and an import that broke off can be repeated.
+//! Importing a roster. The check returns the file of access codes, and the roster split into chunks, to the browser.
+//! The browser then sends one chunk after another. So nobody is given a code before the officer has it, and an
+//! interrupted import can be repeated.
 
 use std::io::{Read, Write};
 
@@ -47,21 +48,22 @@ struct Checked {
     effects: RosterTaken,
     rows: usize,
     loses_seats: bool,
-    /// Registered candidates whose code would stop working.
+    /// The number of registered candidates whose access code would stop working.
     replaced_codes: usize,
-    /// How many of the rows the file of codes has.
+    /// The number of rows in the file of access codes.
     codes_made: usize,
     now: i64,
     /// The file of access codes in Base64, if any were made.
     codes: Option<String>,
-    /// Whether they are too many for a workbook, and so are [`packed`] CSV.
+    /// Whether there are too many codes for a workbook, so that `codes` is [`packed`] CSV.
     codes_are_csv: bool,
-    /// Each is a `RosterChunk` as [`packed`] JSON. There are none while the file has errors.
+    /// The chunks to import, each a `RosterChunk` as [`packed`] JSON. Empty if the file has errors.
     chunks: Vec<String>,
 }
 
 impl Checked {
-    /// A change counts too: a list for another paper changes people's batches, and so takes them out of their sittings.
+    /// Returns whether the officer should review the findings before importing. Changed entries count too: a list for
+    /// another paper changes people's batches, and so takes them out of their sittings.
     fn needs_a_look(&self) -> bool {
         let counts = [
             self.difference.changed.len(),
@@ -74,7 +76,7 @@ impl Checked {
         self.loses_seats || self.weak_codes.is_some() || counts.iter().any(|count| *count > 0)
     }
 
-    /// Makes the access codes, their file, and the chunks.
+    /// Generates the access codes, the file that lists them, and the chunks to import.
     fn prepare_import(&mut self, mut file: RosterFile, replaces_codes: bool) -> Result<(), ServiceError> {
         let made = access_codes::assign(&mut file.rows, |number| replaces_codes || !file.known.has(number));
         self.replaced_codes += made
@@ -99,14 +101,15 @@ impl Checked {
     }
 }
 
-/// Gzip in Base64. Uncompressed, the page for a million rows would be longer than a browser's longest string.
+/// Compresses `bytes` with gzip and encodes them as Base64. Uncompressed, the page for a million rows would exceed a
+/// browser's maximum string length.
 pub(crate) fn packed(bytes: &[u8]) -> Result<String, ServiceError> {
     let mut gzip = GzEncoder::new(Vec::new(), Compression::new(3));
     gzip.write_all(bytes).map_err(ServiceError::fault)?;
     Ok(STANDARD.encode(gzip.finish().map_err(ServiceError::fault)?))
 }
 
-/// Cuts off what exceeds the bound of a JSON body.
+/// Reverses [`packed`]. The output is truncated at the size limit of a JSON body.
 pub(crate) fn unpacked(text: &str) -> Result<Vec<u8>, ServiceError> {
     let (gzip, mut bytes) = (STANDARD.decode(text).map_err(unreadable)?, Vec::new());
     GzDecoder::new(&gzip[..])
@@ -125,7 +128,7 @@ pub(crate) async fn template(_: Context) -> PageResult {
     Reply::workbook("roster", export::workbook::template(import::template::ROSTER))
 }
 
-/// Reads the uploaded file against those who are registered.
+/// Parses the uploaded roster, and fetches the existing registrations to compare it with.
 async fn read(cx: &Context) -> Result<RosterFile, ServiceError> {
     let ((_, bytes), districts) = (cx.form.file()?, cx.call(ListDistricts {}).await?);
     let today = cx.now().formatted("%Y-%m-%d");
@@ -198,14 +201,14 @@ pub(crate) async fn check(cx: Context) -> PageResult {
     .await?
 }
 
-/// Takes one chunk. The browser shows the message after the last.
+/// Imports one chunk. The browser shows the message only after the last chunk.
 pub(crate) async fn import(cx: Context) -> PageResult {
     let rows: u64 = cx.form.get("rows")?;
     cx.call(ImportRoster {
         body: serde_json::from_slice(&unpacked(&cx.form.text("step"))?).map_err(unreadable)?,
     })
     .await?;
-    // The roster's page has the warnings.
+    // If seats are shared, go to the roster's page, which shows the warnings.
     let has_shared_seats = cx.form.has("last") && !cx.call(FindSharedSeats {}).await?.is_empty();
     Ok(Reply::done(
         if has_shared_seats {

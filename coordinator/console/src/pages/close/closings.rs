@@ -1,4 +1,5 @@
-//! Closing an exam: what it would find, the writing of its answer sheets, and what the observer and the board's safe get.
+//! The pages for closing an exam: the preview, the progress of writing the answer sheets, and the files for the
+//! observer and for the board's safe.
 
 pub(crate) mod class_test;
 pub(crate) mod exceptions;
@@ -26,11 +27,11 @@ use crate::{
 #[template(path = "close/closings/page.html")]
 struct Closing {
     exam: ExamRow,
-    /// The newest first, without exceptions.
+    /// The exam's closings, the newest first, without exceptions.
     closings: Vec<EditionRow>,
-    /// The request to close it, while that waits for a second officer.
+    /// The request to close the exam, while it waits for a second officer.
     request: Option<PendingRequest>,
-    /// Whether it has sittings that no closing covers.
+    /// Whether the exam has sittings that no closing covers.
     is_open: bool,
 }
 
@@ -42,9 +43,9 @@ struct ClosingPreviewPage<'a> {
     shown: approval_steps::Shown,
     /// How many differences the officer sees. The approval is refused if there are more by then.
     differences: String,
-    /// How many have not begun a class test that all others have handed in.
+    /// For a class test that only its absentees keep open, the number of absentees.
     absentees: Option<u64>,
-    /// Who has begun and not handed in.
+    /// The candidates who have begun and not handed in.
     open: ops_api::NamedCandidates,
     lacks_old_disk: bool,
 }
@@ -58,7 +59,7 @@ struct Record<'a> {
     root: &'a str,
 }
 
-/// What people call an edition.
+/// Returns an edition's name for display.
 fn edition_name(edition: &EditionRow) -> Text {
     let name = if edition.is_exception {
         t("closings.edition_exception")
@@ -68,7 +69,7 @@ fn edition_name(edition: &EditionRow) -> Text {
     name.with("number", edition.number)
 }
 
-/// The exam that the address names, and its editions with the newest first.
+/// Returns the exam that the address names, and its editions with the newest first.
 async fn with_editions(cx: &Context) -> Result<(ExamRow, Vec<EditionRow>), ServiceError> {
     let exam = exams::named(cx).await?;
     let mut editions = cx
@@ -80,7 +81,7 @@ async fn with_editions(cx: &Context) -> Result<(ExamRow, Vec<EditionRow>), Servi
     Ok((exam, editions))
 }
 
-/// It is polled, so the preview, which reads every attempt, loads apart.
+/// Renders the closing's page. The page is polled, so the preview, which reads every attempt, is loaded separately.
 pub(crate) async fn page(cx: Context) -> PageResult {
     let (exam, mut closings) = with_editions(&cx).await?;
     closings.retain(|edition| !edition.is_exception);
@@ -135,7 +136,7 @@ pub(crate) async fn close(cx: Context) -> PageResult {
     if cx.call(request).await?.done && exams::named(&cx).await?.has_slips() {
         return class_test::to_results(&cx).await;
     }
-    // The page says by itself whether it waits or is being closed.
+    // No message is needed, because the page shows whether the closing waits for approval or is under way.
     Ok(Reply::done("", ""))
 }
 
@@ -155,7 +156,7 @@ pub(crate) async fn record(cx: Context) -> PageResult {
     )
 }
 
-/// The files have the names that they have in the command line's folder.
+/// Downloads one file of an edition, under the same name as in the folder that the command line writes.
 pub(crate) async fn file(cx: Context) -> PageResult {
     let (number, file) = (cx.form.get::<u32>("number")?, cx.form.text("file"));
     let name = match file.as_str() {

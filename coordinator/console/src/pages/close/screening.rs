@@ -14,7 +14,7 @@ use crate::{
     prelude::*,
 };
 
-/// The file has the others.
+/// The maximum number of leads on the page. The CSV file has all of them.
 const LEADS_SHOWN_MAX: usize = 100;
 
 #[derive(Template)]
@@ -30,7 +30,7 @@ struct Leads<'a> {
     cx: &'a Context,
     exam: String,
     screening: Screening,
-    /// How many cases are not opened yet.
+    /// The number of the leads' cases that are not opened yet.
     new: usize,
 }
 
@@ -73,7 +73,7 @@ async fn screen(cx: &Context) -> Result<Screening, ServiceError> {
     cx.call(ScreenExam { exam, false_leads }).await
 }
 
-/// Screening compares millions of pairs, so the leads load after the page.
+/// Renders the page without its leads. They are loaded afterwards, because screening compares millions of pairs.
 pub(crate) async fn page(cx: Context) -> PageResult {
     let exam = &exams::named(&cx).await?;
     let title = t("screening.of_title").with("title", &exam.title);

@@ -1,4 +1,5 @@
-//! Changes, notices and resits. A form first gets its preview, and the button in that preview sends it again with `confirmed`.
+//! The forms for changes, notices and resits. Submitting a form first returns its preview, and the button in the
+//! preview submits it again with `confirmed`.
 
 use ops_api::{
     PaperRow, SittingRow,
@@ -21,7 +22,8 @@ use crate::{
     prelude::*,
 };
 
-/// For more, whole districts are the better choice.
+/// The maximum number of disturbed candidates that are listed. If there are more, it is better to select whole
+/// districts.
 const TROUBLED_SHOWN_MAX: usize = 1_000;
 
 #[derive(Template)]
@@ -46,7 +48,7 @@ struct Trouble<'a> {
 }
 
 impl Codes<'_> {
-    /// The codes of each place.
+    /// Groups the codes by district and exam centre.
     fn places(&self) -> impl Iterator<Item = &[TelephoneCode]> {
         self.all
             .chunk_by(|one, other| (&one.district, &one.venue) == (&other.district, &other.venue))
@@ -58,7 +60,7 @@ impl Codes<'_> {
 }
 
 pub(crate) async fn change(cx: Context) -> PageResult {
-    // The form has this field while new times need no second officer.
+    // The form has the field `replan` while new times need no second officer.
     if cx.form.has("replan") {
         return crate::pages::prepare::sittings::plan::replan(cx).await;
     }

@@ -1,4 +1,4 @@
-//! The halls' cases. A resit or a withholding leads to the usual form, filled in from the cases.
+//! The halls' cases. Deciding on a resit or a withholding opens its usual form, prefilled from the cases.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,11 +26,11 @@ struct ListPage<'a> {
     can_withhold: bool,
     /// The candidate that the list is narrowed to.
     candidate: Option<CandidateId>,
-    /// The list's address without `all` and `skip`, up to a `?` or `&`.
+    /// The list's address without `all` and `skip`. It ends in `?` or `&`, so that they can be appended.
     address: String,
-    /// Where the pages before and after this one begin.
+    /// The values of `skip` for the previous and the next page, where those exist.
     neighbours: [Option<usize>; 2],
-    /// Districts that may have more to deliver.
+    /// The districts that are out of contact or lag, and so may still deliver more cases.
     not_known: Vec<&'a str>,
 }
 
@@ -42,7 +42,7 @@ struct CasePage<'a> {
     case: &'a Case,
 }
 
-/// One sitting's open cases, as a line on Today.
+/// One sitting's open cases, as a line on the page Today.
 pub(crate) struct Line {
     pub(crate) sitting: SittingId,
     pub(crate) label: String,
@@ -52,7 +52,7 @@ pub(crate) struct Line {
     districts: BTreeSet<String>,
 }
 
-/// What the cases in a page's address put into its form.
+/// The values with which a form is prefilled from the cases that the page's address names.
 #[derive(Default)]
 pub(crate) struct Prefill {
     pub(crate) numbers: String,
@@ -79,7 +79,7 @@ impl Line {
         of_sittings.rev().map(line).collect()
     }
 
-    /// Such as `Unfair means: 1 · Power cut: 14`.
+    /// Formats the number of cases of each kind, such as `Unfair means: 1 · Power cut: 14`.
     pub(crate) fn kinds(&self) -> String {
         let each = self
             .kinds
@@ -144,7 +144,7 @@ async fn named(cx: &Context) -> Result<Vec<Case>, ServiceError> {
     Ok(cases)
 }
 
-/// Only an exam's results can be withheld.
+/// Returns whether any of `cases` belongs to an exam. Results of sittings by batch cannot be withheld.
 fn can_withhold(cases: &[Case]) -> bool {
     cases.iter().any(|case| case.exam.is_some())
 }

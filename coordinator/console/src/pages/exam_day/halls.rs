@@ -61,11 +61,11 @@ struct AttendancePage<'a> {
     found: Attendance,
 }
 
-/// A district's halls in a few phrases.
+/// The totals over a district's halls, as phrases for display.
 pub(crate) struct Totals {
     pub(crate) ready: Text,
     pub(crate) attendance: Text,
-    /// `None` if all who began were marked present.
+    /// The phrase about candidates who began without being marked present, or `None` if there are none.
     pub(crate) unchecked: Option<Text>,
 }
 

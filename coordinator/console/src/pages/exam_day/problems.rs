@@ -1,4 +1,4 @@
-//! A problem in the board's words: what candidates suffer, whom to call, and the next step.
+//! Describes a problem for the board: how candidates are affected, whom to call, and the next step.
 
 use ops_api::{
     Alarm, AlarmKind as Kind, Severity, TroubledVenue, VenueCause as Cause,
@@ -11,10 +11,10 @@ use crate::prelude::*;
 
 pub(crate) struct ProblemView<'a> {
     pub(crate) problem: &'a Problem,
-    /// `act`, `look` or `unknown`.
+    /// The status mark to display: `act`, `look` or `unknown`.
     pub(crate) mark: &'static str,
     pub(crate) district: Option<&'a str>,
-    /// What is wrong, without the place in the file.
+    /// What is wrong. The district's name is not included.
     pub(crate) title: String,
     pub(crate) advice: String,
     pub(crate) contact: Option<&'a Profile>,
@@ -51,7 +51,7 @@ pub(crate) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
             step,
         }
     };
-    // Nobody is called about those. Today lists them apart.
+    // Skip irregularities: nobody is called about them, and the page Today lists them separately.
     let is_irregularity = |problem: &Problem| matches!(problem.alarm.kind, Kind::Irregularity { .. });
     overview
         .problems
@@ -61,7 +61,7 @@ pub(crate) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
         .collect()
 }
 
-/// Whom to call about a district, or about the centre.
+/// Returns the person to call about `district`, or an engineer if `district` is `None`.
 pub(crate) fn contact<'a>(overview: &'a Overview, district: Option<&str>) -> Option<&'a Profile> {
     overview.contacts.iter().find(|one| {
         district.map_or(one.roles.contains(&Role::Engineer), |name| {
@@ -165,7 +165,8 @@ fn of_venues(cause: Cause, venues: &[TroubledVenue], since: Option<i64>, now: i6
     (title.into(), venues_advice(cause, &venues))
 }
 
-/// A single exam centre is named, and several are counted. Those that owe answers are named too, because that may last for weeks.
+/// Returns the title of a problem at `venues`. A single exam centre is named, and several are only counted. Exam
+/// centres with undelivered answers are always named, because that problem may last for weeks.
 pub(crate) fn venues_title(cause: Cause, venues: &[&TroubledVenue]) -> Text {
     let place = match venues {
         [one] => one.name.clone(),
@@ -205,7 +206,8 @@ fn venue_words(cause: Cause) -> (Text, Text) {
     }
 }
 
-/// The list of the exam centres with this trouble. An empty `district` stands for all.
+/// Returns the address of the page that lists the exam centres with this `cause`. An empty `district` means all
+/// districts.
 pub(crate) fn venues_address(cause: Cause, sitting: Option<u32>, district: &str) -> String {
     let sitting = sitting.map(|id| format!("&sitting={id}")).unwrap_or_default();
     format!(
@@ -215,7 +217,7 @@ pub(crate) fn venues_address(cause: Cause, sitting: Option<u32>, district: &str)
     )
 }
 
-/// Everybody may see the list.
+/// Returns the link to the list of affected exam centres. Unlike the other steps, it is shown to every role.
 fn venues_step(alarm: &Alarm) -> Option<(String, Text)> {
     let sitting = alarm.place.sitting.as_ref().map(|named| named.id);
     if let Kind::AnswersOutstanding { .. }
@@ -233,7 +235,7 @@ fn venues_step(alarm: &Alarm) -> Option<(String, Text)> {
     Some((address, t("problems.show_count").count(venues.len().grouped())))
 }
 
-/// The engineer needs the alarm's own words.
+/// Returns a title and advice that quote the alarm's own text, which the engineer needs.
 fn quoted(alarm: &Alarm) -> (String, String) {
     let (title, advice) = match &alarm.kind {
         Kind::NodeNotReady { reasons } => (

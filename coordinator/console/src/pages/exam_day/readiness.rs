@@ -1,4 +1,4 @@
-//! The week before an exam: how many exam centres are ready, and what the others lack.
+//! The readiness page for the week before an exam: how many exam centres are ready, and what the others lack.
 
 use ops_api::exam_day::readiness::{Gap, GetReadiness, Lacking, ReadinessReport, SiteReadiness};
 
@@ -10,12 +10,13 @@ struct Page<'a> {
     report: &'a ReadinessReport,
     headline: &'a Text,
     tasks: Vec<Task<'a>>,
-    /// Whether single exam centres are listed: for one district, or for one thing that is missing.
+    /// Whether individual exam centres are listed. They are if the page covers only one district, or only one kind of
+    /// gap.
     is_detailed: bool,
     is_filtered: bool,
 }
 
-/// One thing that is missing, wherever it is.
+/// One kind of gap, with all the districts that have it.
 struct Task<'a> {
     gap: Gap,
     title: Text,

@@ -1,4 +1,5 @@
-//! A sitting in one line: its gates before the start, and its candidates after it.
+//! A one-line summary of a sitting: the preconditions (gates) before it starts, and the counts of its candidates
+//! afterwards.
 
 use ops_api::{
     ActKind, PaperRow, SittingRow, access::approvals::PendingRequest, exam_day::overview::Overview,
@@ -10,9 +11,9 @@ pub(crate) struct Summary<'a> {
     pub(crate) row: &'a SittingRow,
     pub(crate) phase: Text,
     pub(crate) is_now: bool,
-    /// All zero for a sitting that the overview no longer counts.
+    /// The counts of candidates. They are all zero for a sitting that the overview no longer counts.
     pub(crate) counts: Counts,
-    /// Empty once it has opened.
+    /// The preconditions for the start. Empty once the sitting has opened.
     pub(crate) gates: Vec<Gate>,
 }
 
@@ -87,7 +88,7 @@ fn gates(row: &SittingRow, overview: &Overview, requests: &[PendingRequest]) -> 
             .any(|name| terms(name).map_or(&row.paper, |terms| &terms.paper) == &paper.paper)
             || row.changed_venues.iter().any(|terms| terms.paper == paper.paper)
     };
-    // Where districts sit different papers, the one that is furthest from opening counts.
+    // If districts sit different papers, show the paper that is furthest from being released.
     let Some(paper) = overview
         .papers
         .iter()
@@ -143,7 +144,7 @@ fn gates(row: &SittingRow, overview: &Overview, requests: &[PendingRequest]) -> 
     ]
 }
 
-/// How far the officers are with opening a paper.
+/// Returns the gate that shows how far the officers are with releasing `paper`.
 pub(crate) fn release(paper: &PaperRow, requests: &[PendingRequest], now: i64) -> Gate {
     let request = requests
         .iter()

@@ -1,4 +1,4 @@
-//! The exam day on one screen.
+//! The page Today, which shows the exam day on one screen.
 
 use std::collections::BTreeMap;
 
@@ -18,10 +18,11 @@ use super::{
 };
 use crate::prelude::*;
 
-/// Sittings of later days fill the list up to this length.
+/// If today has fewer sittings than this, sittings of later days fill the list up.
 const SITTINGS_MIN: usize = 3;
 
-/// So many problems and a sitting fit one screen. Those of exam centres that come later are summed up in one line.
+/// The number of problems that fit on one screen together with a sitting. Problems of exam centres beyond this number
+/// are summarised in one line.
 const PROBLEMS_SHOWN: usize = 5;
 
 #[derive(Template)]
@@ -32,11 +33,11 @@ struct Today<'a> {
     headline: &'a Text,
     engineer: Option<&'a Profile>,
     problems: Vec<&'a ProblemView<'a>>,
-    /// The addresses and words of what `problems` leaves out.
+    /// Links to the problems that `problems` omits, as pairs of address and label.
     more: Vec<(String, Text)>,
     sittings: Vec<Summary<'a>>,
     districts: Vec<District<'a>>,
-    /// Their ids and texts.
+    /// The unseen incidents, as pairs of id and text.
     incidents: Vec<(&'a str, &'a str)>,
     irregularities: Vec<Irregularity<'a>>,
     cases: Vec<cases::Line>,
@@ -44,7 +45,7 @@ struct Today<'a> {
     address_notes: String,
 }
 
-/// One that nobody has marked as seen.
+/// An irregularity that nobody has marked as seen.
 struct Irregularity<'a> {
     id: &'a str,
     text: &'a str,
@@ -55,7 +56,7 @@ struct Irregularity<'a> {
 
 struct District<'a> {
     status: &'a DistrictStatus,
-    /// Its mark and words, unless it is all right.
+    /// The status mark and description of the district's problem, or `None` if all is well.
     trouble: Option<(&'static str, String)>,
 }
 
@@ -140,7 +141,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     )
 }
 
-/// The problems to show, and a link for each cause among the others. The last link shows all.
+/// Returns the problems to show, and one link for each cause among the omitted problems. If any are omitted, the last
+/// link shows all.
 fn fold<'a>(
     problems: &'a [ProblemView<'a>],
     shown_max: usize,
@@ -205,7 +207,8 @@ fn irregularities(overview: &Overview) -> Vec<Irregularity<'_>> {
     found
 }
 
-/// By name, so that each keeps its place.
+/// Returns the districts with their problems. They are sorted by name, so that each keeps its position when the page
+/// updates.
 fn districts<'a>(overview: &'a Overview, problems: &[ProblemView<'_>]) -> Vec<District<'a>> {
     let mut districts: Vec<_> = overview
         .status
@@ -230,7 +233,7 @@ fn districts<'a>(overview: &'a Overview, problems: &[ProblemView<'_>]) -> Vec<Di
     districts
 }
 
-/// Names the worst problem that nobody is on.
+/// Returns the page's headline, which points to the most urgent problem that nobody has claimed.
 fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: usize) -> Text {
     let count = problems.len();
     match problems.iter().find(|one| one.problem.claim.is_none()) {

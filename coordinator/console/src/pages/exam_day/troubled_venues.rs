@@ -1,4 +1,5 @@
-//! The exam centres behind one of Today's problems. An officer picks them here for a change, a notice, a resit or their telephone codes.
+//! Lists the exam centres that one problem on the page Today concerns. An officer picks them here for a change, a
+//! notice, a resit or their telephone codes.
 
 use ops_api::{
     AlarmKind, TroubledVenue, VenueCause as Cause,
@@ -9,19 +10,19 @@ use ops_api::{
 use super::problems;
 use crate::prelude::*;
 
-/// It does not update itself: ticks must not move under somebody's hand.
+/// This page does not refresh itself, so that checkboxes do not move while somebody ticks them.
 #[derive(Template)]
 #[template(path = "exam_day/troubled_venues.html")]
 struct Page<'a> {
     overview: &'a Overview,
     title: &'a str,
     advice: String,
-    /// Its number and label, if the cause concerns one.
+    /// The sitting's number and label, if the cause concerns a sitting.
     sitting: Option<(u32, String)>,
     districts: Vec<District<'a>>,
     /// This page's own address.
     address: String,
-    /// That of the same list for all districts, if it is longer, with its length.
+    /// The address and length of the same list for all districts, if that list is longer.
     everywhere: Option<(String, usize)>,
     can_pick: bool,
     offers_bundles: bool,

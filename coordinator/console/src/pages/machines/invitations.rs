@@ -22,11 +22,11 @@ struct Choose<'a> {
 #[template(path = "machines/members/invitations.html")]
 struct Sheet {
     invitations: Vec<NodeInvitation>,
-    /// The sheet as CSV, in Base64.
+    /// The invitations as a Base64-encoded CSV file.
     file: String,
 }
 
-/// The file that `pariksha-node setup` finds on a stick, in Base64.
+/// Returns the Base64-encoded invitation file that `pariksha-node setup` looks for on a USB drive.
 fn file_of(one: &NodeInvitation) -> String {
     STANDARD.encode(format!("{}\n", one.invitation))
 }

@@ -1,4 +1,4 @@
-//! Coordinators and nodes, and the files that travel where there is no line.
+//! The pages for coordinators and nodes, and for the files that are carried by hand where there is no line.
 
 use ops_api::{
     CoordinatorRow, DistrictName, DistrictStatus, Download, MakeNodeToken, NodeStatus, UpgradeState, Wan,
@@ -20,7 +20,7 @@ use crate::{pages::exam_day::problems, prelude::*};
 struct Machines<'a> {
     cx: &'a Context,
     overview: &'a Overview,
-    /// `None` for those who see only their own districts.
+    /// The state of the upgrade. `None` for callers who see only their own districts.
     upgrade: Option<std::sync::Arc<UpgradeState>>,
     lan: Lan,
     heard: usize,
@@ -55,7 +55,7 @@ impl Machines<'_> {
     }
 }
 
-/// How many nodes a district's venues have that are heard, and how many in all.
+/// Counts the nodes of a district's venues, and returns `(connected, total)`.
 fn at_venues(district: &DistrictStatus) -> (usize, usize) {
     let nodes = district.venues.iter().flat_map(|venue| &venue.nodes);
     (
@@ -194,7 +194,8 @@ pub(crate) async fn import_answers(cx: Context) -> PageResult {
     Ok(Reply::done("", lines.join(" ")))
 }
 
-/// Each log of an exported file that has frames: its header, and then those. Also the ends of all logs.
+/// Splits an exported file into one upload for each log that has frames: its header followed by its frames. Also
+/// returns the ends of all logs.
 fn logs_of(file: &[u8]) -> Result<(Vec<Vec<u8>>, ExportEnds), ExportedError> {
     let mut ends = ExportEnds::default();
     let (mut file, mut logs, mut header, mut frames) =

@@ -18,7 +18,7 @@ struct FirstAccountPage {
 #[derive(Template)]
 #[template(path = "machines/one_pc/backup.html")]
 struct BackupPage {
-    /// The drives that could take the backup, without the one that has it.
+    /// The drives that could store the backup. The drive in use is left out, unless its backup has a problem.
     drives: Vec<BackupDrive>,
     installation: Installation,
 }
@@ -56,7 +56,7 @@ pub(crate) async fn make_first_account(cx: Context) -> PageResult {
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let installation = installation(&cx)?;
-    // The key and the download must stay within reach while a share hangs.
+    // Ignore a failure, so that the key and the backup can still be downloaded while a network share hangs.
     let mut drives = cx.call(ListBackupDrives {}).await.unwrap_or_default();
     drives.retain(|drive| {
         installation
@@ -100,7 +100,8 @@ pub(crate) async fn time(cx: Context) -> PageResult {
     Reply::page(t("one_pc.the_time"), &TimePage { installation })
 }
 
-/// Asks once more only if the time would release or end something, or go back.
+/// Confirms the time. It asks the user once more only if the new time would release a paper, end a sitting, or go
+/// backwards.
 pub(crate) async fn confirm_time(cx: Context) -> PageResult {
     let at = cx.form.has("at").then(|| cx.form.time("at")).transpose()?;
     let request = |dry_run| ConfirmTime {

@@ -1,5 +1,6 @@
-//! What decides an exam's marks: people's marking, the answers under review, the item analysis and the key's correction. All of them
-//! read the answer sheets, so nobody scores first. Their content loads after the page, for each sitting apart.
+//! The pages that decide an exam's marks: manual marking, the answers under review, the item analysis and key
+//! corrections. All of them read the answer sheets, so no scoring step comes first. Their content is loaded after the
+//! page, separately for each sitting.
 
 use ops_api::{SittingRow, prepare::exams::ExamRow, publish::results::GetResultProgress};
 use protocol::language::Language;
@@ -36,14 +37,14 @@ struct ExamKey<'a> {
     chosen: Option<&'a SittingRow>,
 }
 
-/// The exam's sittings whose answer sheets count.
+/// Returns the exam's sittings whose answer sheets count.
 fn counted(exam: &ExamRow, now: i64) -> Vec<SittingRow> {
     let mut sittings = stored_scores::opened(&exam.sittings, now);
     sittings.retain(|row| row.is_closed && !row.cancelled);
     sittings
 }
 
-/// The sitting that the query names, or else the first. `None` while the exam is open.
+/// Returns the sitting that the query names, or else the first. Returns `None` while the exam is open.
 fn chosen<'a>(form: &Form, sittings: &'a [SittingRow]) -> Result<Option<&'a SittingRow>, ServiceError> {
     let Some(id) = form
         .get::<Option<u32>>("sitting")?
@@ -60,7 +61,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let (cx, exam) = (&cx, &exams::named(&cx).await?);
     let sittings = &counted(exam, cx.now());
     let title = format!("{}: {}", t("common.marking"), exam.title);
-    // A class test ends with its marks. A board's exam has more steps, and its result takes too long to compute for this page.
+    // Only a class test offers to show its marks here. A board's exam has more steps, and its result takes too long to
+    // compute for this page.
     let offers_marks = exam.has_slips() && !sittings.is_empty() && is_marked(cx, exam).await;
     Reply::page(
         title,

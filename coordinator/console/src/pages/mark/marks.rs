@@ -25,7 +25,7 @@ struct Progress<'a> {
     cx: &'a Context,
     sitting: SittingId,
     late: bool,
-    /// In an exam, a new tolerance is a request that officers approve.
+    /// Whether the sitting belongs to an exam. If so, a new tolerance is a request that officers must approve.
     is_in_exam: bool,
     rows: Vec<MarkingRow>,
 }
@@ -47,7 +47,7 @@ struct Marked {
     answers: Vec<ScriptToMark>,
 }
 
-/// Which scripts somebody works through.
+/// The selection of scripts that a marker works through.
 struct Pile {
     sitting: SittingId,
     item: ItemNo,

@@ -1,5 +1,6 @@
-//! A sitting by batch from the last answer to the merit list, in five steps. A step reads every attempt, so its content loads after its
-//! page. An exam has its own pages in `exam_marking`, which share the reviews, the analysis and the key's form.
+//! The five steps that lead from the last answer of a sitting by batch to its merit list. A step reads every attempt,
+//! so its content is loaded after its page. An exam has its own pages in `exam_marking`, which share the reviews, the
+//! analysis and the key's form.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +34,7 @@ const REVIEWS_SHOWN: usize = 50;
 struct Steps<'a> {
     cx: &'a Context,
     sitting: SittingRow,
-    /// The other sittings of a merit list, as a query.
+    /// The other sittings of a merit list, as a query string.
     with: String,
 }
 
@@ -76,7 +77,7 @@ struct Merit<'a> {
     others: Vec<SittingRow>,
     sets: Vec<ScoreSetRow>,
     doubts: Vec<Text>,
-    /// By the names of the list's columns.
+    /// The first rows of the merit list, each keyed by column name.
     rows: Vec<BTreeMap<String, String>>,
 }
 
@@ -95,17 +96,17 @@ impl Analysis<'_> {
     }
 }
 
-/// The name of the exam whose closing the sitting still waits for.
+/// Returns the name of the sitting's exam, if that has not closed the sitting yet.
 fn open_exam(sitting: &SittingRow) -> Option<&str> {
     sitting.exam.as_deref().filter(|_| !sitting.is_closed)
 }
 
-/// A statistic between -1 and 1 in whole hundredths.
+/// Parses a statistic between -1 and 1, and rounds it to whole hundredths. Text that is not a number gives 0.
 pub(crate) fn hundredths(value: &str) -> i32 {
     (value.parse::<f64>().unwrap_or_default() * 100.0).round() as i32
 }
 
-/// The sittings among `all` that have opened, without the papers that nobody sat.
+/// Returns the sittings in `all` that have opened, without those whose paper nobody sat.
 pub(crate) fn opened(all: &[SittingRow], now: i64) -> Vec<SittingRow> {
     all.iter()
         .filter(|row| row.opens <= now && !row.is_unused)
@@ -113,14 +114,15 @@ pub(crate) fn opened(all: &[SittingRow], now: i64) -> Vec<SittingRow> {
         .collect()
 }
 
-/// The sitting that the path names.
+/// Returns the sitting that the path names.
 pub(crate) async fn sitting(cx: &Context) -> Result<SittingRow, ServiceError> {
     let id: u32 = cx.form.get("sitting")?;
     let found = crate::lookup::sitting(cx, id).await?;
     found.ok_or_else(|| ServiceError::not_found(t("scores.there_is_no_sitting").with("sitting", id)))
 }
 
-/// The exam's page that takes the place of a step of its sitting. An exam's sitting has no scores or merit list of its own.
+/// If `sitting` belongs to an exam, returns a redirect to the exam's page that replaces `step`. An exam's sitting has
+/// no scores or merit list of its own.
 fn moved_to_exam(cx: &Context, sitting: &SittingRow, step: &str) -> Option<Reply> {
     let (exam, id) = (sitting.exam.as_ref()?, sitting.id);
     let part = match step {
@@ -180,7 +182,7 @@ pub(crate) async fn content(cx: Context) -> PageResult {
         },
         _ => {
             let mut report = cx.call(Reconcile { sitting: id }).await?;
-            // Scoring is the next step, and an exam needs none.
+            // Hide the differences that only ask for scoring: that is the next step anyway, and an exam needs none.
             for district in &mut report.districts {
                 district
                     .differences
@@ -247,7 +249,7 @@ async fn merit_list(cx: &Context) -> Result<Download, ServiceError> {
     .await
 }
 
-/// Why a merit list's percentiles cannot be compared across its sittings.
+/// Returns the reasons why a merit list's percentiles cannot be compared across its sittings.
 fn doubts(list: &Download) -> Vec<Text> {
     let small = t("scores.slots_too_small").with("least", ::results::equating::CANDIDATES_MIN);
     let texts = [
@@ -265,7 +267,8 @@ fn doubts(list: &Download) -> Vec<Text> {
     filled.collect()
 }
 
-/// A table's first chunk is its header line, and the second has whole rows.
+/// Parses the first rows of a CSV download. It reads only two chunks: the first is the header line, and the second
+/// contains whole rows.
 fn first_rows(table: Download) -> Result<Vec<BTreeMap<String, String>>, ServiceError> {
     let csv = table
         .chunks
@@ -351,7 +354,8 @@ pub(crate) async fn decide(cx: Context) -> PageResult {
     })
 }
 
-/// An exam's result follows a corrected key by itself. A sitting outside any exam is scored again at `to`.
+/// Returns the reply after a key correction. An exam's result follows the new key by itself, so the reply leads there.
+/// Otherwise it leads to `to`, where the sitting must be scored again.
 pub(crate) async fn key_is_corrected(cx: &Context, exam: Option<String>, to: &str) -> Reply {
     let all = cx
         .call_if_allowed(ListExams { recent: false })

@@ -1,4 +1,5 @@
-//! The notes on Today and on an exam's page about this PC's address: nobody has tried it yet, or printed slips have an older one.
+//! The notes about this PC's address on the page Today and on an exam's page: no other computer has connected to it
+//! yet, or printed slips have an older address.
 
 use ops_api::{
     machines::lan::GetLan,
@@ -16,7 +17,7 @@ struct AddressNotes {
     exams: Vec<ExamRow>,
 }
 
-/// Renders the notes for all exams, or for only one. Mostly there are none.
+/// Renders the notes for all exams, or just for the exam `only`. Usually there are none.
 pub(crate) async fn html(cx: &Context, only: Option<&str>) -> Result<String, ServiceError> {
     let lan = cx.call_if_allowed(GetLan {}).await.unwrap_or_default();
     let Some(address) = lan.address.filter(|_| cx.may(Permission::Manage)) else {

@@ -1,5 +1,5 @@
-//! Importing an application site's export into exams. [`lists::application_file`] has the rules. As with a roster, the browser gets the
-//! file of access codes first, and then sends the import step by step.
+//! Importing an application website's export into exams. [`lists::application_file`] has the rules. As with a roster,
+//! the browser gets the file of access codes first, and then sends the import step by step.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -37,7 +37,7 @@ use crate::{
 struct Upload {
     /// The exam from whose page the officer came; may be empty.
     asked: String,
-    /// Each with whether it is ticked.
+    /// The exams that can be imported into, each with whether its checkbox is ticked.
     exams: Vec<(ExamRow, bool)>,
     districts: Vec<DistrictRow>,
 }
@@ -48,7 +48,8 @@ struct Checked {
     asked: String,
     plan: Plan,
     carried: Carried,
-    /// `None` until the officer asks for it, because it uses up candidate numbers.
+    /// The prepared import. If access codes are needed, it is `None` until the officer confirms, because preparing it
+    /// uses up candidate numbers.
     import: Option<Import>,
 }
 
@@ -56,9 +57,9 @@ struct Import {
     now: i64,
     /// The file of access codes in Base64, if any were made.
     codes: Option<String>,
-    /// Whether they are too many for a workbook, and so are [`packed`] CSV.
+    /// Whether there are too many codes for a workbook, so that `codes` is [`packed`] CSV.
     codes_are_csv: bool,
-    /// Each is a [`Step`] as [`packed`] JSON.
+    /// The steps of the import, each a [`Step`] as [`packed`] JSON.
     steps: Vec<String>,
 }
 
@@ -69,7 +70,8 @@ enum Step {
     Registrations(String, RegistrationChunk),
 }
 
-/// Stands for the centre, and keeps the requests of an import for the browser to send.
+/// A [`Call`] that records the import's writes as [`Step`]s for the browser to send later. It passes checks and the
+/// reservation of numbers on to the service.
 struct Recorder<'a> {
     cx: &'a Context,
     steps: Mutex<Vec<String>>,
@@ -114,7 +116,7 @@ impl Call<ReserveNumbers, ServiceError> for Recorder<'_> {
 }
 
 impl Checked {
-    /// Whether the import would do more than add people.
+    /// Returns whether the officer should review the plan, because the import would do more than add people.
     fn needs_a_look(&self) -> bool {
         let summary = &self.plan.summary;
         let has_effects = |exam: &ExamSummary| {
@@ -137,7 +139,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let asked = cx.form.text("exam");
     let mut exams = crate::lookup::exams_with(&cx, &asked).await?;
     exams.retain(|exam| exam.can(ExamAction::Import) && (exam.step < ExamStep::Over || exam.name == asked));
-    // One export is usually for all the exams that wait for theirs.
+    // One export usually covers all exams that have no applicants yet, so a first import ticks all of them.
     let is_first_import = exams
         .iter()
         .all(|exam| exam.name != asked || exam.registered == 0);
@@ -256,7 +258,7 @@ impl Import {
     }
 }
 
-/// Takes one step. The browser shows the message after the last.
+/// Runs one step of the import. The browser shows the message only after the last step.
 pub(crate) async fn import(cx: Context) -> PageResult {
     match serde_json::from_slice(&unpacked(&cx.form.text("step"))?).map_err(unreadable)? {
         Step::Meanings(body) => cx.call(SaveMeanings { body }).await?,

@@ -1,4 +1,4 @@
-//! One candidate: finding them, reading their day, and helping them.
+//! The pages for one candidate: finding them, seeing what happened in their exams, and helping them.
 
 mod registration;
 
@@ -75,7 +75,7 @@ impl Candidate<'_> {
         self.exams.iter().any(|row| row.name == exam && row.has_slips())
     }
 
-    /// Whether they have had nothing but class tests.
+    /// Returns whether the candidate has only ever been in class tests.
     fn is_student(&self) -> bool {
         !self.record.in_roster
             && self
@@ -90,7 +90,8 @@ impl Candidate<'_> {
         all.any(|one| one.exam.as_deref() == Some(exam) && one.deadline.is_some())
     }
 
-    /// A start may not have arrived yet, or may be in the archive.
+    /// Returns whether one of the candidate's sittings in `exam` has opened. Unlike [`Self::has_begun`], this covers a
+    /// start that has not arrived yet or is in the archive.
     fn may_have_begun(&self, exam: &str) -> bool {
         let mut all = self.record.exams.iter();
         all.any(|one| one.exam.as_deref() == Some(exam) && one.opens <= self.cx.now())
@@ -101,7 +102,8 @@ impl Candidate<'_> {
         all.any(|row| row.name == exam && row.can(ExamAction::Cards))
     }
 
-    /// After a closing, only somebody with a resit gets another seat.
+    /// Returns whether the candidate has an unclosed sitting in `exam`. After a closing, only a candidate with a resit
+    /// can get another seat.
     fn has_open_sitting(&self, exam: &str) -> bool {
         let mut own = self.record.exams.iter();
         own.any(|one| one.exam.as_deref() == Some(exam) && !self.is_closed(one))
@@ -123,7 +125,8 @@ fn is_registered(record: &CandidateRecord) -> bool {
     record.registrations.iter().any(|row| row.removed.is_none())
 }
 
-/// A thousandth of the duration is exactly 0.06 minutes an hour.
+/// Converts extra time from thousandths of the duration to whole minutes per hour. One thousandth is exactly 0.06
+/// minutes an hour.
 fn extra_minutes(permille: impl std::borrow::Borrow<u16>) -> u32 {
     (u32::from(*permille.borrow()) * 60 + 500) / 1_000
 }
@@ -136,7 +139,7 @@ fn permille(minutes: u16) -> u16 {
         .unwrap_or(u16::MAX)
 }
 
-/// An exam's steps and the hall's entries by time. An entry has words instead of a kind.
+/// Merges an attempt's events and the hall's entries in time order. A hall's entry has the kind `Unknown` and a text.
 fn timeline(exam: &CandidateExam) -> Vec<(i64, ExamEventKind, &str)> {
     let steps = exam.events.iter().map(|event| (event.at, event.kind, ""));
     let entries = exam
@@ -322,7 +325,7 @@ async fn new_code(cx: &Context, candidate: CandidateId) -> PageResult {
     Reply::fragment(&NewCode { code, outdates_card })
 }
 
-/// Gives the form's name and roll number to the results that it ticks.
+/// Applies the form's name and roll number to the results of the sittings that are ticked in the form.
 async fn correct_results(cx: &Context, candidate: CandidateId) -> Result<(), ServiceError> {
     for sitting in cx.form.all("results") {
         let candidates = vec![NameCorrection {
@@ -342,7 +345,8 @@ async fn correct_results(cx: &Context, candidate: CandidateId) -> Result<(), Ser
 
 async fn correct(cx: &Context, candidate: CandidateId) -> PageResult {
     let form = &cx.form;
-    // Only what was edited is sent. The extra time is rounded on the page.
+    // Send only the fields that were edited. The page shows the extra time rounded, so sending it back unedited could
+    // change it.
     let edited = |name| form.edited(name);
     let minutes = Some(form.get::<u16>("extra")?).filter(|_| edited("extra").is_some());
     let entry = RosterEntry {

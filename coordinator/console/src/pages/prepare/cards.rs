@@ -1,5 +1,5 @@
-//! Admit cards as a page to print. [`export::cards`] has the rules. The centre has no access codes, so they come from the files that the
-//! imports made.
+//! Admit cards as a page to print. [`export::cards`] has the rules. The centre stores no access codes, so the officer
+//! uploads the files of codes that the imports produced.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,16 +22,17 @@ use protocol::ids::CandidateId;
 use super::exams;
 use crate::{form::unreadable, prelude::*};
 
-/// More than the largest venue has, and a browser still lays them out and prints them.
+/// The maximum number of cards in one print job. It is more than the largest venue needs, and few enough for a browser
+/// to lay out and print.
 const CARDS_AT_ONCE: usize = 2_000;
-/// Of those who get no card for one reason, so many are named.
+/// The maximum number of candidates who are named for each reason for getting no card.
 const NAMED_MAX: usize = 200;
 
 #[derive(Template)]
 #[template(path = "prepare/cards/page.html")]
 struct Choose<'a> {
     cx: &'a Context,
-    /// `None` where the cards are for one sitting: a resit, or a sitting by batch.
+    /// The exam, or `None` if the cards are for a single sitting: a resit, or a sitting by batch.
     exam: Option<ExamRow>,
     /// The other exams that are not over.
     others: Vec<ExamRow>,
@@ -39,7 +40,7 @@ struct Choose<'a> {
     districts: Vec<&'a [VenueCards]>,
     /// The coming sittings that have cards of their own.
     sittings: Vec<SittingRow>,
-    /// Names the board's details that are missing.
+    /// A text that names the board's missing details, if any are missing.
     board_lacks: Option<String>,
 }
 
@@ -50,19 +51,19 @@ struct Sheets {
     back_to: String,
     language: Language,
     words: &'static words::Words,
-    /// Each card with the names that its photo may have, which slashes separate.
+    /// Each card with the possible file names of its photo, separated by slashes.
     cards: Vec<(CardText, String)>,
     warnings: Vec<String>,
     /// The QR code of each address, as Base64 of an SVG.
     pictures: BTreeMap<String, String>,
     skipped: usize,
     total: usize,
-    /// What the next print job skips, if there is one.
+    /// The number of cards that the next print job skips, or `None` if this is the last job.
     next: Option<usize>,
-    /// Whether the centre has noted the cards as made.
+    /// Whether the centre has recorded the cards as made.
     is_noted: bool,
     unseated: u64,
-    /// Why some get no card, and who they are.
+    /// The candidates who get no card, as pairs of the reason and their names.
     left_out: Vec<(Text, String)>,
 }
 
@@ -88,7 +89,7 @@ fn choose_sitting(cx: &Context, sittings: Vec<SittingRow>) -> PageResult {
     Reply::page(t("cards.print_admit_cards"), &choose)
 }
 
-/// The cards of sittings by batch. Any other cards are printed under their exam.
+/// Shows the page for the cards of sittings by batch. For any other sitting it redirects to the exam's page for cards.
 pub(crate) async fn page(cx: Context) -> PageResult {
     let (mut sittings, asked) = (
         cx.call(ListSittings { recent: false }).await?,
@@ -159,7 +160,7 @@ pub(crate) async fn make(cx: Context) -> PageResult {
         .flat_map(|venue| venue.candidates)
         .filter(is_wanted)
         .collect();
-    // Cards count as made once they are printed, and not when they are looked at.
+    // Cards are recorded as made when they are printed, not when they are only viewed.
     let is_noted = form.has("print");
     let skipped = form
         .get::<Option<u32>>(if is_noted { "print" } else { "skip" })?
@@ -213,7 +214,7 @@ impl Sheets {
     }
 }
 
-/// The candidate numbers that the form names; none for everybody.
+/// Parses the candidate numbers that the form names. An empty set means everybody.
 fn only(form: &Form) -> Result<BTreeSet<CandidateId>, ServiceError> {
     let text = form.text("candidates");
     let words = text.split([' ', ',', ';']).filter(|word| !word.is_empty());
@@ -238,7 +239,8 @@ async fn codes(cx: &Context) -> Result<Codes, ServiceError> {
     .await?
 }
 
-/// This page does not ask what columns mean, so the importer's advice to name them is dropped.
+/// Builds the error for an upload that is not a file of access codes. This page cannot ask what columns mean, so the
+/// importer's advice on naming them is dropped.
 fn no_codes_file(name: &str, mut errors: Vec<InputError>) -> ServiceError {
     for error in &mut errors {
         if let Some(flag) = error.problem.find("--column \"") {

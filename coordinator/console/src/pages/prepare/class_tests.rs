@@ -21,7 +21,7 @@ use super::{
 use crate::{form::unreadable, pages::publish::class_marks::results_of, prelude::*};
 use protocol::language::Language;
 
-/// A start that has passed by no more than this means "now".
+/// A start time at most this far in the past is taken to mean "now".
 const JUST_PASSED_MS: i64 = 5 * 60_000;
 const YEAR_MS: i64 = 366 * 24 * 3_600_000;
 
@@ -50,7 +50,8 @@ struct Checked {
     button: Text,
 }
 
-/// The start that a field gives, which is never in the past.
+/// Parses the start time in `field`. A time that has only just passed becomes now. Earlier times, and times more than a
+/// year ahead, are refused.
 pub(crate) fn start_time(cx: &Context, field: &str) -> Result<i64, ServiceError> {
     let (start, now) = (cx.form.time(field)?, cx.now());
     if start < now - JUST_PASSED_MS {
@@ -181,7 +182,8 @@ pub(crate) async fn plan_make_up(cx: Context) -> PageResult {
     Ok(to_exam(&cx, &decided, t("class.make_up_is_planned")))
 }
 
-/// The draw of one more paper like those of a drawn test.
+/// Returns a request to draw one more paper with the blueprint of the exam's papers. Returns `None` if they were not
+/// drawn, or if a second officer would have to approve.
 async fn further_draw(cx: &Context, exam: &ExamRow) -> Result<Option<NewDraw>, ServiceError> {
     let Some(first) = exam.sittings.first().filter(|_| crate::texts::is_alone()) else {
         return Ok(None);
@@ -192,7 +194,8 @@ async fn further_draw(cx: &Context, exam: &ExamRow) -> Result<Option<NewDraw>, S
     }))
 }
 
-/// A request that waits stands at the top of every page, so it needs no message.
+/// Leads back to the exam's page, with the message `done` if every act took effect. A pending request needs no message,
+/// because it appears at the top of every page.
 fn to_exam(cx: &Context, decided: &[Decided], done: Text) -> Reply {
     let message = if decided.iter().all(|one| one.done) {
         done.into()

@@ -1,5 +1,5 @@
-//! The step that asks what a table's columns are. Its fields belong to the form of the upload, so the browser sends the chosen
-//! file again with the answers.
+//! The step of an import that asks what a table's columns mean. Its fields belong to the upload's form, so the browser
+//! sends the chosen file again with the answers.
 
 use import::{
     mapping::{ColumnMapping, SKIP, SKIP_UNKNOWN},
@@ -15,21 +15,22 @@ use crate::{
     texts::Text,
 };
 
-/// What a column can be: the importer's name, and the words for it.
+/// The possible meanings of a column, as pairs of the importer's name and a label.
 type Meanings = Vec<(String, Text)>;
 
 #[derive(Template)]
 #[template(path = "prepare/columns.html")]
 pub(crate) struct ColumnsStep<'a> {
     form: &'a Form,
-    /// Those that need an answer, or have one.
+    /// The columns whose meaning the user must choose, or has chosen.
     asked: Vec<Column>,
     others: Vec<Column>,
     meanings: Meanings,
     languages: &'static [Language],
-    /// Those of the import, for which alone a column may hold.
+    /// The exams of the import. A column can be restricted to one of them.
     exams: Vec<ExamRow>,
-    /// Whether the file may have several sheets. Their columns go by header, because a position may be another column in each.
+    /// Whether the file may have several sheets. Their columns are then identified by header, because the same position
+    /// may be a different column in each sheet.
     has_sheets: bool,
     /// Why the file is refused although every column is known.
     errors: Vec<InputError>,
@@ -159,7 +160,8 @@ impl<'a> ColumnsStep<'a> {
         self.has_sheets && alike.count() == 1
     }
 
-    /// What was said about the columns of earlier sheets, and about all unknown ones.
+    /// Returns the lines of the mapping that must be carried forward: the answers for columns of earlier sheets, and
+    /// the choice to skip all unknown columns.
     fn earlier(&self) -> String {
         let lines = mapping(self.form).unwrap_or_default().to_string();
         let by_header = lines
@@ -168,13 +170,13 @@ impl<'a> ColumnsStep<'a> {
         by_header.collect::<Vec<_>>().join("\n")
     }
 
-    /// The words for what a column is read as.
+    /// Returns the label for the importer's column name `name`.
     fn meaning(&self, name: &str) -> String {
         let found = self.meanings.iter().find(|(own, _)| own == name);
         found.map_or_else(|| name.to_owned(), |(_, text)| text.to_string())
     }
 
-    /// The names that can have a language, for `data-when`.
+    /// Returns the space-separated column names that can have a language, for the attribute `data-when`.
     fn translatable(&self) -> String {
         let names = self.meanings.iter().map(|(name, _)| name.as_str());
         let names: Vec<_> = names
@@ -191,7 +193,7 @@ fn owned(named: impl IntoIterator<Item = (&'static str, Text)>) -> Meanings {
         .collect()
 }
 
-/// What the columns of a roster can be.
+/// Returns the possible meanings of a roster's columns.
 fn of_people() -> [(&'static str, Text); 19] {
     [
         ("number", t("columns.number")),
@@ -216,13 +218,15 @@ fn of_people() -> [(&'static str, Text); 19] {
     ]
 }
 
-/// Whether the form's fields of this position are about this column, and not about that of another sheet.
+/// Returns whether the form's fields for this column's position refer to this column, and not to a column of another
+/// sheet.
 fn is_about(form: &Form, column: &Column) -> bool {
     let header = form.text(&format!("header-{}", column.position));
     header.is_empty() || header == column.header.trim()
 }
 
-/// How a mapping names the column at this position.
+/// Returns the key by which a mapping identifies the column at `position`: its header if the form has one, or else
+/// `#position`.
 fn key(form: &Form, position: &str) -> String {
     let header = form.text(&format!("header-{position}"));
     if header.is_empty() {
@@ -232,7 +236,8 @@ fn key(form: &Form, position: &str) -> String {
     }
 }
 
-/// The answers to the step, after those that an earlier step or a checked paper carries.
+/// Returns the column mapping: the lines that an earlier step or a checked paper carries forward, followed by this
+/// step's answers.
 pub(crate) fn mapping(form: &Form) -> Result<ColumnMapping, ServiceError> {
     let answers = form.with_prefix("column-").map(|(position, name)| {
         match form.text(&format!("language-{position}")).as_str() {
@@ -248,7 +253,7 @@ pub(crate) fn mapping(form: &Form) -> Result<ColumnMapping, ServiceError> {
     )
 }
 
-/// The columns that hold for one exam only.
+/// Returns the columns that apply to only one exam, each mapped to that exam.
 pub(crate) fn only(form: &Form) -> Result<ColumnMapping, ServiceError> {
     parse(
         form.with_prefix("only-")
@@ -256,7 +261,7 @@ pub(crate) fn only(form: &Form) -> Result<ColumnMapping, ServiceError> {
     )
 }
 
-/// The values that a row needs to be taken.
+/// Returns the filters on column values that a row must meet to be imported.
 pub(crate) fn conditions(form: &Form) -> Result<Vec<ColumnMapping>, ServiceError> {
     let fields = form.all("where");
     fields
@@ -272,7 +277,7 @@ fn parse(lines: impl Iterator<Item = String>) -> Result<ColumnMapping, ServiceEr
         .collect()
 }
 
-/// A problem of the whole file, as the step lists it.
+/// Wraps a problem of the whole file as a list of errors for the step to show.
 pub(crate) fn whole(problem: String) -> Vec<InputError> {
     vec![InputError {
         line: 0,

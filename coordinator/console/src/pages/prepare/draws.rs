@@ -1,4 +1,4 @@
-//! Draws papers from a bank. The blueprint comes as a file, or is typed as so many questions from each unit.
+//! Draws papers from a bank. The blueprint is uploaded as a file, or typed as a number of questions for each unit.
 
 use std::time::Duration;
 
@@ -30,17 +30,18 @@ struct Page {
 #[derive(Template)]
 #[template(path = "prepare/draws/checked.html")]
 struct Checked {
-    /// `None` if the blueprint is a file.
+    /// The table of units, or `None` if the blueprint is a file.
     units: Option<Units>,
     tags: Vec<(String, String, usize)>,
     preview: Option<DrawPreview>,
 }
 
-/// The table "so many from each".
+/// The table in which the user types how many questions to draw from each unit.
 #[derive(Template)]
 #[template(path = "prepare/draws/units.html")]
 pub(crate) struct Units {
-    /// Each row has the number that the bank holds, and comes with the number that was typed.
+    /// Each row with the number of questions that the user typed for it. The row's own `questions` is how many the bank
+    /// has.
     rows: Vec<(BlueprintRow, u16)>,
     papers: u16,
 }
@@ -65,7 +66,7 @@ impl Units {
             .any(|tag| !tag.starts_with("section:") || tag.to_lowercase().contains("unit"))
     }
 
-    /// `None` while no number is typed.
+    /// Builds the blueprint from the typed numbers. Returns `None` if no number is typed yet.
     pub(crate) fn blueprint(&self, form: &Form) -> Result<Option<Blueprint>, ServiceError> {
         let taken = self.rows.iter().filter(|(_, count)| *count > 0);
         let rows: Vec<_> = taken
@@ -80,7 +81,8 @@ impl Units {
     }
 }
 
-/// A field is named after its row's content, because rows vanish when another draw uses them up.
+/// Returns the name of a row's form field. It is derived from the row's content and not its index, because rows vanish
+/// when another draw uses them up.
 fn field_of(row: &BlueprintRow) -> String {
     format!(
         "take_{}",
@@ -159,7 +161,7 @@ pub(crate) async fn ask(cx: Context) -> PageResult {
     Reply::fragment(&checked)
 }
 
-/// The draw that made a paper.
+/// Returns the draw that created `paper`, if it was drawn.
 pub(crate) async fn draw_of(cx: &Context, paper: &String) -> Result<Option<PaperDrawRow>, ServiceError> {
     Ok(cx
         .call(ListDraws {})

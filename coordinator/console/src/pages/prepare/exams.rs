@@ -19,7 +19,7 @@ struct List<'a> {
     cx: &'a Context,
     exams: Vec<(Next, ExamRow)>,
     hidden: Vec<ExamRow>,
-    /// Whether the installation has had nothing but class tests.
+    /// Whether this is an installation on one PC whose listed exams are all class tests.
     is_class: bool,
 }
 
@@ -31,24 +31,25 @@ impl List<'_> {
     }
 }
 
-/// Whether its registrations are frozen. They stay so while a resit is open.
+/// Returns whether the exam has a closing, so that its registrations are frozen. They stay frozen while a resit is
+/// open.
 pub(crate) fn has_closing(exam: &ExamRow) -> bool {
     exam.step == ExamStep::Closing || exam.sittings.iter().any(|row| row.is_closed)
 }
 
-/// The name of a language, by its code.
+/// Returns the English name of the language `code`, or the code itself if it is unknown.
 pub(crate) fn medium(code: &str) -> &str {
     Language::named(code).map_or(code, |language| language.english_name)
 }
 
-/// The exam that the address names. Unlike [`GetExam`], this reads no registration.
+/// Returns the exam that the address names. Unlike [`GetExam`], this reads no registration.
 pub(crate) async fn named(cx: &Context) -> Result<ExamRow, ServiceError> {
     let name = cx.form.text("exam");
     let found = crate::lookup::exam(cx, &name).await?;
     found.ok_or_else(|| ServiceError::not_found(t("exams.there_is_no_exam").with("name", name)))
 }
 
-/// The exam from which somebody came to a page that all exams share.
+/// For a page that all exams share, returns the exam from which the user came, if the request names one.
 pub(crate) async fn asked(cx: &Context) -> Result<Option<ExamRow>, ServiceError> {
     if cx.form.has("exam") {
         return named(cx).await.map(Some);
@@ -107,7 +108,7 @@ pub(crate) async fn file(cx: Context) -> PageResult {
     Ok(Reply::File(name, cx.call(request).await?))
 }
 
-/// A paper with the titles of its sittings, such as `Paper 2v1 (Evening)`.
+/// Returns a paper's label with the titles of its sittings, such as `Paper 2v1 (Evening)`.
 pub(crate) fn paper_label(exam: &ExamRow, paper: &str) -> String {
     let titles: Vec<_> = exam
         .sittings
@@ -131,7 +132,8 @@ pub(crate) fn rules_in_words(exam: &ExamRow, rules: &results::Rules) -> String {
     results::rules::InWords { rules, titles }.to_string()
 }
 
-/// The pages of the work after an exam's closing. A class has its own few, and all others only while it is on one of those.
+/// Returns the tabs for the work after an exam's closing. `open` is the current page. A class test gets a short list,
+/// unless `open` is not in that list.
 pub(crate) fn tabs(exam: &ExamRow, open: &str) -> Vec<(&'static str, Text)> {
     let mut few = vec![
         ("ranking", t("common.marks")),

@@ -15,7 +15,7 @@ pub(crate) struct MeaningsStep<'a> {
     pub(crate) carried: Carried,
 }
 
-/// What the person has said about the file so far, as hidden fields. It has the buttons to say it anew.
+/// The user's answers about the file so far, rendered as hidden fields, with the buttons for answering again.
 #[derive(Template)]
 #[template(path = "carried.html")]
 pub(crate) struct Carried {
@@ -38,7 +38,7 @@ impl Carried {
     }
 }
 
-/// The earlier answers, and those of this step.
+/// Returns the earlier answers followed by this step's answers. Returns none if the user chose to answer again.
 pub(crate) fn answers(form: &Form) -> Result<Vec<Answer>, ServiceError> {
     if form.text("again") == "values" {
         return Ok(Vec::new());
@@ -61,7 +61,7 @@ impl MeaningsStep<'_> {
             .map_or(name, |exam| &exam.title)
     }
 
-    /// Where the value stands.
+    /// Describes in which kind of column, and in how many rows, the unknown value occurs.
     fn place(&self, question: &Question) -> Text {
         let text = match question.topic {
             Topic::District => t("meanings.as_district"),
@@ -79,7 +79,7 @@ impl MeaningsStep<'_> {
             .with("exam", self.title(&question.exam))
     }
 
-    /// Each answer with its words, and whether it is the suggested one.
+    /// Returns the possible answers, each as its value, its label, and whether it is suggested.
     fn options(&self, question: &Question) -> Vec<(String, String, bool)> {
         let mut all = question.choices.clone();
         let several = (question.topic == Topic::Exam).then(|| question.choices.join(","));

@@ -1,5 +1,5 @@
-//! The one page on which an exam begins. A class test brings its names, paper and time along, and ends with slips. A board gives only a
-//! title, and goes on at the exam's page.
+//! The page that creates an exam. For a class test it also takes the names, the paper and the time, and ends with the
+//! slips. A board gives only a title, and continues on the exam's page.
 
 mod batches;
 mod class_list;
@@ -22,10 +22,11 @@ use protocol::language::Language;
 
 use crate::prelude::*;
 
-/// The proposed start is a full quarter of an hour, and at least that far away, which leaves time to print the slips.
+/// The proposed start is on a full quarter of an hour and at least 15 minutes away, which leaves time to print the
+/// slips.
 const QUARTER_HOUR_MS: i64 = 15 * 60_000;
 
-/// A short name that is made from a title has at most this length before its counter.
+/// The maximum length of a short name that is derived from a title, not counting its numeric suffix.
 const STEM_BYTES_MAX: usize = 32;
 const EARLIER_MAX: usize = 200;
 
@@ -35,11 +36,11 @@ struct Blank {
     /// The districts that have a node.
     districts: Vec<DistrictRow>,
     proposes_test: bool,
-    /// The exams whose people can be taken again, the newest first.
+    /// The earlier exams whose candidates can be reused, the newest first.
     earlier: Vec<ExamRow>,
-    /// The name of the one that the address proposes.
+    /// The name of the earlier exam that the address preselects; may be empty.
     people: String,
-    /// The sources of each earlier bank, and the title of the last test that drew from it.
+    /// Maps the comma-separated source papers of each earlier bank to the title of the last test that drew from it.
     banks: BTreeMap<String, String>,
     board: String,
     opens: i64,
@@ -80,7 +81,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn create(cx: Context) -> PageResult {
-    // A checked test carries its short name, so that sending it twice means the same exam.
+    // After its check, a test's form carries the short name, so that submitting it twice refers to the same exam.
     let name = match cx.form.get::<Option<String>>("name")? {
         Some(name) => name.to_ascii_lowercase(),
         None => free_name(
@@ -102,7 +103,8 @@ pub(crate) async fn create(cx: Context) -> PageResult {
     Ok(Reply::done(format!("/exams/{}", exam.name), done))
 }
 
-/// Makes a short name from a title. The title of an exam that is still to be sat is refused, because that is most likely a form sent again.
+/// Derives an unused short name from `title`. It refuses the title of an exam that is still to be sat, because that is
+/// most likely a form submitted twice.
 fn free_name(title: &str, all: &[ExamRow]) -> Result<String, ServiceError> {
     if all
         .iter()

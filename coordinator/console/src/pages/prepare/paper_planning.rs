@@ -1,11 +1,11 @@
-//! What an exam's page and the forms for its shifts must agree on.
+//! Definitions that an exam's page and the forms for its shifts share, so that they agree.
 
 use ops_api::{PaperRow, SittingRow};
 
 /// How long before its shift the form proposes to release each paper.
 pub(crate) const LEAD_MINUTES: u16 = 30;
 
-/// The papers that no sitting has.
+/// Returns the papers that are not withdrawn and that no sitting uses.
 pub(crate) fn unused<'a>(
     papers: &'a [PaperRow],
     sittings: &[SittingRow],

@@ -56,13 +56,13 @@ struct Paper<'a> {
     sittings: Vec<SittingRow>,
     proposed_time: String,
     dealing: Option<DealingRow>,
-    /// Those who can hold a share.
+    /// The accounts that can hold a share.
     accounts: Vec<AccountRow>,
-    /// The name of its exam; empty if it has none.
+    /// The name of the paper's exam; empty if it has none.
     exam: String,
-    /// Whether its exam's closing covers all its sittings.
+    /// Whether a closing covers all of the paper's sittings.
     is_closed: bool,
-    /// The warning of repeated questions, until the paper is released.
+    /// The warning about repeated questions, if there are any and the paper is not released yet.
     repeats: Option<String>,
     /// The source of each question. It is empty unless the paper was drawn and its key is open.
     origins: Vec<TracedQuestion>,
@@ -145,7 +145,8 @@ fn lacking_electives(chosen: &Electives, offered: &Electives) -> Option<Text> {
     (!chosen.is_subset(offered)).then(|| text.with("chosen", listed(chosen)))
 }
 
-/// A paper joins an exam through a sitting, so an officer who came from an exam goes on to plan one.
+/// Returns the reply after sealing `paper`. A paper joins an exam through a sitting, so an officer who came from an
+/// exam is sent on to plan one.
 fn sealed(cx: &Context, paper: &str) -> Reply {
     let (exam, done) = (
         cx.form.text("exam").percent_encoded(),

@@ -1,4 +1,4 @@
-//! What closing means for an exam with slips: it leads straight to the results, and a class need not wait for its absentees.
+//! Closing an exam with slips: it leads straight to the results, and a class need not wait for its absentees.
 
 use std::time::Duration;
 
@@ -14,11 +14,12 @@ use ops_api::{
 
 use crate::{pages::prepare::exams, prelude::*, texts::is_alone};
 
-/// After so many looks at the sheets, the closing's own page shows their progress instead.
-const LOOKS_MAX: usize = 200;
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+/// The maximum number of times that [`to_results`] polls for the signed sheets. After that, the closing's own page
+/// shows their progress instead.
+const POLLS_MAX: usize = 200;
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Whether only its absentees keep a test from being closed.
+/// Returns whether only its absentees keep a test from being closed.
 pub(super) fn has_finished(exam: &ExamRow, found: &ClosingPreview) -> bool {
     let is_known = awaited(found).all(|node| node.is_heard || node.is_removed);
     // A make-up may end although nobody came.
@@ -30,7 +31,7 @@ pub(super) fn has_finished(exam: &ExamRow, found: &ClosingPreview) -> bool {
         && found.open.count == 0
 }
 
-/// How many of those whom the unclosed sittings are for have not begun.
+/// Counts the candidates of the unclosed sittings who have not begun.
 pub(super) fn absentees(exam: &ExamRow, found: &ClosingPreview) -> u64 {
     let open = exam
         .sittings
@@ -45,13 +46,15 @@ fn awaited(found: &ClosingPreview) -> impl Iterator<Item = &OutstandingNode> {
     found.outstanding.iter().flat_map(|site| &site.nodes)
 }
 
-/// Whether a PC that served the test was replaced before it had delivered, as by a restore. Waiting does not bring its answers.
+/// Returns whether a PC that served the test was replaced before it had delivered its answers, for example by a
+/// restore. Waiting will not bring those answers.
 pub(super) fn lacks_old_disk(found: &ClosingPreview) -> bool {
     let mut waiting = found.outstanding.iter().filter(|site| site.written_off.is_none());
     waiting.any(|site| site.nodes.iter().any(|node| node.is_removed))
 }
 
-/// A node confirms a sitting only once it is over. Until then, a node that is heard and has no backlog is nothing to warn of.
+/// Removes the warnings about connected nodes without a backlog from the preview of a closing that is still refused. A
+/// node confirms a sitting only once it is over, so until then such a node is healthy.
 pub(super) fn omit_healthy_nodes(found: &mut ClosingPreview) {
     if found.refusal.is_none()
         || found
@@ -70,7 +73,8 @@ pub(super) fn omit_healthy_nodes(found: &mut ClosingPreview) {
     }
 }
 
-/// Withdraws the paper, so that no absentee can begin. An officer who approves alone closes in the same step, unless something new turned up.
+/// Withdraws the paper, so that no absentee can begin. An officer who approves alone also closes the exam in the same
+/// step, unless a fresh preview shows a new obstacle.
 pub(crate) async fn end_early(cx: Context) -> PageResult {
     let exam = exams::named(&cx).await?;
     let preview = || {
@@ -102,12 +106,13 @@ pub(crate) async fn end_early(cx: Context) -> PageResult {
     to_results(&cx).await
 }
 
-/// Opens the ranking as soon as the sheets are signed, which takes a moment for a class. Essays lead to their marking first.
+/// Waits until the sheets are signed, which is quick for a class, and then opens the ranking. If answers still need
+/// marking, it opens the marking instead.
 pub(super) async fn to_results(cx: &Context) -> PageResult {
-    for _ in 0..LOOKS_MAX {
+    for _ in 0..POLLS_MAX {
         let exam = exams::named(cx).await?;
         if exam.step == ExamStep::Closed {
-            // Otherwise the rest of its window would keep the same people from their next test.
+            // End the sitting, or the rest of its window would keep the same people from their next test.
             if is_alone() {
                 cx.call(EndEarly {
                     exam: exam.name.clone(),
@@ -130,7 +135,7 @@ pub(super) async fn to_results(cx: &Context) -> PageResult {
                 t("closings.exam_is_closed"),
             ));
         }
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     Ok(Reply::done("", ""))
 }

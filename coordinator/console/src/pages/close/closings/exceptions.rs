@@ -1,5 +1,5 @@
-//! The editions of a closed exam, what is kept and does not count, and the forms by which two officers admit it. A form first gets its
-//! preview, and the button in that preview sends it again with `confirmed`.
+//! The editions of a closed exam, the stored records that do not count, and the forms with which two officers admit
+//! them. Submitting a form first returns its preview, and the button in the preview submits it again with `confirmed`.
 
 use std::collections::BTreeSet;
 
@@ -15,12 +15,12 @@ use protocol::{ids::CandidateId, language::Language};
 use super::{edition_name, with_editions};
 use crate::{form::unreadable, pages::access::approval_steps, prelude::*};
 
-/// Each has a form of its own. The others move up as these are admitted.
+/// The maximum number of attempts that are shown, each with its own form. The rest appear as these are admitted.
 const ATTEMPTS_SHOWN_MAX: usize = 100;
-/// Each is a checkbox.
+/// The maximum number of candidates with late answers that are shown, each as a checkbox.
 const LATE_SHOWN_MAX: usize = 500;
 
-/// What follows a person's prefix in the form of personal details.
+/// The field names in the form of personal details. Each is prefixed with the person, as in `first-name`.
 const DETAILS: [&str; 9] = [
     "number",
     "name",
@@ -38,7 +38,7 @@ const DETAILS: [&str; 9] = [
 struct Exceptions<'a> {
     cx: &'a Context,
     exam: ExamRow,
-    /// The newest first.
+    /// The exam's editions, the newest first.
     editions: Vec<EditionRow>,
 }
 
@@ -47,7 +47,7 @@ struct Exceptions<'a> {
 struct Waiting<'a> {
     cx: &'a Context,
     arrivals: Arrivals,
-    /// How many there were of each before the lists were cut.
+    /// The length of `arrivals.attempts` before it was truncated. `late_count` is the same for `arrivals.late`.
     attempt_count: usize,
     late_count: usize,
 }
@@ -119,7 +119,8 @@ fn second_person(form: &Form) -> Result<Option<NewDetails>, ServiceError> {
     is_filled.then(|| details(form, "second")).transpose()
 }
 
-/// An empty field stays as it is.
+/// Reads one person's new details from the fields with the prefix `person`. An empty field leaves that detail
+/// unchanged.
 fn details(form: &Form, person: &str) -> Result<NewDetails, ServiceError> {
     let [
         number,

@@ -17,14 +17,14 @@ use protocol::{
 use super::{parse_electives, permille};
 use crate::{form::unreadable, prelude::*};
 
-/// Extra time has a field of its own.
+/// The needs that the form offers as checkboxes. Extra time has a field of its own.
 const NEEDS: [Need; 4] = [Need::Scribe, Need::Letters, Need::Contrast, Need::Reader];
 
 /// A registration with what its exam offers.
 pub(super) struct Registration<'a> {
     pub(super) row: &'a RegistrationRow,
     pub(super) sittings: Vec<&'a SittingRow>,
-    /// Those that the papers offer, and those that the candidate has.
+    /// The electives that the exam's papers offer, together with those that the candidate has.
     pub(super) electives: Electives,
 }
 
@@ -67,7 +67,7 @@ impl<'a> Registration<'a> {
         district.name == self.row.district
     }
 
-    /// Each need's name and words, and whether the candidate has it.
+    /// Returns each need's field value and label, and whether the candidate has it.
     pub(super) fn needs(&self) -> Vec<(&'static str, Text, bool)> {
         let words = [
             t("candidates.need_scribe"),
@@ -81,7 +81,7 @@ impl<'a> Registration<'a> {
     }
 }
 
-/// What was edited of the person, whatever the exam.
+/// Returns a patch of the edited personal details, which can be applied in any of the candidate's exams.
 fn personal(form: &Form) -> Result<Patch, ServiceError> {
     let has_need = |need: &Need| form.all("needs").iter().any(|name| name == need.name());
     Ok(Patch {
@@ -101,13 +101,14 @@ fn personal(form: &Form) -> Result<Patch, ServiceError> {
     })
 }
 
-/// All that was edited.
-fn whole(form: &Form) -> Result<Patch, ServiceError> {
+/// Returns a patch of all edited fields, including those that belong to one exam.
+fn full_patch(form: &Form) -> Result<Patch, ServiceError> {
     let district = form.edited("district").filter(|id| !id.is_empty());
     let district = district
         .map(|id| id.parse().map(DistrictId).map_err(unreadable))
         .transpose()?;
-    // Another district takes the seat away, unless the form names a new one. That may be in a hall of the same name.
+    // Changing the district clears the seat, unless the form names a new one. Then all of venue, hall and seat are
+    // sent, because the new hall may have the same name as the old.
     let is_reseated = district.is_some() && form.edited("venue").is_some();
     let place = |name| form.edited(name).or_else(|| is_reseated.then(|| form.text(name)));
     let electives = form.all("electives");
@@ -128,7 +129,7 @@ fn whole(form: &Form) -> Result<Patch, ServiceError> {
 
 pub(super) async fn correct(cx: &Context, candidate: CandidateId) -> PageResult {
     let (form, dry_run) = (&cx.form, !cx.form.has("confirmed"));
-    let (mut patches, personal) = (vec![(form.text("exam"), whole(form)?)], personal(form)?);
+    let (mut patches, personal) = (vec![(form.text("exam"), full_patch(form)?)], personal(form)?);
     if personal != Patch::default() {
         patches.extend(form.all("also").into_iter().map(|exam| (exam, personal.clone())));
     }

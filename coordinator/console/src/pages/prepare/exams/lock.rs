@@ -35,7 +35,8 @@ pub(crate) async fn set(cx: Context) -> PageResult {
     Ok(Reply::done("", t("lock.it_is_saved")))
 }
 
-/// One node's file, or all files of both kinds as an archive.
+/// Downloads one node's file or, if no node is named, a ZIP archive of all files, both with and without screen reader
+/// support.
 pub(crate) async fn file(cx: Context) -> PageResult {
     let (mut files, node) = (cx.call(request(&cx)?).await?, cx.form.text("node"));
     if node.is_empty() {

@@ -10,7 +10,7 @@ use crate::{form::unreadable, prelude::*};
 pub(super) struct Question {
     pub(super) label: Text,
     pub(super) hint: Text,
-    /// Each answer as the JSON of a [`ChoiceMatch`], with its words and whether it is suggested.
+    /// The possible answers, each as the JSON of a [`ChoiceMatch`], its label, and whether it is suggested.
     pub(super) options: Vec<(String, String, bool)>,
 }
 
@@ -49,7 +49,7 @@ impl Question {
     }
 }
 
-/// Whether the form asks about problems of this kind.
+/// Returns whether the matching form already asks about problems of this `kind`.
 pub(super) fn covers(unmatched: &[UnmatchedChoice], kind: ExamProblemKind) -> bool {
     unmatched.iter().any(|one| {
         matches!(

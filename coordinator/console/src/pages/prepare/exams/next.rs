@@ -1,4 +1,4 @@
-//! The steps of an exam's life, and the words and the link for the one that the service names as next.
+//! The steps of an exam's life, and the text and link for the step that the service reports as next.
 
 use ops_api::{
     SittingRow,
@@ -27,15 +27,15 @@ pub(super) enum Step {
     Publication,
     Portal,
     Objections,
-    /// Nothing is left to do. It has no row.
+    /// Nothing is left to do. This step has no row on the page.
     End,
 }
 
-/// Where an exam stands, and what to do about it.
+/// An exam's next step, with a description and a link.
 pub(super) struct Next {
     pub(super) step: Step,
     pub(super) words: Text,
-    /// The address and the label of the next action, unless the exam only waits.
+    /// The address and the label of the next action, or `None` if there is nothing to do but wait.
     pub(super) action: Option<(String, Text)>,
 }
 
@@ -57,7 +57,8 @@ impl Next {
         }
     }
 
-    /// Goes by what the list of exams knows. The exam's own page knows more.
+    /// Derives the next step from the exam's row in the list of exams alone. The exam's own page refines it with more
+    /// data.
     pub(super) fn of(exam: &ExamRow, now: i64) -> Self {
         let (name, at) = (&exam.name, |part: &str| format!("/exams/{}{part}", exam.name));
         let lacking = |count: u64| exam.registered.saturating_sub(count).grouped();
@@ -158,8 +159,9 @@ impl Next {
         }
     }
 
-    /// A class needs neither rules nor a final result. Once nothing waits for a marker or an answer, it only has its marks to show.
-    pub(super) fn unless_shown(self, exam: &ExamRow, shown: Option<&ShownMarks>) -> Self {
+    /// For a class test, replaces the next step by the state of its shown marks. A class needs neither rules nor a
+    /// final result: once closing, marking and objections are done, it only has to show its marks.
+    pub(super) fn for_class_test(self, exam: &ExamRow, shown: Option<&ShownMarks>) -> Self {
         let next =
             match shown.filter(|_| !matches!(self.step, Step::Closing | Step::Marking | Step::Objections)) {
                 None => return self,
@@ -170,7 +172,7 @@ impl Next {
         next.link(format!("/exams/{}/ranking", exam.name), t("slips.see_results"))
     }
 
-    /// The marks and names of the main steps, for the list of exams.
+    /// Returns the status mark and name of each main step, for the list of exams.
     pub(super) fn track(&self, exam: &ExamRow) -> impl Iterator<Item = (&'static str, Text)> {
         let steps = if exam.has_slips() {
             vec![
@@ -203,14 +205,14 @@ pub(super) fn takes_place(row: &SittingRow) -> bool {
     row.reserve_of.is_none() && !row.cancelled
 }
 
-/// The exam's first sitting that has not ended.
+/// Returns the exam's earliest sitting that has not ended.
 fn coming(exam: &ExamRow, now: i64) -> Option<&SittingRow> {
     let all = exam.sittings.iter();
     all.filter(|row| takes_place(row) && now < row.closes)
         .min_by_key(|row| row.opens)
 }
 
-/// The address of the hall sheets for the exam's next day.
+/// Returns the address of the hall sheets for the exam's next day.
 pub(super) fn hall_sheets(exam: &ExamRow, now: i64) -> String {
     let day = coming(exam, now).map(|row| row.opens.max(now).formatted("%Y-%m-%d"));
     format!(

@@ -1,4 +1,4 @@
-//! An exam's seats: how full its venues are, the draw with its preview, and taking seats back.
+//! An exam's seats: how full its venues are, the draw with its preview, and clearing seats.
 
 pub(crate) mod resit;
 
@@ -20,7 +20,7 @@ use crate::{
     prelude::*,
 };
 
-/// Up to so many rows, the districts are shown unfolded.
+/// The maximum number of rows for which the districts are shown expanded.
 const UNFOLDED_ROWS_MAX: usize = 12;
 
 #[derive(Template)]
@@ -51,7 +51,7 @@ struct Fill<'a> {
     districts: Vec<District<'a>>,
     sittings: &'a [SittingRow],
     is_unfolded: bool,
-    /// The address of the seating plan, where the seats are given already.
+    /// The address of the seating plan, or `None` in a preview, whose seats are not allotted yet.
     plan: Option<String>,
 }
 
@@ -81,7 +81,7 @@ impl<'a> Fill<'a> {
         }
     }
 
-    /// Empty where the exam has only one.
+    /// Returns the title and time of the sitting of the row `venue`. It is empty if the exam has only one sitting.
     fn sitting(&self, venue: &VenueFill) -> String {
         let is_its =
             |row: &&SittingRow| self.sittings.len() > 1 && venue.sitting.is_some_and(|id| id.0 == row.id);
@@ -93,7 +93,7 @@ impl<'a> Fill<'a> {
 }
 
 impl District<'_> {
-    /// A venue has a row for each sitting, and stands here once.
+    /// Returns the distinct names of the district's venues. `venues` has one row for each venue and sitting.
     fn names(&self) -> BTreeSet<&str> {
         self.venues.iter().map(|venue| venue.venue.as_str()).collect()
     }
@@ -170,7 +170,7 @@ fn count_unseated(allotment: &Allotment) -> usize {
 }
 
 pub(crate) async fn take_back(cx: Context) -> PageResult {
-    // A form that names nobody must never mean everybody.
+    // Require the field, so that a form without it never clears everybody's seats.
     cx.form.get::<String>("whose")?;
     let (district, venue) = cx.form.place("whose");
     let body = Unseat { district, venue };

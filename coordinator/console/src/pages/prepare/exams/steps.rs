@@ -1,4 +1,5 @@
-//! An exam's page: all of its work in the order of its life, with the next step on top. The service says what is possible.
+//! An exam's page: all its steps in chronological order, with the next step on top. The service reports which actions
+//! are possible.
 
 use std::borrow::Borrow;
 
@@ -46,11 +47,11 @@ struct Steps<'a> {
     requests: Vec<PendingRequest>,
     has_districts: bool,
     has_venues: bool,
-    /// The rules that count, in words.
+    /// The rules in force, in English, or `None` if none were set.
     rules: Option<String>,
-    /// `None` until the exam is closed, and while its result cannot be computed.
+    /// The progress towards the result. `None` until the exam is closed, and while its result cannot be computed.
     progress: Option<ResultProgress>,
-    /// `None` unless the exam has slips and is closed.
+    /// The marks that the class sees. `None` unless the exam has slips and is closed.
     shown: Option<ShownMarks>,
     questions: Vec<Question>,
     /// HTML that offers new slips after a change of address.
@@ -92,7 +93,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     if exam.has_slips() && exam.can(ExamAction::Results) {
         steps.shown = cx.call_if_allowed(GetShownMarks { exam: name() }).await;
     }
-    if let Some(next) = steps.closer_look() {
+    if let Some(next) = steps.refined_next_step() {
         steps.next = next;
     }
     if steps.is_requested(steps.next.step) {
@@ -102,8 +103,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 }
 
 impl Steps<'_> {
-    /// The next step, where this page knows more than the list of exams.
-    fn closer_look(&self) -> Option<Next> {
+    /// Returns a more precise next step than [`Next::of`], if the details on this page allow one.
+    fn refined_next_step(&self) -> Option<Next> {
         let (exam, name) = (self.exam, &self.exam.name);
         Some(match exam.step {
             _ if self.detail.unmatched.iter().any(|one| one.loses_questions) => {
@@ -134,7 +135,7 @@ impl Steps<'_> {
                     .link(address, label)
             }
             ExamStep::Closed => {
-                Next::after_closing(exam, self.progress.as_ref()?).unless_shown(exam, self.shown.as_ref())
+                Next::after_closing(exam, self.progress.as_ref()?).for_class_test(exam, self.shown.as_ref())
             }
             _ => return None,
         })
@@ -154,7 +155,7 @@ impl Steps<'_> {
         })
     }
 
-    /// Steps can be done out of their order, so each is marked by its own facts.
+    /// Returns the status mark of `step`. Steps can be done out of order, so each is judged by its own facts.
     fn mark(&self, step: impl Borrow<Step>) -> &'static str {
         let (step, exam, newest) = (*step.borrow(), self.exam, self.publications().last());
         let has_all = |count: u64| exam.step >= ExamStep::Over || (count > 0 && count >= exam.registered);
@@ -180,7 +181,7 @@ impl Steps<'_> {
         }
     }
 
-    /// How many printed cards must be printed again.
+    /// Returns the number of printed cards that must be printed again.
     fn outdated_cards(&self) -> usize {
         let mut all = self.detail.problems.iter();
         all.find(|one| one.kind == ExamProblemKind::Card && self.exam.can(ExamAction::Cards))
@@ -195,7 +196,7 @@ impl Steps<'_> {
         self.exam.joined_sittings()
     }
 
-    /// Whether the page has only a class's four steps.
+    /// Returns whether the page shows only the four steps of a class test.
     fn is_short(&self) -> bool {
         self.exam.has_slips() && !self.cx.form.has("all")
     }
@@ -210,7 +211,7 @@ impl Steps<'_> {
         takes_place(row) && !row.is_closed && self.cx.now() < row.closes
     }
 
-    /// Each paper that is sat, with how far its release is.
+    /// Returns each paper that is sat in the exam, with the state of its release.
     fn releases(&self) -> Vec<(&PaperRow, Gate)> {
         let is_own = |paper: &&PaperRow| self.exam.sittings.iter().any(|row| is_sat_in(paper, row));
         let own = self.papers.iter().filter(is_own);
@@ -223,7 +224,9 @@ impl Steps<'_> {
         .collect()
     }
 
-    /// Where the papers that coming sittings need get their release: on one page if several shifts lie ahead, or else on the first one's.
+    /// Returns the link for releasing the sealed papers of coming sittings, or `None` if there are none. It leads to
+    /// the page for all shifts if several papers need a release and there is time. Otherwise it leads to the first
+    /// paper's page.
     fn release_link(&self) -> Option<(String, Text)> {
         let sealed = self
             .papers
@@ -252,7 +255,8 @@ impl Steps<'_> {
         unused(&self.papers, &self.all_sittings).count()
     }
 
-    /// Whether the stage that ends with this step is finished. Until the last sitting is over, any preparation may be needed again.
+    /// Returns whether the stage that ends with the step `last` is finished. That is never so before the last sitting
+    /// is over, because any preparation may be needed again until then.
     fn is_past(&self, last: impl Borrow<Step>) -> bool {
         self.exam.step >= ExamStep::Over && *last.borrow() < self.next.step
     }
@@ -269,7 +273,7 @@ impl Steps<'_> {
         self.progress.as_ref().is_some_and(|one| !one.has_portal)
     }
 
-    /// The problems that the form for matching does not already show.
+    /// Returns the problems that the matching form does not already show.
     fn problems(&self) -> Vec<&ExamProblem> {
         let is_asked =
             |kind| self.offers(ExamAction::Import) && matching::covers(&self.detail.unmatched, kind);
@@ -277,7 +281,7 @@ impl Steps<'_> {
         all.filter(|one| !is_asked(one.kind)).collect()
     }
 
-    /// Sittings by batch that are over, the newest first.
+    /// Returns the finished sittings by batch that the exam could adopt, the newest first.
     fn adoptable(&self) -> Vec<&SittingRow> {
         let by_batch = self.all_sittings.iter().rev().filter(|row| row.exam.is_none());
         by_batch
@@ -286,7 +290,7 @@ impl Steps<'_> {
     }
 }
 
-/// Whether candidates of this sitting get the paper anywhere, after the board's changes.
+/// Returns whether candidates of the sitting `row` get `paper` in any district or venue, after the board's changes.
 fn is_sat_in(paper: &PaperRow, row: &SittingRow) -> bool {
     let mut changed = row.changed.iter().chain(&row.changed_venues);
     let is_as_planned = row.paper == paper.paper && row.changed.len() < row.districts.len();

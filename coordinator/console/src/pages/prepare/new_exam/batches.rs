@@ -16,17 +16,18 @@ use protocol::ids::SittingId;
 use crate::{pages::prepare::class_tests::start_time, prelude::*};
 
 const BATCHES_MAX: usize = 26;
-/// A sitting's title has room for so many letters of any script.
+/// The maximum length of a batch's name, which fits into a sitting's title in any script.
 const NAME_CHARS_MAX: usize = 30;
 
 pub(super) struct Batch {
-    /// It lacks its paper and its exam.
+    /// The batch's sitting. Its paper and exam are not filled in yet.
     pub(super) plan: CreateSitting,
-    /// The places of its people in the list.
+    /// The indices of the batch's people in the list of names.
     pub(super) people: Vec<usize>,
 }
 
-/// `whole` is the sitting that the class would have together.
+/// Divides the class into batches as the form requests. `whole` is the sitting that the class would have if it were not
+/// divided.
 pub(super) fn divide(
     cx: &Context,
     list: &NamesFile,
@@ -63,7 +64,8 @@ pub(super) fn divide(
     batches.collect()
 }
 
-/// Cuts the list into runs whose sizes differ by one at most.
+/// Splits the indices of `people` into at most `count` consecutive batches, named A, B and so on, whose sizes differ by
+/// at most one.
 fn split(people: usize, count: usize) -> Vec<(String, Vec<usize>)> {
     let count = count.min(people).clamp(1, BATCHES_MAX);
     let bound = |place: usize| (place * people).div_ceil(count);
@@ -96,7 +98,8 @@ fn as_listed(list: &NamesFile) -> Result<Vec<(String, Vec<usize>)>, ServiceError
     Ok(groups.into_values().collect())
 }
 
-/// Finds somebody who has another test at their batch's time. The centre would refuse them too, but only once the exam is half made.
+/// Fails if somebody has another test at their batch's time. The centre would refuse them too, but only after the exam
+/// is half created.
 pub(super) async fn check_free(
     cx: &Context,
     own_exam: &str,

@@ -26,12 +26,13 @@ pub(super) enum Source {
 
 pub(super) struct Class {
     pub(super) list: NamesFile,
-    /// The earlier exam's name, and its slips in the order of `list`.
+    /// If the people come from an earlier exam, its name and its slips in the order of `list`.
     pub(super) earlier: Option<(String, Vec<Slip>)>,
 }
 
 impl Source {
-    /// Takes the list out of the form, so that the remaining files are the paper's.
+    /// Reads the source from the form. It removes the uploaded list from the form's files, so that the remaining files
+    /// are the paper's.
     pub(super) async fn take(cx: &mut Context) -> Result<Self, ServiceError> {
         let file = cx.form.take_file("list");
         if let Some(name) = cx.form.get::<Option<String>>("people")? {
@@ -56,7 +57,7 @@ impl Source {
         ))
     }
 
-    /// The names of the districts in which these people sit.
+    /// Returns the names of the districts in which these people sit.
     pub(super) fn districts(&self) -> Vec<String> {
         match self {
             Self::Names(_, district) => vec![district.name.clone()],
@@ -67,7 +68,7 @@ impl Source {
         }
     }
 
-    /// The inner error has the list's faulty lines. `offered` are the paper's electives.
+    /// Reads the people. `offered` are the paper's electives. The inner `Err` has the list's faulty lines.
     pub(super) async fn read(
         self,
         cx: &Context,
@@ -115,7 +116,7 @@ impl Source {
 }
 
 impl Class {
-    /// `sittings` has each person's sitting, in the order of the list.
+    /// Registers the class in `exam`. `sittings` has each person's sitting, in the order of the list.
     pub(super) async fn register(
         self,
         cx: &Context,

@@ -1,4 +1,5 @@
-//! Checks the names, the paper and the time of a new exam together, and then makes it by the operations that a board calls one by one.
+//! Checks the names, the paper and the time of a new class test together, and then creates it with the operations that
+//! a board calls one by one.
 
 use ops_api::{
     CreateSitting, InputError, ScheduleRequest, SittingRow,
@@ -29,13 +30,14 @@ use crate::{
 
 const MINUTE_MS: i64 = 60_000;
 
-/// The longest attempt that the centre plans.
+/// The longest duration of an attempt that the centre accepts.
 const MINUTES_MAX: u16 = 24 * 60;
 
-/// A release cannot be scheduled for a time that may pass while the command is under way.
+/// The minimum lead time for scheduling a release. A nearer time could pass while the command is under way, so the
+/// paper is released at once instead.
 const SCHEDULE_AHEAD_MS_MIN: i64 = 5_000;
 
-/// Lets a repeated request wait for the first, and then find its work done.
+/// Serialises the creation of tests, so that a repeated request waits for the first and then finds its work done.
 static MAKING: Mutex<()> = Mutex::const_new(());
 
 #[derive(Template)]
@@ -44,14 +46,15 @@ struct Checked {
     name: String,
     list: Result<Class, Vec<InputError>>,
     paper: Findings,
-    /// A draw that waits for a second officer cannot be part of this form, so only one who approves alone is offered it.
+    /// The table for drawing questions. It is offered only to an officer who approves alone, because this form cannot
+    /// wait for a second officer to approve a draw.
     units: Option<Units>,
     /// The sitting that the whole class would have together.
     sitting: CreateSitting,
     batches: Vec<Batch>,
 }
 
-/// Shows what the form would make, or makes it once that is confirmed and nothing is wrong.
+/// Previews the test that the form describes, or creates it if the form is confirmed and has no errors.
 pub(super) async fn answer(mut cx: Context, name: String) -> PageResult {
     let source = Source::take(&mut cx).await?;
     let (sitting, questions) = (sitting(&cx, source.districts())?, Questions::read(&cx).await?);
@@ -117,7 +120,8 @@ fn sitting(cx: &Context, districts: Vec<String>) -> Result<CreateSitting, Servic
     })
 }
 
-/// Skips each step that is done, so sending the form again finishes a request that broke off.
+/// Creates the test. It skips each step that is already done, so submitting the form again completes an interrupted
+/// request.
 async fn make(
     cx: &Context,
     name: &str,
@@ -174,7 +178,8 @@ async fn make(
     Ok(())
 }
 
-/// Where two officers decide, this is the first approval.
+/// Schedules the release of the sitting's paper for its opening, or releases it now if that is imminent. It does
+/// nothing if the release is already decided or requested. Where two officers decide, this is the first approval.
 async fn release(cx: &Context, sitting: &SittingRow) -> Result<(), ServiceError> {
     let (papers, requests) = (
         cx.call(ListPapers { recent: true }).await?,

@@ -10,12 +10,13 @@ use crate::{
     prelude::*,
 };
 
-/// A bank is called after its file. A paper's title has room for so many letters of any script.
+/// The maximum length of a bank's title, which is taken from its file's name. It fits into a paper's title in any
+/// script.
 const NAME_CHARS_MAX: usize = 80;
 
 pub(super) enum Questions {
     File(Box<Upload>),
-    /// Sealed papers, with commas between them.
+    /// The versions of an earlier bank's sealed papers, separated by commas.
     Bank(String),
 }
 
@@ -47,7 +48,8 @@ impl Questions {
         })
     }
 
-    /// Returns the drawn papers, or without a blueprint the file itself.
+    /// Seals the questions, and returns the papers for the test: the papers drawn with `blueprint` or, without one, the
+    /// uploaded paper itself.
     pub(super) async fn seal(
         self,
         cx: &Context,
@@ -58,7 +60,7 @@ impl Questions {
             Self::File(upload) => {
                 let mut request = upload.request(&cx.form)?;
                 if blueprint.is_some() {
-                    // Negative marks belong to this test, and the bank outlives it.
+                    // Store no penalty in the bank: negative marks belong to this test, and the bank outlives it.
                     (request.title, request.penalty) = (
                         Some(cx.form.file()?.0.chars().take(NAME_CHARS_MAX).collect()),
                         None,

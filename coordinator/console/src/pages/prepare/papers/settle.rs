@@ -1,5 +1,6 @@
-//! The doubts of a paper in Word, and what its setter decides about them. The browser holds the decisions and sends them with the file
-//! each time; what a decision does is the importer's to say.
+//! Shows what the importer could not read with certainty in a Word paper, and collects the setter's decisions about it.
+//! The browser stores the decisions and sends them with the file each time. The importer defines what each decision
+//! does.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use export::proof::{ShownLine, shown};
@@ -12,7 +13,7 @@ use protocol::paper::Paper;
 
 use crate::{form::unreadable, prelude::*};
 
-/// What can be said of a line, the most usual first.
+/// The decisions that are offered for a line, the most common first.
 const CHOICES: [Decision; 10] = [
     Decision::Option,
     Decision::Key,
@@ -32,7 +33,7 @@ pub(super) struct Settle {
     cards: Vec<Card>,
     more: usize,
     stale: Vec<String>,
-    /// Errors that stand on no card.
+    /// The number of errors that no card shows.
     pub(super) other_errors: usize,
     decided: usize,
     /// The decisions' file, as Base64.
@@ -44,11 +45,12 @@ struct Card {
     doubt: Doubt,
     section: String,
     has_passage: bool,
-    /// The question in each language, once it is in the paper.
+    /// The question in each language. Empty until the importer accepts it into the paper.
     shown: Vec<Vec<ShownLine>>,
 }
 
-/// The decisions that came with the form, after what its button says.
+/// Parses the decisions that came with the form, and applies the pressed button's change: deciding, undoing or
+/// forgetting.
 pub(super) fn decisions(form: &Form) -> Result<Decisions, ServiceError> {
     let refused = |error: DecisionsError| ServiceError::bad_request(error.to_string());
     let held = form
@@ -88,7 +90,8 @@ pub(super) fn decisions(form: &Form) -> Result<Decisions, ServiceError> {
 }
 
 impl Settle {
-    /// `None` where there is nothing to settle and nothing to undo. `name` is that of the paper's file.
+    /// Builds the cards for `review`. Returns `None` if there is nothing to settle and nothing to undo. `name` is the
+    /// name of the paper's file.
     pub(super) fn of(
         review: Review,
         paper: Option<&Paper>,
@@ -116,7 +119,7 @@ impl Settle {
         })
     }
 
-    /// Whether a card says this already.
+    /// Returns whether a card already shows `finding`.
     pub(super) fn shows(&self, finding: &RowError) -> bool {
         self.cards
             .iter()
@@ -158,7 +161,8 @@ impl Card {
         }
     }
 
-    /// Stays the same while the question is being settled, so that the page finds it again.
+    /// Returns the card's id. It stays the same while the question is being settled, so that the page can find the card
+    /// again.
     fn id(&self) -> LineId {
         let first = self.doubt.lines.first().map(|line| line.id);
         self.doubt.line.or(first).unwrap_or_default()
@@ -171,7 +175,7 @@ impl Card {
         }
     }
 
-    /// What is wrong, and apart from it the advice, which is mostly for those who go back to Word.
+    /// Splits each message into the fault and the advice. The advice is mainly for setters who fix the file in Word.
     fn messages(&self) -> impl Iterator<Item = (String, String)> {
         self.doubt.messages.iter().map(|message| {
             let is_outside_quotes = |at: &usize| message[..*at].matches('`').count().is_multiple_of(2);
@@ -192,7 +196,7 @@ impl Card {
         }
     }
 
-    /// The options as they were read: number, letter and text.
+    /// Returns the options as the importer read them, each as number, letter and text.
     fn options(&self) -> Vec<(u8, String, &str)> {
         let lettered = (1..).zip('A'..='Z').zip(&self.doubt.options);
         lettered
@@ -200,7 +204,8 @@ impl Card {
             .collect()
     }
 
-    /// No options were read, but perhaps only because its lines are unclear. Then nobody should be asked for a key yet.
+    /// Returns whether no options were read, but unclear lines may contain some. The setter should then not be asked
+    /// for a key yet.
     fn may_hide_options(&self) -> bool {
         let mut own = self
             .doubt
@@ -210,7 +215,7 @@ impl Card {
         self.doubt.options.is_empty() && own.any(|line| line.role == Role::Unclear)
     }
 
-    /// The marks that the setter gave it as an essay.
+    /// Returns the question's marks, if the setter has declared it an essay.
     fn decided_marks(&self) -> Option<String> {
         let mut decisions = self.doubt.lines.iter().flat_map(|line| &line.decisions);
         decisions.find_map(|decision| match decision {
@@ -225,7 +230,8 @@ impl Card {
             .unwrap_or_default()
     }
 
-    /// Options without a key may be the parts of an essay.
+    /// Returns whether the question could be an essay: it has no options, or has options without a key, which may be
+    /// the parts of an essay.
     fn may_be_essay(&self) -> bool {
         self.doubt.options.is_empty() || self.doubt.key.is_none()
     }
@@ -234,7 +240,7 @@ impl Card {
         self.doubt.key.as_deref() == Some(key)
     }
 
-    /// Each line, after the name of its file where that begins.
+    /// Returns the question's source lines. The first line from each file is paired with that file's name.
     fn lines(&self) -> impl Iterator<Item = (Option<&str>, &SourceLine)> {
         let mut file = "";
         self.doubt.lines.iter().map(move |line| {

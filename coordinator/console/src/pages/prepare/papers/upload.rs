@@ -1,4 +1,5 @@
-//! Reads an uploaded file of questions as its form says, and shows what it would be. Nothing of it is kept.
+//! Reads an uploaded file of questions with the options in its form, and previews the resulting paper. Nothing is
+//! stored.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +31,7 @@ use crate::{
     reply::render,
 };
 
-/// A paper's file, with what its form says about reading it.
+/// A paper's file, with the form's options for reading it.
 #[derive(Clone)]
 pub(crate) struct Upload {
     format: Format,
@@ -45,9 +46,9 @@ pub(crate) struct Upload {
 #[template(path = "prepare/papers/findings.html")]
 pub(crate) struct Findings {
     pub(crate) html: String,
-    /// Whether it can be sealed.
+    /// Whether the paper can be sealed.
     pub(crate) is_whole: bool,
-    /// Whether it is too long to be sat.
+    /// Whether the file has too many questions for one paper, and so is a bank.
     pub(crate) is_bank: bool,
     pub(crate) units: Vec<BlueprintRow>,
     pub(crate) electives: Electives,
@@ -59,22 +60,22 @@ pub(crate) struct Findings {
 #[template(path = "prepare/papers/checked.html")]
 struct Checked {
     settle: Option<Settle>,
-    /// Of a paper that can be sealed.
+    /// The paper's summary, or `None` if it cannot be sealed.
     summary: Option<Summary>,
     /// The number of all questions, if `summary` is only of the first part.
     bank_size: Option<usize>,
-    /// Those that `settle` does not show; the same for the warnings.
+    /// The errors that `settle` does not already show. `warnings` is filtered likewise.
     errors: Vec<InputError>,
     warnings: Vec<InputError>,
     /// The questions without their key, as Base64 of JSON.
     paper: Option<String>,
-    /// Their file, to be sent again with the next decision or the seal; empty if there are none.
+    /// The decisions as text, to be sent again with the next decision or the seal; empty if there are none.
     decisions: String,
-    /// What the person said the columns are, to be sent again with the seal.
+    /// The user's column mapping, to be sent again with the seal.
     columns: String,
 }
 
-/// The uploaded file with its format. Several files are one paper, and become a zip.
+/// Returns the uploaded file with its format. Several files form one paper, and are packed into a ZIP archive.
 async fn uploaded(form: &Form) -> Result<(Format, Bytes), ServiceError> {
     let files = form.files().to_vec();
     if files.len() > 1 {
@@ -131,7 +132,7 @@ impl Upload {
         .await?
     }
 
-    /// The operation that seals it.
+    /// Builds the request that imports and seals the paper.
     pub(crate) fn request(self, form: &Form) -> Result<ImportPaper, ServiceError> {
         let (format, body) = paper_file::joined(self.format.id(), self.bytes, &self.decisions);
         Ok(ImportPaper {
@@ -149,7 +150,7 @@ impl Upload {
     }
 }
 
-/// Says what the file would be as a paper, and keeps nothing of it.
+/// Parses the file as a paper and renders the findings, without storing anything.
 fn check(
     form: &Form,
     source: Source<'_>,

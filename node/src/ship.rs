@@ -1,5 +1,5 @@
-//! Shipping: this node's frames go up to the centre, unchanged, and so do its copies of peers' logs that nobody else
-//! delivers. Status pages and receipts ask [`Ship`] what the centre holds; no request ever waits for it.
+//! Shipping: sends this node's frames to the centre unchanged, and also its copies of peers' logs that nobody else
+//! delivers. Status pages and receipts ask [`Ship`] what the centre has. No request ever waits for shipping.
 
 mod backlog;
 mod batch_size;
@@ -40,27 +40,30 @@ pub use shipper::{Deps, start};
 
 use deliveries::Deliveries;
 
-/// How long a stop waits for the last records to reach the centre. The rest goes after the next start, or by the other node.
+/// How long a shutdown waits for the last records to reach the centre. The rest is shipped after the next start, or by
+/// a peer.
 const DRAIN_MAX: Duration = Duration::from_secs(1);
 
-/// How often it looks meanwhile.
+/// The polling interval during that final drain. See [`DRAIN_MAX`].
 const DRAIN_POLL: Duration = Duration::from_millis(10);
 
 /// The `[ship]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// Bytes of frames in one message to the centre, at most 256 KiB. On a slow line fewer: what it carries in a second.
+    /// The maximum bytes of frames in one message to the centre, which may be up to 256 KiB. On a slow line, a batch is
+    /// limited to what the line carries in a second.
     pub batch_bytes_max: usize,
     /// How often the node reports to the centre and measures its clock, in milliseconds.
     pub report_every_ms: u64,
-    /// When the link neither answers nor moves data for so long, the WAN counts as cut and another coordinator is dialled, in milliseconds.
+    /// The timeout without an answer or any progress on the link, in milliseconds. After it, the WAN counts as down and
+    /// another coordinator is dialled.
     pub silence_max_ms: u64,
-    /// A coordinator that refuses frames as busy for so long is left for another, in milliseconds: it may be cut off from
-    /// the majority. Longer than an election.
+    /// How long a coordinator may refuse frames as busy before another is dialled, in milliseconds. It may be cut off
+    /// from the Raft majority. This should be longer than an election.
     pub busy_max_ms: u64,
-    /// A copy of a peer's log is shipped when the centre lacks frames of it and got none for so long, in milliseconds. While
-    /// the peer says that it is linked to the centre, it has two minutes.
+    /// How long the centre may lack frames of a peer's log without receiving any before this node ships its copy, in
+    /// milliseconds. A peer that reports being connected to the centre gets two minutes instead.
     pub copy_patience_ms: u64,
 }
 
@@ -76,29 +79,31 @@ impl Default for Settings {
     }
 }
 
-/// How the node stands with the centre.
+/// The state of the connection and of delivery to the centre.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WanStatus {
     /// Whether the centre answers.
     pub connected: bool,
-    /// How far the centre holds this node's log, as far as was heard since the start.
+    /// The watermark up to which the centre is known to have this node's current log.
     pub delivered: Watermark,
-    /// Milliseconds since the oldest record that the centre has not acknowledged was made; 0 when all is delivered.
+    /// The age in milliseconds of the oldest record that the centre has not acknowledged, or 0 if everything is
+    /// delivered.
     pub lag_ms: u64,
-    /// Since when `connected` is what it is, in district time.
+    /// When `connected` last changed, in district time.
     pub since: Instant,
-    /// The centre holds another history of this node's log from this sequence on: a person must act.
+    /// The sequence from which the centre has a conflicting history of this node's log. The node then restarts with a
+    /// new incarnation.
     pub fork: Option<Sequence>,
-    /// What carries the link; `None` while the centre does not answer.
+    /// The transport of the connection, UDP or TCP. `None` while the centre does not answer.
     pub carrier: Option<Carrier>,
-    /// `None` while the line keeps up, and while the centre does not answer.
+    /// The frames that wait for a slow line. `None` while the line keeps up, and while the centre does not answer.
     pub backlog: Option<Backlog>,
 }
 
-/// Why the node is not ready, its health, how it is prepared, and what its doctor finds once it has looked.
+/// The node's reasons for not being ready, its health, its preparation, and its checkup once one has run.
 type Readiness = (Vec<String>, Health, Preparation, Option<Checkup>);
 
-/// What is known of deliveries. Clones are the same.
+/// The handle to the shipper's state. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Ship {
     status: watch::Receiver<WanStatus>,
@@ -108,7 +113,7 @@ pub struct Ship {
 }
 
 impl Ship {
-    /// Of a node that ships nothing; [`Ship::heard`] says what the centre has.
+    /// Returns a handle that ships nothing. [`Self::advance_watermark`] sets what the centre has.
     #[cfg(test)]
     pub(crate) fn idle(own: LogId) -> Self {
         let status = WanStatus {
@@ -128,7 +133,7 @@ impl Ship {
         }
     }
 
-    /// As if the centre had said how far it holds a log.
+    /// Simulates the centre reporting that it has `log` up to `mark`.
     #[cfg(test)]
     pub(crate) fn advance_watermark(&self, log: LogId, mark: Watermark) {
         let mut deliveries = self.deliveries.write().unwrap();
@@ -136,7 +141,8 @@ impl Ship {
         deliveries.watermark(log, mark, 0);
     }
 
-    /// Waits for the stop, and then briefly for the centre to take what still lingers.
+    /// Waits for shutdown, and then up to [`DRAIN_MAX`] for the centre to acknowledge the rest of the log, as long as
+    /// the line keeps up.
     async fn drain(&self, own: &FrameReader, shutdown: &CancellationToken) {
         shutdown.cancelled().await;
         let keeps_up =
@@ -149,7 +155,7 @@ impl Ship {
         let _ = timeout(DRAIN_MAX, drained).await;
     }
 
-    /// These peers say that they are linked to the centre, so they deliver their logs themselves.
+    /// Sets the peers that report being connected to the centre, and so deliver their own logs.
     pub fn set_linked_peers(&self, peers: Vec<NodeId>) {
         let mut deliveries = self
             .deliveries
@@ -158,12 +164,13 @@ impl Ship {
         deliveries.set_linked_peers(peers);
     }
 
-    /// A peer has said where its logs end. The centre is told if that peer has no link of its own.
+    /// Records where a peer's logs end. This is relayed to the centre if that peer has no connection of its own.
     pub fn set_peer_log_ends(&self, ends: protocol::wire::centre::LogEnds) {
         self.peer_ends.insert(ends);
     }
 
-    /// Has the centre told why this node is not ready (nothing when it is), and its health. Told again on every new stream.
+    /// Sets the readiness to report to the centre. `reasons` is empty if the node is ready. It is sent after each
+    /// change, and again on every new stream.
     pub fn set_readiness(
         &self,
         reasons: Vec<String>,
@@ -179,18 +186,19 @@ impl Ship {
         });
     }
 
-    /// How the node stands with the centre; changes at least once a second while something changes.
+    /// Returns a receiver for the state of delivery to the centre. It is updated at least once a second while anything
+    /// changes.
     pub fn status(&self) -> watch::Receiver<WanStatus> {
         self.status.clone()
     }
 
-    /// Whether the centre holds this record, as far as was heard. Of logs that neither are this node's nor copied here
-    /// nothing is known.
+    /// Returns whether the centre is known to have the record at `sequence` of `log`. Only this node's own logs and its
+    /// copies are tracked.
     pub fn delivered(&self, log: &LogId, sequence: Sequence) -> bool {
         self.watermark(log).sequence >= sequence
     }
 
-    /// How far the centre holds a log, as far as was heard.
+    /// Returns the watermark up to which the centre is known to have `log`.
     pub fn watermark(&self, log: &LogId) -> Watermark {
         let deliveries = self
             .deliveries

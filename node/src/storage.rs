@@ -1,5 +1,5 @@
-//! Maintenance of whole logs on this disk: retention, recovery after damage, and export to a file. Writing and reading
-//! frames is the work of [`crate::log`].
+//! Maintenance of whole logs on this disk: retention, recovery after damage, and export to a file. [`crate::log`]
+//! writes and reads the frames.
 
 pub mod export;
 pub mod refetch;

@@ -1,5 +1,5 @@
-//! What the tests of the links stand on: a CA, real endpoints on 127.0.0.1, a log that is really on disk, and a
-//! coordinator that speaks the protocol, keeps everything in memory and misbehaves as told.
+//! Fixtures for the networking tests: a CA, real endpoints on 127.0.0.1, a real log on disk, and a mock coordinator
+//! that keeps everything in memory and misbehaves on request.
 
 mod coordinator;
 
@@ -45,7 +45,7 @@ pub(crate) fn tasks() -> Tasks {
     Tasks::new(CancellationToken::new())
 }
 
-/// Waits until something is true; says what was waited for when it never is.
+/// Polls until `is_true` holds, and panics with `what` after 20 seconds.
 pub(crate) async fn until(what: &str, mut is_true: impl FnMut() -> bool) {
     let waiting = async {
         while !is_true() {
@@ -56,13 +56,13 @@ pub(crate) async fn until(what: &str, mut is_true: impl FnMut() -> bool) {
     assert!(waited.is_ok(), "never came true: {what}");
 }
 
-/// A cluster is some years old.
+/// The age of the test CA, which simulates a cluster that is some years old.
 const OLD: Duration = Duration::from_hours(1_000 * 24);
 
 /// One cluster's CA.
 pub(crate) struct Cluster {
     pub(crate) authority: CertificateAuthority,
-    /// Where its nodes dial by TCP; 0 for nowhere.
+    /// The TCP port that the cluster's nodes dial, or 0 for no TCP.
     pub(crate) tcp_port: u16,
 }
 
@@ -97,7 +97,7 @@ impl Cluster {
             ..Limits::default()
         };
         let identity = self.identity(name);
-        // A port that was in use a moment ago is free once the last of the old links is gone.
+        // Retry, because a recently used port is free only once its last old connection has gone.
         for _ in 0..250 {
             match Endpoint::bind(local(port), &identity, guests, limits.clone()) {
                 Ok(endpoint) => return endpoint,
@@ -113,7 +113,7 @@ pub(crate) fn now() -> SystemTime {
     SystemTime::UNIX_EPOCH + Duration::from_millis(SystemClock.wall_ms() as u64)
 }
 
-/// A link to one of these coordinators.
+/// Starts an uplink that dials the coordinators at `addresses`.
 pub(crate) fn uplink_to(addresses: &[SocketAddr], endpoint: Endpoint, tasks: &Tasks) -> Uplink {
     let settings = uplink::Settings {
         dial_timeout_ms: 500,
@@ -147,7 +147,7 @@ impl TestLog {
         }
     }
 
-    /// Commits a frame of this many records, sent to peers before it is on disk.
+    /// Commits a frame with `records` records. Like the real committer, it broadcasts the frame before writing it.
     pub(crate) fn append(&mut self, records: u32) {
         let head = self.store.head();
         let frame = frame(self.store.id(), head, records);
@@ -195,7 +195,7 @@ pub(crate) fn frame(log: LogId, head: Watermark, records: u32) -> Frame {
     builder.finish().unwrap()
 }
 
-/// The documents by which nodes of one district know each other.
+/// Returns the district and directory documents that make `nodes` peers of each other.
 pub(crate) fn district(nodes: &[(u32, SocketAddr)]) -> Vec<FeedEntry> {
     let district = District {
         id: DistrictId(1),
@@ -225,7 +225,7 @@ pub(crate) fn district(nodes: &[(u32, SocketAddr)]) -> Vec<FeedEntry> {
         .collect()
 }
 
-/// The tombstones below a directory; every removal that was begun is finished.
+/// Opens the tombstones below `directory`, which finishes any interrupted removal.
 pub(crate) fn removed_in(directory: &Path) -> Removed {
     Removed::open(
         &directory.join("removed"),
@@ -235,7 +235,7 @@ pub(crate) fn removed_in(directory: &Path) -> Removed {
     .unwrap()
 }
 
-/// The copies below a directory, and every frame that was shown.
+/// Opens the copies below `directory`, and returns them with a list that collects every frame passed to the hook.
 pub(crate) fn copies_in(directory: &Path) -> (Copies, Arc<Mutex<Vec<Frame>>>) {
     let absorbed: Arc<Mutex<Vec<Frame>>> = Arc::default();
     let seen = Arc::clone(&absorbed);
@@ -251,7 +251,7 @@ pub(crate) fn copies_in(directory: &Path) -> (Copies, Arc<Mutex<Vec<Frame>>>) {
     (copies, absorbed)
 }
 
-/// The attempts of a node that nobody has asked anything, over a log of their own; it closes when the tasks are stopped.
+/// Returns empty attempts over a new log, which closes when `tasks` shuts down.
 pub(crate) fn attempts_in(directory: &Path, node: NodeId, time: &DistrictTime, tasks: &Tasks) -> Attempts {
     let opening = Opening {
         directory: &directory.join("answers"),

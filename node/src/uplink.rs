@@ -1,10 +1,11 @@
-//! The node's link to the centre: one connection to any coordinator, dialled again whenever it ends. Shipper and feed follower share
-//! it, each on streams of their own. Nothing that a candidate waits for stands on it.
+//! The uplink: one connection to any coordinator, which is redialled whenever it ends. The shipper, the feed's follower
+//! and others share it, each on their own streams. No exam request waits for it.
 //!
-//! A coordinator that does not answer soon is still waited for while the next ones are dialled: over a satellite an answer takes
-//! longer than anybody should lose on one that is dead. Who answers first is taken.
+//! A coordinator that does not answer soon is not abandoned while the next ones are dialled: over a satellite, a live
+//! coordinator takes longer than one should wait for a dead one. The first to answer is used.
 //!
-//! A link that stalls again and again, or that is slow while a transfer waits, is replaced by one on the other carrier.
+//! A connection that stalls repeatedly, or is slow while a transfer is waiting, is replaced by one on the other carrier
+//! (UDP or TCP).
 
 mod carrier_choice;
 pub mod coordinators;
@@ -23,37 +24,40 @@ use tokio::{
 use self::carrier_choice::CarrierChoice;
 use crate::uplink::coordinators::Coordinators;
 
-/// A connection that held for so long was a success: the back-off begins anew.
+/// How long a connection must last to count as a success, which resets the backoff.
 const HELD: Duration = Duration::from_secs(5);
 
-/// The longest wait between two dials: with the dial's own time-out it bounds how late a healed WAN is noticed.
+/// The maximum backoff between two dials. Together with the dial's timeout, it bounds how late a restored WAN is
+/// noticed.
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// A node that was removed asks again so seldom: the centre may be put back from a copy in which it is a member.
+/// How long a removed node waits before it dials again. It keeps trying, because the centre may be restored from a
+/// backup in which it is a member.
 const AFTER_DISMISSAL: Duration = Duration::from_mins(1);
 
-/// How long TCP has for itself where it is preferred. TCP, TLS and the link's own handshake take five round trips.
+/// How long TCP is dialled alone when it is preferred. TCP, TLS and the link's own handshake take five round trips.
 const HEAD_START: Duration = Duration::from_secs(6);
 
-/// How often in `rate_window_ms` it is checked that a transfer still waits.
+/// How many times per `rate_window_ms` the dialler checks that a transfer is still waiting.
 const LOOKS_PER_WINDOW: u32 = 15;
 
 /// The `[link]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// The UDP address on which this node links: it dials the centre from there and its peers reach it there.
+    /// The UDP address of this node's endpoint. The node dials the centre from it, and its peers connect to it.
     pub address: SocketAddr,
-    /// Where the coordinators are, `host:port` each. Tried in turn; any one is enough.
+    /// The coordinators' addresses, each as `host:port`. They are tried in turn, and any one is enough.
     pub coordinators: Vec<String>,
-    /// Whether the coordinators that the centre's directory lists are dialled too. Not where a relay stands between, whose addresses
-    /// the directory does not have.
+    /// Whether to dial the coordinators in the centre's directory too. Turn it off behind a relay, whose addresses the
+    /// directory does not have.
     pub follow_directory: bool,
-    /// How long one coordinator has for itself before the next is dialled too, in milliseconds.
+    /// How long one coordinator is dialled alone before the next is dialled too, in milliseconds.
     pub dial_timeout_ms: u64,
-    /// How long a transfer is watched before a slow link is tried by the other carrier (UDP or TCP), in milliseconds.
+    /// How long a transfer's rate is measured before a slow connection is retried on the other carrier (UDP or TCP), in
+    /// milliseconds.
     pub rate_window_ms: u64,
-    /// Bounds and times of every link of this node.
+    /// The limits and timeouts of all of this node's connections.
     pub limits: Limits,
 }
 
@@ -70,21 +74,22 @@ impl Default for Settings {
     }
 }
 
-/// The current connection to the centre. Clones are the same.
+/// The handle to the current connection to the centre. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Uplink {
     current: watch::Receiver<Option<Connection>>,
     dismissals: watch::Receiver<u64>,
-    /// Why the last dial or link ended.
+    /// The reason why the last dial failed or the last connection ended.
     failure: watch::Receiver<String>,
     is_cut: watch::Sender<bool>,
-    /// Has one receiver for each [`Transfer`].
+    /// A channel that is used only as a counter: it has one receiver for each [`Transfer`].
     transfers: watch::Sender<()>,
-    /// Changes when a user closes the link because it fell silent.
+    /// Signalled when a caller closes the connection because it has stalled.
     stalls: watch::Sender<()>,
 }
 
-/// While one lives, somebody has more to move than the link has moved: the link's rate is then the line's.
+/// A guard that marks the connection as saturated. While one exists, a caller has more data to move, so the measured
+/// rate is the line's capacity.
 #[derive(Debug)]
 pub struct Transfer {
     _counted: watch::Receiver<()>,
@@ -101,26 +106,26 @@ impl Uplink {
                 _ => {}
             }
             if current.changed().await.is_err() {
-                // The dialler has stopped, so the process is stopping; whoever waits here watches for that too.
+                // The dialler has stopped, so the process is stopping. The caller watches for that itself.
                 std::future::pending::<()>().await;
             }
         }
     }
 
-    /// The connection, if there is one just now.
+    /// Returns the current connection, or `None` if there is none.
     pub fn linked(&self) -> Option<Connection> {
         let current = self.current.borrow().clone();
         current.filter(|connection| connection.close_reason().is_none())
     }
 
-    /// Announces a transfer.
+    /// Marks a transfer as waiting for the line until the returned guard is dropped.
     pub fn transfer(&self) -> Transfer {
         Transfer {
             _counted: self.transfers.subscribe(),
         }
     }
 
-    /// Closes a link on which the centre fell silent.
+    /// Closes a connection on which the centre has gone silent, and counts the stall for the choice of carrier.
     pub fn close_stalled(&self, connection: &Connection, reason: &str) {
         if connection.close_reason().is_none() {
             self.stalls.send_replace(());
@@ -128,7 +133,7 @@ impl Uplink {
         }
     }
 
-    /// For a drill: ends the connection, and dials nobody until [`Self::heal`].
+    /// Simulates an outage for a drill: closes the connection, and stops dialling until [`Self::heal`].
     pub fn cut(&self) {
         self.is_cut.send_replace(true);
     }
@@ -138,12 +143,13 @@ impl Uplink {
         self.is_cut.send_replace(false);
     }
 
-    /// Whether there is no link because of a certificate. The other end tells that in words alone.
+    /// Returns whether the uplink is down because of a certificate. It matches the error's text, because the other end
+    /// reports this only in words.
     pub fn is_certificate_refused(&self) -> bool {
         self.current.borrow().is_none() && self.failure.borrow().contains("certificate")
     }
 
-    /// Waits until the centre says that this node is no member any more; again each time that it says so. Cancel-safe.
+    /// Waits for the centre's next notice that this node has been removed. Cancel-safe.
     pub async fn dismissed(&mut self) {
         if self.dismissals.changed().await.is_err() {
             std::future::pending::<()>().await;
@@ -211,7 +217,7 @@ impl Dialler {
             if let Some(connection) = self.current.send_replace(None) {
                 connection.close("a drill cuts the line");
             }
-            // With nobody left to heal it, it is dialled again.
+            // If the sender has been dropped, nobody can heal the cut, so resume dialling.
             let _ = is_cut.wait_for(|is_cut| !*is_cut).await;
         }
     }
@@ -258,7 +264,8 @@ impl Dialler {
         }
     }
 
-    /// Ends with the handshake's own time. Which coordinator it was, and its link.
+    /// Dials one coordinator, and returns its address with the connection, or `None` on failure. Only the handshake's
+    /// own timeout applies. `only_by` restricts the carrier.
     fn dial(
         &self,
         address: String,
@@ -279,7 +286,8 @@ impl Dialler {
         }
     }
 
-    /// Publishes the connection until it ends; says whether it held for a while.
+    /// Publishes `connection` until it ends, switching the carrier if it is slow. Returns whether it lasted at least
+    /// [`HELD`].
     async fn hold(&self, address: &str, mut connection: Connection, choice: &mut CarrierChoice) -> bool {
         let began = Instant::now();
         let stalls = self.stalls.subscribe();
@@ -308,7 +316,8 @@ impl Dialler {
         began.elapsed() >= HELD
     }
 
-    /// A link to the same coordinator, once the present one is so slow that the other carrier is worth a try.
+    /// Waits until `present` is so slow that the other carrier is worth a try, and returns a connection to the same
+    /// coordinator on that carrier.
     async fn by_other_carrier(
         &self,
         address: &str,
@@ -327,7 +336,8 @@ impl Dialler {
         }
     }
 
-    /// Bytes a second that the link moved, both ways, in the next window during all of which a transfer waited.
+    /// Returns the bytes per second that the connection moves in both directions, measured over the next window
+    /// throughout which a transfer is waiting.
     async fn rate_of_transfers(&self, connection: &Connection) -> u64 {
         let progress = connection.progress();
         let (mut since, mut before) = (Instant::now(), progress.traffic());
@@ -342,21 +352,21 @@ impl Dialler {
     }
 }
 
-/// Which address answered, and the link.
+/// The address that answered, and its connection.
 type Linked = (String, Connection);
 
 type Dials = FuturesUnordered<BoxFuture<'static, Option<Linked>>>;
 
-/// How long somebody waits for dials.
+/// Whether [`first_of`] returns early when all dials have failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum DialWait {
-    /// Until all have failed.
+    /// Return as soon as every dial has failed.
     WhileDialling,
-    /// Until the time is up, even if every dial has failed.
+    /// Wait for the full time, even if every dial has failed.
     ToTheEnd,
 }
 
-/// The first that answers within `wait`. Those that have not stay in `dials`.
+/// Returns the first dial that succeeds within `wait`. Dials that are still pending stay in `dials`.
 async fn first_of(dials: &mut Dials, wait: Duration, until: DialWait) -> Option<Linked> {
     let mut over = std::pin::pin!(sleep(wait));
     loop {
@@ -374,7 +384,7 @@ async fn first_of(dials: &mut Dials, wait: Duration, until: DialWait) -> Option<
     }
 }
 
-/// Dials whoever answers first under a name, within `limit`. The error is a sentence for the log.
+/// Connects to `address`, which may be a host name, with the timeout `limit`. The error is a sentence for the log.
 pub(crate) async fn dial(
     endpoint: &Endpoint,
     address: &str,

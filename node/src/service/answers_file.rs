@@ -1,9 +1,9 @@
-//! Answers that an invigilator carries here in a file, because the candidate's device reaches no node
-//! ([`protocol::answers_file`]). What is in a file goes the way of every save: the same rules
-//! judge it, and it is durable when the import says so. So a file may be imported twice, and at several nodes.
+//! Imports answers that an invigilator carries here in a file, because the candidate's device cannot reach a node
+//! ([`protocol::answers_file`]). The file's responses take the same path as any save: the same rules judge them, and
+//! they are durable when the import returns. So a file can safely be imported twice, or at several nodes.
 //!
-//! A file is authenticated by its key; each response by the token of the stay in which it was given. A token that has
-//! only expired is good for some days more: the file may have been found late.
+//! The file is authenticated by its key, and each response by the token of the epoch ("stay") in which it was given. An
+//! expired token is accepted for some days more, because the file may have been found late.
 
 mod report;
 mod stays;
@@ -33,10 +33,11 @@ use crate::{
     log::AppendError,
 };
 
-/// Responses that are made durable together, as in a request of the page.
+/// The maximum number of responses in one save, the same as in a request from the page.
 const BATCH_MAX: usize = 200;
 
-/// A node cannot tell a damaged file from one that is sealed under another site's key.
+/// Returns advice to append to `error`. A node cannot distinguish a damaged file from one that is sealed under another
+/// site's key.
 fn elsewhere(error: &AnswersFileError) -> &'static str {
     match error {
         AnswersFileError::DoesNotOpen => {
@@ -46,44 +47,44 @@ fn elsewhere(error: &AnswersFileError) -> &'static str {
     }
 }
 
-/// Applies answers files. Clones are the same.
+/// Imports answers files. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Importer {
     attempts: Attempts,
     feed: Feed,
 }
 
-/// Why a file was not imported, or not to its end: it may be imported again.
+/// The reason why a file was not imported, or only in part. It is safe to import it again.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ImportError {
     /// The file is damaged, or no key of this site opens it.
     #[error("{0}{advice}", advice = elsewhere(.0))]
     File(#[from] AnswersFileError),
-    /// The feed has not come.
+    /// This node has not received the feed yet.
     #[error(
         "this exam server has not heard from the main server yet; import the file at another exam server, or wait"
     )]
     NotReady,
-    /// Another district's, or one that is long over.
+    /// The file's sitting is unknown here: it is another district's, or has been retired.
     #[error(
         "this exam server has no sitting {0}; import the file at an exam server that serves the candidate's exam centre"
     )]
     NoSitting(SittingId),
-    /// Its paper is not known.
+    /// The sitting's paper is not in this node's feed.
     #[error("this exam server does not know paper {0} yet; import the file at another exam server, or wait")]
     NoPaper(PaperRef),
-    /// The log did not take it.
+    /// An append to the log failed.
     #[error("{0}; import the file again, what was saved before is not saved twice")]
     Log(#[from] AppendError),
 }
 
-/// What every part of an import stands on.
+/// The attempt and the paper's outline, which every step of an import needs.
 struct ImportContext<'a> {
     key: AttemptKey,
     outline: &'a Outline,
 }
 
-/// Opens a file that was sealed under any of these keys.
+/// Decrypts `file` with the first of `keys` that fits.
 fn opened(keys: &[Hash], file: &Bytes) -> Result<(AttemptKey, AnswersFile), AnswersFileError> {
     let mut opened = Err(AnswersFileError::DoesNotOpen);
     for key in keys {
@@ -98,19 +99,18 @@ fn opened(keys: &[Hash], file: &Bytes) -> Result<(AttemptKey, AnswersFile), Answ
 // === impl Importer ===
 
 impl Importer {
-    /// An importer into these attempts.
     pub fn new(attempts: Attempts, feed: Feed) -> Self {
         Self { attempts, feed }
     }
 
-    /// Opens a file and applies what is in it; durable when it returns.
+    /// Decrypts a file and imports its contents, which are durable on return.
     #[cfg(test)]
     pub(crate) async fn import(&self, file: Bytes) -> Result<Imported, ImportError> {
         let (key, file) = self.open(file).await?;
         self.take(key, file).await
     }
 
-    /// Unseals a file, and says whose it is.
+    /// Decrypts a file, and returns the attempt that it belongs to with its contents.
     pub async fn open(&self, file: Bytes) -> Result<(AttemptKey, AnswersFile), ImportError> {
         let catalogue = self.feed.catalogue();
         let own = catalogue
@@ -121,11 +121,11 @@ impl Importer {
         let any: Vec<Hash> = std::iter::once(own)
             .chain(catalogue.former_keys.iter().map(|former| former.key))
             .collect();
-        // Unpacking some megabytes would keep candidates waiting.
+        // Use a blocking thread, because unpacking some megabytes would delay candidates' requests.
         Ok(disk_work(move || opened(&any, &file)).await?)
     }
 
-    /// Applies what is in it; durable when it returns.
+    /// Saves the file's responses, and its submission if it has one. They are durable on return.
     pub async fn take(&self, key: AttemptKey, file: AnswersFile) -> Result<Imported, ImportError> {
         let catalogue = self.feed.catalogue();
         let district = catalogue.district.as_ref().ok_or(ImportError::NotReady)?;
@@ -143,7 +143,7 @@ impl Importer {
         let stays = Stays::of(&file.tokens, keys, key, self.attempts.when().at);
         let mut imported = Imported::of(key, file.made_at);
         let applied = self.apply(&context, &file, &stays, &mut imported).await;
-        // Also what was saved before the log took no more.
+        // Log the note even after an error, because some responses may already have been saved.
         self.note(&imported).await;
         applied.map(|()| imported)
     }
@@ -158,7 +158,8 @@ impl Importer {
         let own = in_stays(&file.responses)
             .into_iter()
             .map(|(number, requests)| (stays.get(number), requests));
-        // What other stays gave is proved by the last one, which was told it.
+        // Responses that the device read back from a node are sent under the last epoch's token, which vouches for
+        // their epochs.
         let told = (stays.latest(), file.told.iter().map(told).collect());
         for (stay, requests) in own.chain([told]) {
             match stay {
@@ -180,7 +181,8 @@ impl Importer {
         let slot = self.attempts.table().slot(context.key);
         let mut batches: Vec<&[AnswerRequest]> = requests.chunks(BATCH_MAX).rev().collect();
         while let Some(batch) = batches.pop() {
-            // Before: what comes after the hand-in is kept, and would be found here afterwards.
+            // Compare before saving: responses that arrive after the submission are logged too, so afterwards they
+            // would look already stored.
             let held = slot.read(|held| compare_answers(held, context.outline, sender, batch));
             let saving = self.attempts.save(context.key, context.outline, sender, batch);
             match saving.await {
@@ -192,7 +194,7 @@ impl Importer {
                 Err(Failure::Refused(refusal @ SaveRefusal::Submitted)) => {
                     imported.note(batch, held, Some(&refusal));
                 }
-                // Long texts: fewer of them fit into one commit.
+                // The batch has long texts and does not fit into one commit, so split it.
                 Err(Failure::Log(AppendError::TooLarge)) if batch.len() > 1 => {
                     let (first, rest) = batch.split_at(batch.len() / 2);
                     batches.extend([rest, first]);
@@ -240,7 +242,7 @@ impl Importer {
         }
     }
 
-    /// What came by a file stands in the log under the node's own name, for whoever looks into an attempt later.
+    /// Logs an incident about an import that has changed something, for whoever investigates the attempt later.
     async fn note(&self, imported: &Imported) {
         if !imported.has_changed_anything() {
             return;
@@ -288,7 +290,7 @@ fn told(told: &RemoteResponse) -> AnswerRequest {
     }
 }
 
-/// The responses by the stay that gave them, the earliest first, each stay's in the order in which they were given.
+/// Groups `responses` by epoch number, each group sorted by sequence number.
 fn in_stays(responses: &[LocalResponse]) -> BTreeMap<u16, Vec<AnswerRequest>> {
     let mut stays: BTreeMap<u16, Vec<AnswerRequest>> = BTreeMap::new();
     for response in responses {

@@ -1,4 +1,4 @@
-//! Who asks for an operation, and whom they may ask about.
+//! The caller of an operation, and the check of which candidates they may act on.
 
 use protocol::{
     hall::{Act, Day, EntryId, HallId, hall_key},
@@ -9,32 +9,33 @@ use serde::{Deserialize, Serialize};
 use super::{Error, Service};
 use crate::attempts::{Author, placement};
 
-/// The adapter that makes one has authenticated them.
+/// An authenticated caller. The adapter that creates this value must have authenticated them.
 #[derive(Debug, Clone)]
 pub enum Caller {
-    /// Somebody who administers this node. They may ask about every candidate.
+    /// An administrator of this node, who may act on every candidate.
     Operator,
-    /// They may ask about the candidates of one hall, in the sittings of one day.
+    /// An invigilator, who may act on the candidates of one hall in the sittings of one day.
     Invigilator(Invigilator),
 }
 
-/// One request of a hall page.
+/// A signed-in invigilator, with the id of their current request.
 #[derive(Debug, Clone)]
 pub struct Invigilator {
     pub(super) session: Session,
     pub(super) request: EntryId,
 }
 
-/// What a hall page's token says.
+/// The claims in a hall page's token.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Session {
     pub(super) name: String,
     pub(super) hall: HallId,
     pub(super) day: Day,
-    /// Of the code that it began with.
+    /// The generation of the hall code that was used to sign in.
     #[serde(default)]
     pub(super) generation: u32,
-    /// The entry of the sign-in, and the sitting that has it. A hall for which nothing was ever planned has none.
+    /// The id of the sign-in's entry. That entry is stored under `sitting`, which is `None` for a hall that never had a
+    /// sitting planned.
     pub(super) id: EntryId,
     pub(super) sitting: Option<SittingId>,
 }
@@ -47,12 +48,12 @@ impl Invigilator {
         }
     }
 
-    /// The hall and the day of their code.
+    /// Returns the hall and the day that the invigilator's code is for.
     pub(super) fn scope(&self) -> (HallId, Day) {
         (self.session.hall, self.session.day)
     }
 
-    /// For the operations that commands have too.
+    /// Wraps this invigilator as a [`Caller`], for the operations that are shared with the commands.
     pub fn caller(&self) -> Caller {
         Caller::Invigilator(self.clone())
     }
@@ -75,7 +76,8 @@ impl Caller {
 }
 
 impl Service {
-    /// An invigilator must name the sitting and each candidate.
+    /// Checks that `caller` may act on `candidates` in `sitting`. The operator always may. An invigilator must name a
+    /// sitting in their scope and at least one candidate, and all candidates must be in their hall.
     pub(super) fn authorize(
         &self,
         caller: &Caller,
@@ -104,7 +106,7 @@ impl Service {
             .ok_or(Error::OtherDay)
     }
 
-    /// The same for all of the caller's hall in a sitting.
+    /// Like [`Self::authorize`], for all candidates of the invigilator's hall in `sitting`.
     pub(super) fn authorize_hall(&self, who: &Invigilator, sitting: SittingId) -> Result<(), Error> {
         let (catalogue, table) = (self.deps.feed.catalogue(), self.deps.attempts.table());
         let known = catalogue.sittings.get(&sitting).ok_or(Error::OtherDay)?;
@@ -112,7 +114,8 @@ impl Service {
         self.authorize(&who.caller(), Some(sitting), &members)
     }
 
-    /// Writes down who did something that concerns the whole node. It is done already, so a failure is only logged.
+    /// Logs which invigilator did something that affects the whole node. The action is already done, so a failure is
+    /// only logged.
     pub(super) async fn note_for_node(&self, caller: &Caller, what: &str) {
         let Caller::Invigilator(who) = caller else { return };
         let Some(sitting) = who.session.sitting else {

@@ -1,41 +1,44 @@
-//! Confirming the clock: the machine was off and can ask nobody for the time, so a person compares its clock with a watch.
+//! Confirming the clock: after the machine was off and while it can ask nobody for the time, a person compares its
+//! clock with a watch.
 
 use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use super::{Caller, Error, Service};
 
-/// The clock may be set between the person's look and this; then something else was confirmed.
+/// The maximum difference between the time that the person saw and the machine's clock now. A larger difference means
+/// that the clock may have been changed since they checked it.
 const LOOKED_AT_MAX_MS: u64 = 5 * 60_000;
 
-/// What the person saw.
+/// A request to confirm the machine's clock.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConfirmClockForm {
-    /// What this machine's clock showed them, in milliseconds since 1970 (UTC).
+    /// The time that this machine's clock showed the person, in milliseconds since 1970 (UTC).
     pub shown: Instant,
-    /// Nothing is confirmed yet: the person is told what it would do.
+    /// Whether only to report the effect, without confirming.
     #[serde(default)]
     pub preview: bool,
 }
 
-/// What came of it.
+/// The effect of confirming the clock.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct ConfirmedClock {
-    /// District time now.
+    /// The current district time.
     pub now: Instant,
-    /// Whether the time was known already: then nothing has changed.
+    /// Whether the time was already confirmed, in which case nothing has changed.
     pub already: bool,
-    /// How far district time moves on by it, in milliseconds: so long the machine was off, by its clock.
+    /// The milliseconds by which district time jumps forward. According to its clock, that is how long the machine was
+    /// off.
     #[serde(default)]
     pub moved_ms: i64,
-    /// Open exams that are over by the new time.
+    /// The number of open attempts that are over at the new time.
     #[serde(default)]
     pub ended: usize,
 }
 
 impl ConfirmedClock {
-    /// What a person should know before they confirm, and the centre afterwards.
+    /// Describes the effect in a sentence, for the person before they confirm and for the centre afterwards.
     pub fn consequence(&self) -> String {
         let minutes = self.moved_ms.max(0) / 60_000;
         let off = format!(
@@ -51,7 +54,7 @@ impl ConfirmedClock {
 }
 
 impl Service {
-    /// Makes this machine's clock the district time, or with `preview` only says what that would do. Any caller may.
+    /// Sets district time from this machine's clock, or with `preview` only reports the effect. Any caller may do this.
     pub async fn confirm_clock(
         &self,
         caller: &Caller,

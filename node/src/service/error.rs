@@ -1,4 +1,4 @@
-//! Why an operation was refused or failed. Adapters match on it to choose a status and to add their own advice.
+//! The errors of the service's operations. Adapters match on them to choose a status and to add their own advice.
 
 use protocol::{
     ids::{CandidateId, SittingId},
@@ -14,11 +14,12 @@ use crate::{
     photos::PhotoError,
 };
 
-/// An operation's failure, worded for the invigilator. A candidate's id is followed by their name.
+/// An operation's failure, worded for the invigilator. Where a variant has a candidate's id and then a string, that
+/// string is their name.
 #[derive(Debug, thiserror::Error)]
 #[allow(missing_docs, reason = "the messages describe the variants")]
 pub enum Error {
-    /// The request is wrong whatever the node's state.
+    /// The request is invalid regardless of the node's state.
     #[error("{0}")]
     Invalid(String),
     #[error("{0}")]
@@ -63,7 +64,7 @@ pub enum Error {
     ClockUnconfirmed,
     #[error("this exam server has no data from the main server yet; it needs the line once, or a bundle")]
     NoHalls,
-    /// Somebody must look after the node.
+    /// The node cannot do this until an administrator fixes it.
     #[error("{0}")]
     Unable(String),
     #[error(transparent)]
@@ -84,24 +85,24 @@ pub enum Error {
     Log(#[from] AppendError),
 }
 
-/// Why a candidate's medium, subjects, room or seat stay as they are.
+/// The reason why a correction of a candidate's medium, subjects, room or seat is refused.
 #[derive(Debug, thiserror::Error)]
 pub enum CorrectionRefusal {
-    /// Has the seat, and the name of the person who needs it.
+    /// The seat is taken. The fields are the seat's label and its occupant's name.
     #[error("seat {0} is taken by {1}")]
     SeatTaken(String, String),
-    /// Names what was asked for.
+    /// The requested choice, which the field describes, is not available.
     #[error("this cannot be chosen: {0}")]
     NotOffered(String),
-    /// Their questions are fixed.
+    /// The candidate has begun, so their questions are fixed.
     #[error(
         "the candidate has begun, so medium and subjects stay as they are; write an incident for the board"
     )]
     Begun,
-    /// They need no seat any more.
+    /// The candidate's exam is over, so they need no seat.
     #[error("the candidate's exam is over")]
     Over,
-    /// An entry would say nothing.
+    /// The correction would change nothing.
     #[error("the candidate has all of this already")]
     NoChange,
 }

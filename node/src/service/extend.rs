@@ -1,5 +1,6 @@
-//! Extensions: an invigilator gives candidates more time than planned, for example after a power cut. The reply says who gained what,
-//! and who gained nothing and why. Each attempt gets an entry, and one note tells the centre.
+//! Extensions: an invigilator gives candidates more time than planned, for example after a power cut. The reply lists
+//! who gained how much, and who gained nothing and why. Each attempt gets an entry, and one incident note informs the
+//! centre.
 
 use std::{
     cmp::Reverse,
@@ -29,95 +30,93 @@ use crate::{
     feed::Catalogue,
 };
 
-/// Candidates that are named in one request.
+/// The maximum number of candidates in one request.
 pub const CANDIDATES_MAX: usize = 2_000;
 
-/// Attempts that wait for the disk at once: they share its syncs.
+/// The maximum number of grants that are written concurrently, so that they share fsyncs.
 const AT_ONCE: usize = 64;
 
-/// Who gets more time, and how much.
+/// A request for extra time.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExtendForm {
-    /// The candidates; everybody whose exam is open in the sitting where none is named.
+    /// The candidates. If empty, the request is for everybody whose exam is open in `sitting`.
     pub candidates: Vec<CandidateId>,
-    /// In which sitting; in the one that each began last where none is named.
+    /// The sitting. With `None`, each candidate's latest begun sitting is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sitting: Option<SittingId>,
-    /// What to `add`; or else how much of this kind they shall have in all.
+    /// The minutes to add if `add` is set, and otherwise the new total of this kind of time.
     pub minutes: u16,
-    /// Whether the minutes come on top of what each has.
+    /// Whether `minutes` is an addition and not a total.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub add: bool,
-    /// [`Gain::had_ms`] of a preview. With it, a node that has heard more or less than the preview's adds nothing twice.
+    /// Each candidate's [`Gain::had_ms`] from a preview. With it, nothing is added twice even if this node has more or
+    /// fewer records than the node that made the preview.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub had: BTreeMap<CandidateId, u32>,
-    /// Whether it is what the candidates are entitled to, for a disability, and not what was lost. The two add up.
+    /// Whether the time is an entitlement for a disability, and not compensation for lost time. The two kinds add up.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub entitled: bool,
     /// The reason, for the record. A preview needs none.
     #[serde(default)]
     pub why: String,
-    /// Whether only to say what would happen.
+    /// Whether only to report the effect, without granting anything.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub preview: bool,
 }
 
-/// What became of it.
+/// The result of a request for extra time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExtendReply {
-    /// Who has the time now.
+    /// The attempts that now have the time.
     pub extended: Vec<ExtendedAttempt>,
-    /// Who has not.
+    /// The candidates who did not get the time.
     pub refused: Vec<NotExtended>,
-    /// Where everybody is meant: how many have not begun, as far as this node has heard.
+    /// In a request for everybody, the number of candidates who have not begun as far as this node knows.
     pub not_begun: usize,
 }
 
-/// An attempt that has the time.
+/// An attempt that has the requested time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExtendedAttempt {
-    /// The candidate who got more time.
     pub candidate: CandidateId,
     /// The name in the roster, by which the invigilator checks that it is the right person.
     pub name: String,
-    /// Their roll number.
     pub roll: String,
-    /// In which sitting.
     pub sitting: SittingId,
-    /// When it ends now, in district time.
+    /// The attempt's new deadline, in district time.
     pub deadline: Instant,
-    /// How much more than planned that is, in all, in minutes.
+    /// The total minutes that staff have granted, of both kinds.
     pub minutes: u32,
-    /// How much of it was lost, and not what the candidate is entitled to.
+    /// How many of those `minutes` compensate for lost time, as opposed to an entitlement.
     #[serde(default)]
     pub lost: u32,
-    /// Whether that was so before.
+    /// Whether the attempt already had this time before the request.
     pub already: bool,
-    /// `None` in the reply of a node of version 0.4.
+    /// The details of the change. `None` in the reply of a node of version 0.4.
     #[serde(flatten)]
     pub gain: Option<Gain>,
 }
 
-/// What a request did to one candidate's time.
+/// The effect of a request on one candidate's time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gain {
-    /// Now, or at the request's first try. It is 0 only for a total that the candidate had.
+    /// The time that the request added, now or when it was first sent. It is 0 only if the candidate already had the
+    /// requested total.
     pub added_ms: u32,
-    /// What staff had granted of this kind before.
+    /// The time of this kind that staff had granted before the request.
     pub had_ms: u32,
-    /// All their time afterwards.
+    /// The breakdown of the candidate's total time afterwards.
     pub time: TimeParts,
 }
 
-/// A candidate whose time is as it was.
+/// A candidate who did not get more time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotExtended {
-    /// The candidate who did not get more time.
     pub candidate: CandidateId,
     /// The reason, as a sentence for the invigilator.
     pub why: String,
-    /// The reason as one word, for which the hall page has a text.
+    /// The reason as a slug, for which the hall page has a translated text.
     #[serde(default)]
     pub kind: String,
 }
@@ -126,7 +125,7 @@ const NOT_BEGUN: &str = "not-begun";
 const HANDED_IN: &str = "handed-in";
 
 impl Service {
-    /// Grants more time. Candidates who cannot get it are listed in the result; they do not fail the others.
+    /// Grants more time. Candidates who cannot get it are listed in the result, and do not make the request fail.
     pub async fn extend(&self, caller: &Caller, form: ExtendForm) -> Result<ExtendReply, Error> {
         check(&form)?;
         self.authorize(caller, form.sitting, &form.candidates)?;
@@ -186,7 +185,8 @@ impl Service {
         answer
     }
 
-    /// Extends the exam that a candidate began last, of those that are meant, and none before it.
+    /// Extends one candidate's attempt. Among the sittings that `form` selects, only the latest one that they have
+    /// begun is extended.
     async fn grant(
         &self,
         catalogue: &Catalogue,
@@ -303,7 +303,8 @@ fn kind_of(failure: &Failure<ExtendRefusal>) -> &'static str {
     }
 }
 
-/// Tells the centre that there was more time. A note is short; each candidate's entry has the whole reason.
+/// Logs one incident that tells the centre about the extension. A note's length is limited, but each candidate's entry
+/// has the full reason.
 async fn note(service: &Service, form: &ExtendForm, answer: &ExtendReply) {
     let fresh = answer.extended.iter().filter(|extended| !extended.already);
     let candidates: Vec<String> = fresh.map(|extended| extended.candidate.to_string()).collect();

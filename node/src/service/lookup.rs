@@ -13,12 +13,13 @@ use crate::{
     feed::Catalogue,
 };
 
-/// An entry is stored with each of its candidates, so one for more than so many,
+/// The number of candidates above which an entry's text is limited to [`FOR_MANY_CHARS_MAX`], because the entry is
+/// stored once for each candidate.
 const MANY: usize = 100;
-/// has at most so many characters of text.
+/// The maximum text length of an entry for more than [`MANY`] candidates.
 const FOR_MANY_CHARS_MAX: usize = 1_000;
 
-/// Refuses what is too long for an entry about so many candidates. Nothing is ever cut.
+/// Refuses a text that is too long for an entry about this number of `candidates`. Texts are never truncated.
 pub(super) fn check_texts(deed: &Deed, candidates: usize) -> Result<(), Error> {
     let chars = deed.check().map_err(|error| Error::TooLong(error.to_string()))?;
     if candidates > MANY && chars > FOR_MANY_CHARS_MAX {
@@ -29,7 +30,8 @@ pub(super) fn check_texts(deed: &Deed, candidates: usize) -> Result<(), Error> {
     Ok(())
 }
 
-/// A candidate, and the sitting that is named, or all that they have.
+/// Returns the candidate with the sitting `named`, or with all their sittings if `named` is `None`. Fails if there is
+/// no such sitting.
 pub(super) fn exams_of<'a>(
     catalogue: &'a Catalogue,
     table: &AttemptTable,
@@ -50,7 +52,7 @@ pub(super) fn exams_of<'a>(
     }
 }
 
-/// `why`: for each of their sittings.
+/// Builds the error for a candidate without an open exam. `why` gives the reason for each of their sittings.
 pub(super) fn none_open(candidate: &Candidate, why: String) -> Error {
     Error::NoneOpen(candidate.id, candidate.name.clone(), why)
 }

@@ -1,5 +1,5 @@
-//! The list of candidates with special needs, for the invigilator. It is personal data, so it is no part of the status that
-//! monitoring reads.
+//! The list of candidates with special needs, for the invigilator. It is personal data, so it is not part of the status
+//! that monitoring reads.
 
 use std::collections::HashSet;
 
@@ -19,7 +19,7 @@ use crate::{
     feed::Catalogue,
 };
 
-/// Somebody is expected this long before their sitting opens: a hall is prepared on the day before.
+/// How long before their sitting opens a candidate counts as expected. A hall is prepared on the day before.
 const AHEAD_MS: i64 = 24 * 3_600_000;
 
 /// A candidate who has needs.
@@ -29,32 +29,31 @@ pub struct WithNeeds {
     pub candidate: CandidateId,
     /// The name in the roster, by which the invigilator checks that it is the right person.
     pub name: String,
-    /// Their roll number.
     pub roll: String,
     /// The roster's batch, which decides the candidate's sittings.
     pub batch: String,
-    /// What the roster says now.
+    /// The needs that the roster currently lists.
     pub needs: Needs,
     /// Extra time in thousandths of the duration.
     pub extra_permille: u16,
-    /// None for who has nothing to sit within a day.
+    /// `None` if the candidate has no sitting now or within the next day.
     pub presence: Option<Presence>,
 }
 
-/// How near somebody is to sitting an exam, the nearest first.
+/// How close a candidate is to sitting an exam. The variants are ordered from the closest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Presence {
-    /// Their exam is open.
+    /// The candidate has an open attempt.
     Answering,
-    /// They have signed in, and not begun.
+    /// The candidate has signed in, but not begun.
     SignedIn,
-    /// They have not signed in.
+    /// The candidate has not signed in.
     Expected,
 }
 
 impl Service {
-    /// Lists the candidates who have needs, those nearest to sitting first.
+    /// Lists the candidates who have needs, those closest to sitting first. An invigilator sees only their own hall.
     pub fn needs(&self, caller: &Caller) -> Vec<WithNeeds> {
         let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
         let now = attempts.when().at;
@@ -85,7 +84,7 @@ impl Service {
             entrants.scan(|_, one| add(Some(*exam), &one.candidate, Some(&one.needs)));
         }
         all.sort_by_key(|one| (one.presence.is_none(), one.presence, one.candidate));
-        // Of somebody's exams, the nearest counts.
+        // Keep only the closest exam of a candidate who is on several lists.
         let mut seen = HashSet::new();
         all.retain(|one| seen.insert(one.candidate));
         all

@@ -1,4 +1,5 @@
-//! Opening a paper with officers' shares while the centre cannot be reached. A wrong try reveals nothing, and few are allowed.
+//! Releasing a paper with officers' shares while the centre cannot be reached. A wrong try reveals nothing, and tries
+//! are rate-limited.
 
 use protocol::{
     ids::PaperRef,
@@ -9,25 +10,25 @@ use serde::{Deserialize, Serialize};
 use super::{Caller, Error, Operation, Service};
 use crate::{disk_work::disk_work, feed::Unlocking};
 
-/// The shares, as words.
+/// A request to release a paper with officers' shares.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OpenPaperForm {
-    /// One text for each.
+    /// The words of each share.
     pub shares: Vec<String>,
 }
 
-/// What came of it.
+/// The result of releasing a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OpenPaperReply {
     /// The paper and its version, written like `1v1`.
     pub paper: String,
-    /// Whether it was open before.
+    /// Whether the paper was already released.
     pub already: bool,
 }
 
 impl Service {
-    /// Opens `paper`, which is written like `1v1`, and notes in the log whose shares did it.
+    /// Releases `paper`, which is written like `1v1`, and logs which officers' shares were used.
     pub async fn open_paper(
         &self,
         caller: &Caller,

@@ -1,4 +1,5 @@
-//! Whether this node is ready, and if not, why. It is for people and monitoring: no candidate is turned away because of it.
+//! Decides whether this node is ready, and if not, why. Readiness is only reported to people and monitoring, and is
+//! never used to refuse a candidate.
 
 use std::{
     net::IpAddr,
@@ -24,16 +25,17 @@ use crate::{
     reason::ReasonKind,
 };
 
-/// A new node needs a moment for its peer, and about 5 s if it must introduce itself. That raises no alarm.
+/// How long a new node may wait for an older peer before it counts as not ready. Catching up takes a moment, or about 5
+/// s if the node must first introduce itself.
 const PEER_AWAITED_AFTER_MS: u64 = 8_000;
 
 impl Service {
-    /// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
+    /// Returns the reasons why the node is not ready, as sentences for district IT. A WAN outage is not such a reason.
     pub fn not_ready(&self) -> Vec<String> {
         self.reasons().into_iter().map(|(_, why)| why).collect()
     }
 
-    /// The sentences of [`Self::not_ready`], each with its kind.
+    /// Returns the sentences of [`Self::not_ready`], each with its kind.
     pub(super) fn reasons(&self) -> Vec<(ReasonKind, String)> {
         let of = |kind| move |why: String| (kind, why);
         let deps = self.deps();
@@ -117,7 +119,7 @@ impl Service {
             .unwrap_or_else(PoisonError::into_inner) = Some(address);
     }
 
-    /// The last other computer that has connected to the exam page since this node started.
+    /// Returns the last other computer that has connected to the exam page since this node started.
     pub fn last_visitor(&self) -> Option<IpAddr> {
         *self
             .shared
@@ -126,7 +128,7 @@ impl Service {
             .unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Keeps what the node's own checkup has found, for the centre.
+    /// Stores the faults that the node's periodic checkup has found, to be reported to the centre, and logs new ones.
     pub fn set_faults(&self, faults: Vec<String>) {
         let mut known = self.shared.faults.lock().unwrap_or_else(PoisonError::into_inner);
         for fault in faults
@@ -141,7 +143,8 @@ impl Service {
         *known = Some(faults);
     }
 
-    /// What the centre is told of the doctor's findings. `None` until the first checkup, so that a restart clears no fault.
+    /// Returns the checkup to report to the centre. It is `None` until the first checkup has run, so that a restart
+    /// does not clear a fault there.
     pub fn checkup(&self, drill: Option<(Instant, Hash)>) -> Option<Checkup> {
         let mut said = Checkup::default();
         said.faults = self
@@ -154,12 +157,13 @@ impl Service {
         Some(said.bounded())
     }
 
-    /// By the last look, which is taken every second: it costs too much for each hall to take its own.
+    /// Returns the cached result of the last readiness check, which runs every second. A check for each hall's request
+    /// would cost too much.
     pub(super) fn was_not_ready(&self) -> bool {
         self.shared.was_not_ready.load(Ordering::Relaxed)
     }
 
-    /// What the board's Readiness shows of this node.
+    /// Returns the data that the board's Readiness page shows for this node.
     pub fn preparation(&self, drill: Option<DrillOutcome>) -> Preparation {
         let (deps, mut said) = (self.deps(), Preparation::default());
         said.rosters = deps.feed.rosters(env!("CARGO_PKG_VERSION"), deps.time.now());
@@ -171,7 +175,7 @@ impl Service {
         said
     }
 
-    /// What the centre is told beside the reasons.
+    /// Returns the health to report to the centre: replication, the papers that are here, and a slow line.
     pub fn health(&self) -> Health {
         let deps = self.deps();
         let (catalogue, now) = (deps.feed.catalogue(), deps.time.now());
@@ -197,7 +201,7 @@ impl Service {
     }
 }
 
-/// A machine that was off knows the time only once somebody stands for it.
+/// Returns the reason for not being ready if the time needs confirmation or is contradicted by the centre.
 fn clock_reason(time: &DistrictTime) -> Option<String> {
     if time.is_measured() {
         return None;

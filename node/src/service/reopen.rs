@@ -1,4 +1,4 @@
-//! Reopening: an invigilator opens an exam again that a candidate submitted by mistake.
+//! Reopening: an invigilator reopens an attempt that a candidate submitted by mistake.
 
 use std::cmp::Reverse;
 
@@ -18,41 +18,39 @@ use crate::attempts::{
     rules::{MINUTES_MAX, ReopenRefusal},
 };
 
-/// Which exam is to be opened again.
+/// A request to reopen a submitted attempt.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReopenForm {
     /// The candidate who submitted by mistake.
     pub candidate: CandidateId,
-    /// In which sitting; in the one that they began last where none is named.
+    /// The sitting. With `None`, the latest sitting that the candidate has begun is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sitting: Option<SittingId>,
-    /// How many minutes the candidate has from now on, where more of their own time is not left.
+    /// The minimum number of minutes that the candidate gets from now. It has no effect if more of their own time is
+    /// left.
     #[serde(default)]
     pub minutes: u16,
     /// The reason, for the record.
     pub why: String,
 }
 
-/// An exam that is open again.
+/// An attempt that has been reopened.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReopenedAttempt {
-    /// The candidate who can continue.
     pub candidate: CandidateId,
     /// The name in the roster, by which the invigilator checks that it is the right person.
     pub name: String,
-    /// Their roll number.
     pub roll: String,
-    /// In which sitting.
     pub sitting: SittingId,
-    /// When it ends, in district time.
+    /// The attempt's deadline, in district time.
     pub deadline: Instant,
-    /// District time now.
+    /// The current district time.
     pub now: Instant,
 }
 
 impl Service {
-    /// Reopens the exam that the candidate began last, and notes the reason in the log.
+    /// Reopens the candidate's latest begun attempt, or the one in the named sitting, and logs the reason.
     pub async fn reopen(&self, caller: &Caller, form: &ReopenForm) -> Result<ReopenedAttempt, Error> {
         if form.why.trim().is_empty() {
             return Err(Error::Invalid("say why: it is kept with the exam".into()));

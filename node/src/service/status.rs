@@ -1,4 +1,4 @@
-//! What `/status` says, as JSON. `pariksha-node status` reads it back, so both stand on this one type.
+//! The JSON of `/status`. `pariksha-node status` parses it with the same types.
 
 use protocol::{
     hash::Hash,
@@ -17,24 +17,24 @@ use crate::{clock::DistrictTime, reason::ReasonKind, ship::Backlog, storage::ret
 #[allow(missing_docs, reason = "the names are the JSON's; what needs words has them")]
 pub struct Report {
     pub node: NodeReport,
-    /// `None` until the first feed came.
+    /// `None` until the first feed has arrived.
     pub district: Option<DistrictReport>,
-    /// The exam centre whose own node this is; absent at a district's.
+    /// The venue that this node belongs to. Absent if the node serves the district.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub venue: Option<String>,
     pub candidates: Candidates,
-    /// Answers acknowledged from this node's log.
+    /// The number of answers in this node's own logs.
     pub acknowledged: u64,
-    /// How many of these the centre holds, as far as was heard since the start.
+    /// How many of the `acknowledged` answers the centre is known to have.
     pub delivered: u64,
-    /// Age of the oldest record that the centre does not hold.
+    /// The age of the oldest record that the centre lacks.
     pub lag_seconds: f64,
     pub wan: Wan,
-    /// `district` while a peer confirms, `node` while acknowledgements stand on this disk alone.
+    /// `district` while a peer is confirming copies, and `node` while answers are acknowledged from this disk alone.
     pub durability: String,
     pub peers: Vec<Peer>,
     pub log: LogReport,
-    /// Earlier incarnations of its log: sealed, kept, delivered.
+    /// The earlier incarnations of this node's log. They are sealed, but still stored and delivered.
     pub earlier: Vec<LogReport>,
     pub copies: Vec<LogReport>,
     pub space: SpaceReport,
@@ -44,13 +44,13 @@ pub struct Report {
     pub certificates: Certificates,
     pub ready: bool,
     pub reasons: Vec<String>,
-    /// The kind of each of `reasons`, in the same order. Nodes up to version 0.5.0 give none.
+    /// The kind of each of `reasons`, in the same order. Empty from nodes up to version 0.5.0.
     #[serde(default)]
     pub reason_kinds: Vec<ReasonKind>,
     pub version: String,
 }
 
-/// The node that reports. Its name is empty until the directory has come.
+/// The reporting node. Its name is empty until the directory has arrived.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct NodeReport {
@@ -66,7 +66,7 @@ pub struct DistrictReport {
     pub name: String,
 }
 
-/// Counts of candidates: `known` in the roster, the others at this node.
+/// Counts of candidates. `known` counts all lists, and the others count only this node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct Candidates {
@@ -76,17 +76,17 @@ pub struct Candidates {
     pub submitted: u32,
 }
 
-/// The way to the centre.
+/// The state of the connection to the centre.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Wan {
     /// `connected` or `cut`.
     pub state: String,
-    /// Since when, in milliseconds since 1970 (UTC).
+    /// When `state` last changed, in milliseconds since 1970 (UTC).
     pub since: i64,
-    /// `udp` or `tcp`, while it is connected.
+    /// `udp` or `tcp`. Absent while there is no connection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub carrier: Option<link::Carrier>,
-    /// Only while it is connected and the line does not keep up.
+    /// The shipping backlog. Present only while the node is connected and the line does not keep up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backlog: Option<Backlog>,
 }
@@ -99,14 +99,14 @@ pub struct Peer {
     pub name: String,
     pub url: String,
     pub connected: bool,
-    /// Whether acknowledgements wait for it.
+    /// Whether the peer is keeping up, so that acknowledgements wait for its copy.
     pub confirming: bool,
-    /// Whether it is older than this node, which has never had all its answers.
+    /// Whether the peer joined before this node, and this node has never caught up with its logs.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub never_linked: bool,
-    /// How far it has this node's log.
+    /// The last sequence of this node's log that the peer has confirmed.
     pub copied: Sequence,
-    /// Whether the ring takes it for alive; `None` when it was never heard of there.
+    /// Whether gossip considers the peer alive. `None` if gossip has never seen it.
     pub up: Option<bool>,
     pub open_attempts: Option<u32>,
 }
@@ -117,12 +117,12 @@ pub struct Peer {
 pub struct LogReport {
     pub id: String,
     pub head: Sequence,
-    /// The hash of the frame that ends there: equal hashes mean equal logs.
+    /// The hash of the frame that ends at `head`. Frames are chained, so equal hashes mean equal logs.
     pub hash: Hash,
     pub delivered: Sequence,
 }
 
-/// The room on the disk: below `high_water` free bytes new answers are refused.
+/// The disk's free space. New answers are refused below `high_water` free bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct SpaceReport {
@@ -130,10 +130,10 @@ pub struct SpaceReport {
     pub high_water: u64,
     pub ballast: u64,
     pub state: SpaceState,
-    /// How many files can still be made, where they are few.
+    /// The number of free inodes. Present only if few are left.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub free_files: Option<u64>,
-    /// What lies on it and what retention frees.
+    /// The space that the logs use, and what retention will free.
     #[serde(default)]
     pub logs: RetentionReport,
 }
@@ -146,14 +146,14 @@ pub struct FeedReport {
     pub sittings: usize,
     pub papers: usize,
     pub released: usize,
-    /// Papers that must not be sat any more.
+    /// The number of withdrawn papers.
     #[serde(default)]
     pub withdrawn: usize,
     pub blobs_missing: usize,
-    /// What is still to come of those papers.
+    /// The bytes that remain to be fetched of the papers in `blobs_missing`.
     #[serde(default)]
     pub bytes_missing: u64,
-    /// Papers whose key is here, and that are not withdrawn.
+    /// The papers whose key is on this node, and that are not withdrawn.
     #[serde(default)]
     pub open_papers: Vec<String>,
 }
@@ -165,27 +165,27 @@ pub struct Clock {
     pub error_ms: u32,
     pub measured: bool,
     pub offset_ms: i64,
-    /// Clocks that contradict district time, in sentences; what such a coordinator says does not count.
+    /// One sentence for each clock that contradicts district time. Such a coordinator's time is ignored.
     pub doubts: Vec<String>,
 }
 
-/// Days until its certificates end. They are renewed by themselves.
+/// The days until the node's certificates expire. They are renewed automatically.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Certificates {
-    /// That by which it links to the centre and to peers.
+    /// The days left for the certificate with which the node connects to the centre and to peers.
     pub link_days: i64,
-    /// That which browsers see.
+    /// The days left for the HTTPS certificate in the node's identity.
     pub https_days: i64,
-    /// Why the last renewal that was due did not come about.
+    /// Why the last renewal that was due failed, if it did.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trouble: Option<String>,
-    /// What somebody must do, where one ends within 60 days.
+    /// An alarm with advice, if a certificate expires within 60 days.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alarm: Option<String>,
 }
 
 impl Service {
-    /// The status now.
+    /// Builds the current status report.
     pub fn status(&self) -> Report {
         let deps = self.deps();
         let catalogue = deps.feed.catalogue();
@@ -237,7 +237,8 @@ impl Service {
                 .earlier
                 .readers()
                 .iter()
-                // Where the centre or a peer had more of it than this disk, the copy is longer.
+                // Use the longest version: the copy extends further if the centre or a peer had more of it than this
+                // disk.
                 .map(|incarnation| log(incarnation.id(), deps.on_disk.mark(&incarnation.id())))
                 .collect(),
             copies: deps
@@ -258,7 +259,7 @@ impl Service {
         }
     }
 
-    /// The days that the node's certificates have left.
+    /// Returns the remaining lifetime of the node's certificates, with any alarm.
     pub fn certificates(&self) -> Certificates {
         let (status, now) = (self.deps().renewal.status(), self.deps().time.now());
         Certificates {

@@ -13,7 +13,7 @@ use crate::{
     disk_work::disk_work,
 };
 
-/// A code as somebody typed it.
+/// A telephone code as it was typed.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CodeForm {
@@ -21,27 +21,29 @@ pub struct CodeForm {
     pub code: String,
 }
 
-/// The sitting as it stands after a code.
+/// The state of a sitting after a telephone code was applied.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CodeEntered {
     /// The sitting that the code was made for.
     pub sitting: SittingId,
-    /// What candidates see it called.
+    /// The sitting's title, as candidates see it.
     pub title: String,
-    /// What the code says of it, such as `is cancelled`.
+    /// The change that the code makes to the sitting, such as `is cancelled`.
     pub change: String,
-    /// Whether this node followed that before.
+    /// Whether this node had already applied that change.
     pub already: bool,
-    /// From when and until when candidates can begin; `None` if it is cancelled.
+    /// The opening and closing time of the window in which candidates can begin. `None` if the sitting is cancelled or
+    /// its paper withdrawn.
     pub window: Option<(Instant, Instant)>,
-    /// Its paper, if the key is not here: officers' shares must open it.
+    /// The sitting's paper, if its key is not on this node and officers' shares must release it.
     pub sealed: Option<PaperRef>,
     /// Whether somebody must confirm this node's clock before anybody can begin.
     pub clock_unconfirmed: bool,
 }
 
 impl Service {
-    /// Follows the code. The log carries it to the other nodes of the district, and later to the centre.
+    /// Verifies, logs and applies a telephone code. The log carries it to the district's other nodes, and later to the
+    /// centre.
     pub async fn enter_code(&self, caller: &Caller, form: &CodeForm) -> Result<CodeEntered, Error> {
         self.admit(caller, Operation::EnterCode)?;
         let code = form
@@ -52,7 +54,7 @@ impl Service {
         let (order, change) = read_code(&feed.catalogue(), code)?;
         let sitting = change.sitting;
         let already = feed.catalogue().amendment(sitting).includes(&change.amendment);
-        // Also if this node has the change: the other one may not.
+        // Log the code even if this node already has the change, because a peer may not.
         let note = format!("the board's telephone code was entered: sitting {sitting} {order}");
         attempts.note_incident(&note, code.record_id().0).await?;
         disk_work(move || feed.amend(&change))

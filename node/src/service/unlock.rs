@@ -15,43 +15,40 @@ use crate::{
     feed::Catalogue,
 };
 
-/// Whose exam is to be unlocked.
+/// A request to unlock a candidate's attempt for another device.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct UnlockForm {
     /// The candidate who needs another device.
     pub candidate: CandidateId,
-    /// In which sitting; in all where none is named.
+    /// The sitting. With `None`, all of the candidate's open attempts are unlocked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sitting: Option<SittingId>,
-    /// For which of the devices that wait, where several do.
+    /// The waiting device to unlock for. It is required if several devices are waiting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device: Option<DeviceNumber>,
 }
 
-/// What was unlocked.
+/// The result of an unlock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnlockReply {
-    /// The candidate whose attempts were unlocked.
     pub candidate: CandidateId,
     /// The name in the roster, by which the invigilator checks that it is the right person.
     pub name: String,
-    /// Their roll number.
     pub roll: String,
-    /// Their open attempts: one, as a rule.
+    /// The attempts that were unlocked. There is usually only one.
     pub unlocked: Vec<UnlockedAttempt>,
 }
 
-/// An attempt that another device may go on with.
+/// An attempt that another device may take over.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnlockedAttempt {
-    /// In which sitting.
     pub sitting: SittingId,
     /// The sitting's title, as the candidate sees it.
     pub title: String,
-    /// Until when, in district time.
+    /// When the unlock expires, in district time.
     pub until: Instant,
-    /// When the last answer came: what was given since then at the device before is on that alone.
+    /// When the last answer arrived. Answers given since then may exist only on the previous device.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_answer: Option<Instant>,
 }
@@ -75,7 +72,8 @@ impl Service {
     }
 }
 
-/// Unlocks the open ones of a candidate's attempts; `unlock` does it with one, and says until when.
+/// Calls `unlock` for each of the candidate's attempts that `form` selects, and fails if none could be unlocked.
+/// `unlock` returns when its unlock expires.
 async fn unlocked<F: Future<Output = Result<Instant, Failure<NotUnlocked>>>>(
     catalogue: &Catalogue,
     table: &AttemptTable,
@@ -119,7 +117,7 @@ async fn unlocked<F: Future<Output = Result<Instant, Failure<NotUnlocked>>>>(
     })
 }
 
-/// Who was unlocked stays in the log and reaches the centre with it.
+/// Logs an incident about the unlock, which reaches the centre with the log.
 async fn note(attempts: &Attempts, answer: &UnlockReply, id: u64) {
     let sittings: Vec<String> = answer
         .unlocked
@@ -182,7 +180,8 @@ mod tests {
         (candidate.id, candidate)
     }
 
-    /// Two sittings of one batch, of which the second is open; and a candidate of another batch.
+    /// Requests an unlock from a catalogue with two sittings of one batch, of which the second is open, and one
+    /// candidate of another batch.
     fn ask(candidate_no: u32, named: Option<u32>) -> Result<UnlockReply, String> {
         ask_for(candidate_no, named, None)
     }

@@ -1,6 +1,8 @@
-//! The backlog: how many bytes of frames the centre lacks, how fast the line carries them, and when they will be through.
+//! The shipping backlog: how many bytes of frames the centre lacks, how fast the line carries them, and when they will
+//! be delivered.
 //!
-//! Only what has waited for some seconds counts. So on a line that keeps up nothing is read from the disk for it.
+//! A log counts only once some of its records have waited for a few seconds. So on a line that keeps up, measuring
+//! reads nothing from disk.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -13,30 +15,32 @@ use store::frames::FrameReader;
 
 use crate::disk_work::disk_work;
 
-/// A record belongs to the backlog once it has waited this long on a live link.
+/// How long a record must have waited on a live connection for its log to count as backlog.
 const WAITED_MS: u64 = 3_000;
 
-/// Rate and remaining time are averages over this time.
+/// The window over which the rate and the remaining time are averaged.
 const WINDOW_MS: u64 = 30_000;
 
-/// They are first given after this time.
+/// The minimum measuring time before a rate or a remaining time is reported.
 const WINDOW_MIN_MS: u64 = 3_000;
 
-/// Bytes of frames that are measured at each update, so that shipping does not wait for a long log to be read.
+/// The maximum bytes of a log's frames that are read at each update, so that measuring a long log does not delay
+/// shipping.
 const READ_BYTES_MAX: usize = 4 << 20;
 
-/// Frames are remembered in spans of at least this size.
+/// The minimum size of a span. Small frames are merged into spans to save memory.
 const SPAN_BYTES_MIN: u64 = 4 * 1024;
 
-/// What waits for a line that is up.
+/// The frames that wait for a line that is up but too slow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backlog {
-    /// Bytes of frames on this disk that the centre lacks, before compression. Copies of the other node's logs count: the nodes share
-    /// the line. Rises for some seconds while a long backlog is measured.
+    /// The uncompressed bytes of frames on this disk that the centre lacks. Copies of peers' logs count too, because
+    /// the nodes share the line. It rises for some seconds while a long backlog is being measured.
     pub bytes: u64,
-    /// What the line carries for this node towards the centre; `None` in the first seconds.
+    /// This node's measured throughput to the centre, in kbit/s. `None` in the first seconds.
     pub rate_kbit: Option<u64>,
-    /// When it will be through; `None` in the first seconds, and while it does not shrink.
+    /// The estimated seconds until the backlog is delivered. `None` in the first seconds, and while it is not
+    /// shrinking.
     pub seconds_left: Option<u64>,
 }
 
@@ -49,7 +53,7 @@ pub(super) struct BacklogMeter {
 
 #[derive(Debug, Default)]
 struct Measured {
-    /// How far the log went at recent updates.
+    /// The log's head at recent updates, each with its monotonic time.
     heads: VecDeque<(u64, Sequence)>,
     /// The last sequence and the bytes of each undelivered span.
     spans: VecDeque<(Sequence, u64)>,
@@ -58,13 +62,14 @@ struct Measured {
 #[derive(Debug, Clone, Copy)]
 struct Sample {
     at_ms: u64,
-    /// `None` while not all of the backlog is measured.
+    /// `None` while part of the backlog has not been measured yet.
     backlog_bytes: Option<u64>,
     acknowledged_bytes: u64,
 }
 
 impl BacklogMeter {
-    /// `behind` has each log that the centre lacks some of, with how far the centre has it; `acknowledged_bytes` is the link's counter.
+    /// Takes a sample and returns the backlog, or `None` if nothing has waited long. `behind` lists each log that the
+    /// centre lacks a part of, with the centre's last sequence. `acknowledged_bytes` is the connection's running total.
     pub(super) async fn update(
         &mut self,
         behind: Vec<(FrameReader, Sequence)>,
@@ -104,7 +109,8 @@ impl BacklogMeter {
         })
     }
 
-    /// The oldest and the newest value in the window, and the milliseconds between them.
+    /// Returns the oldest and the newest `value` in the window, and the milliseconds between them. `None` if that is
+    /// less than [`WINDOW_MIN_MS`].
     fn change(&self, value: impl Fn(&Sample) -> Option<u64>) -> Option<(u64, u64, u64)> {
         let newest = self.samples.back()?;
         let (at_ms, then) = self
@@ -117,7 +123,7 @@ impl BacklogMeter {
 }
 
 impl Measured {
-    /// Whether the centre lacks what the log had [`WAITED_MS`] ago.
+    /// Records `head`, and returns whether the centre still lacks records that the log had [`WAITED_MS`] ago.
     fn has_waited(&mut self, head: Sequence, delivered: Sequence, now_ms: u64) -> bool {
         let is_old = |(at_ms, _): &(u64, Sequence)| at_ms + WAITED_MS <= now_ms;
         self.heads.push_back((now_ms, head));
@@ -127,14 +133,15 @@ impl Measured {
         is_old(&self.heads[0]) && self.heads[0].1 > delivered
     }
 
-    /// Drops the spans that are delivered and adds some of those not yet read. Says whether all are read.
+    /// Drops the delivered spans, and reads the next frames into new spans. Returns whether the log has been read to
+    /// its head.
     async fn measure(&mut self, reader: FrameReader, delivered: Sequence) -> bool {
         while self.spans.front().is_some_and(|(last, _)| *last <= delivered) {
             self.spans.pop_front();
         }
         let head = reader.head().sequence;
         let from = self.spans.back().map_or(delivered, |(last, _)| *last).next();
-        // The shipper reads the same frames, and reports what cannot be read.
+        // Ignore a read error here. The shipper reads the same frames, and reports it.
         let frames = disk_work(move || reader.read(from, READ_BYTES_MAX)).await;
         for frame in frames.unwrap_or_default() {
             let size = frame.bytes().len() as u64;
@@ -150,7 +157,7 @@ impl Measured {
 }
 
 impl Backlog {
-    /// What the centre is told; `None` until the rate is measured.
+    /// Returns the summary to report to the centre, or `None` until the rate has been measured.
     pub fn slow_line(self) -> Option<SlowLine> {
         Some(SlowLine {
             rate_kbit: self.rate_kbit?,
@@ -174,7 +181,8 @@ mod tests {
     use super::*;
     use crate::testbed::TestLog;
 
-    /// A hundred frames of 400 records, each larger than a span.
+    /// Creates a log of a hundred frames with 400 records each, and returns it with a frame's size, which is larger
+    /// than a span.
     fn long_log(directory: &tempfile::TempDir) -> (TestLog, u64) {
         let mut log = TestLog::create(directory.path(), 1, 1);
         (0..100).for_each(|_| log.append(400));

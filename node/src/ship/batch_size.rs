@@ -1,19 +1,20 @@
-//! How large a batch is: what the line carries in a second. Pure.
+//! Adapts the size of a batch to what the line carries in one second. Pure.
 //!
-//! The centre stores whole batches only, and a report waits behind those in flight. So on a slow line small batches lose little when
-//! the link breaks, and on a fast one large batches keep Raft busy with few entries.
+//! The centre stores only whole batches, and a report queues behind the batches in flight. So on a slow line, small
+//! batches lose little when the connection breaks. On a fast line, large batches keep Raft busy with few entries.
 
 use std::collections::VecDeque;
 
 use protocol::ids::{LogId, Sequence};
 
-/// Before anything is measured. The batches in flight then fill QUIC's first window.
+/// The batch size before the rate has been measured. The batches in flight then fill QUIC's initial window.
 const FIRST_BYTES: usize = 16 * 1024;
 
-/// Smaller batches would be more overhead than frames. A batch has at least one frame, whatever its size.
+/// The minimum batch size, below which overhead would dominate. A batch always has at least one frame, whatever that
+/// frame's size.
 const BYTES_MIN: usize = 4 * 1024;
 
-/// The size of batches on one link.
+/// The batch size estimator for one connection.
 #[derive(Debug)]
 pub(super) struct BatchSize {
     bytes: usize,
@@ -41,12 +42,12 @@ impl BatchSize {
         }
     }
 
-    /// Bytes of frames for the next batch.
+    /// Returns the maximum bytes of frames for the next batch.
     pub(super) fn bytes(&self) -> usize {
         self.bytes.max(BYTES_MIN).min(self.bytes_max)
     }
 
-    /// A batch that ends with `last` was handed to the link.
+    /// Records that a batch of `bytes` that ends at `last` was sent.
     pub(super) fn sent(&mut self, log: LogId, last: Sequence, bytes: usize, now_ms: u64) {
         self.in_flight.push_back(Batch {
             log,
@@ -57,7 +58,8 @@ impl BatchSize {
         });
     }
 
-    /// The centre holds the log up to `sequence`. The rate is all that it acknowledged while the newest of these batches was in flight.
+    /// Records that the centre has `log` up to `sequence`, and updates the size. The rate is the bytes acknowledged
+    /// while the newest of the now completed batches was in flight.
     pub(super) fn delivered(&mut self, log: LogId, sequence: Sequence, now_ms: u64) {
         let (done, open) = std::mem::take(&mut self.in_flight)
             .into_iter()
@@ -70,7 +72,7 @@ impl BatchSize {
         }
     }
 
-    /// The log's batches are sent again, and say nothing of the line.
+    /// Forgets the log's batches in flight, which will be resent and give no measurement of the line.
     pub(super) fn refused(&mut self, log: LogId) {
         self.in_flight.retain(|batch| batch.log != log);
     }
@@ -83,7 +85,7 @@ mod tests {
     use super::*;
     use crate::ship::cursor::IN_FLIGHT_MAX;
 
-    /// The size after so many batches on a line of this rate, with a round trip of 600 ms.
+    /// Returns the batch size after `batches` batches on a line of `bytes_per_second`, with a round trip of 600 ms.
     fn after(batches: u64, bytes_per_second: usize) -> usize {
         let log = LogId {
             node: NodeId(1),

@@ -1,6 +1,6 @@
-//! The watch over the clocks: the task that brings further words than the shipper's one coordinator's. It asks the other
-//! coordinators for the time now and then, and at once when a word is doubted or was the first one; and it hands over what
-//! the district's nodes tell each other by gossip. Nothing waits for it.
+//! The task that collects time measurements beyond those from the shipper's single coordinator. It queries all
+//! coordinators periodically, and at once after a first or a contradicting measurement. It also passes on the times
+//! that peers gossip. Nothing waits for it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -26,37 +26,38 @@ use crate::{
     uplink::coordinators::Coordinators,
 };
 
-/// How often gossip is looked at, and whether somebody is to be asked.
+/// How often the task reads the peers' gossiped times, and checks whether a query is due.
 const POLL_EVERY: Duration = Duration::from_secs(1);
 
-/// How often all coordinators are asked while no clock is doubted: a majority sets the bound anew that drift widens.
+/// How often all coordinators are queried while no clock is in doubt. A majority resets the error bound, which drift
+/// widens.
 const ASK_EVERY: Duration = Duration::from_mins(10);
 
-/// How often while one is.
+/// How often all coordinators are queried while a clock is in doubt.
 const ASK_IN_DOUBT_EVERY: Duration = Duration::from_secs(5);
 
-/// How long a coordinator's link may be silent before it tells the time.
+/// The timeout without progress on the connection while waiting for a coordinator's time.
 const SILENCE_MAX: Duration = Duration::from_secs(8);
 
-/// What the watch works with.
+/// The dependencies of clock synchronisation.
 pub struct Deps {
-    /// Told what is heard.
+    /// Receives the measurements.
     pub time: DistrictTime,
     /// Dials the coordinators.
     pub endpoint: Endpoint,
-    /// Whom to ask.
+    /// The coordinators to query.
     pub coordinators: Coordinators,
-    /// Has the directory.
+    /// Supplies the directory, which lists all coordinators.
     pub feed: Feed,
-    /// Has what peers say.
+    /// Supplies the peers' times.
     pub gossip: Gossip,
-    /// Makes this node's report, which is how the time is asked for.
+    /// Builds this node's report. A coordinator replies to a report with its time.
     pub reporter: Reporter,
-    /// Knows what is not delivered.
+    /// Supplies the delivery lag for that report.
     pub ship: Ship,
 }
 
-/// Starts the watch.
+/// Starts the clock synchronisation task.
 pub fn start(deps: Deps, tasks: &Tasks) {
     let watch = Watch {
         deps: Arc::new(deps),
@@ -67,11 +68,12 @@ pub fn start(deps: Deps, tasks: &Tasks) {
 
 struct Watch {
     deps: Arc<Deps>,
-    /// The last word of each peer, so that none is taken for a new one.
+    /// The generation and count of each peer's last processed vitals, so that old vitals are not taken as a new
+    /// measurement.
     last_seen: BTreeMap<NodeId, (u64, u64)>,
 }
 
-/// Why a coordinator gave no time.
+/// The reason why a coordinator returned no time.
 #[derive(Debug, thiserror::Error)]
 enum AskError {
     #[error(transparent)]
@@ -87,7 +89,8 @@ impl Watch {
         let mut looks = interval(POLL_EVERY);
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut asked = Instant::now();
-        // On a slow line a handshake takes long. Neither the other coordinators nor gossip wait for it.
+        // Run the queries concurrently, because a handshake on a slow line must not delay the other coordinators or
+        // gossip.
         let (mut asking, mut unanswered) = (FuturesUnordered::new(), BTreeSet::new());
         loop {
             let wanted = tokio::select! {
@@ -105,7 +108,8 @@ impl Watch {
             } else {
                 ASK_IN_DOUBT_EVERY
             };
-            // Before the first measurement there is nothing to compare, and the uplink dials already.
+            // Skip the periodic query before the first measurement: there is nothing to compare yet, and the uplink is
+            // already dialling.
             if wanted || (self.deps.time.is_measured() && asked.elapsed() >= every) {
                 for address in self.deps.coordinators.addresses() {
                     if unanswered.insert(address.clone()) {
@@ -121,7 +125,8 @@ impl Watch {
         }
     }
 
-    /// The directory knows them all; the configuration need only have some of them.
+    /// Updates the number of coordinators. It prefers the directory, which lists all of them, because the configuration
+    /// may list only some.
     fn count_coordinators(&self) {
         let listed = self.deps.feed.catalogue().directory.coordinators.len();
         let known = if listed > 0 {

@@ -1,70 +1,73 @@
-//! The cursor: how far one log was sent and how far the centre holds it. Pure; the shipper asks it what to send next and
-//! tells it every answer; the simulation drives it the same way. It never skips a sequence, and what it sends twice the centre recognises.
+//! The cursor: how far one log has been sent, and how far the centre has it. The shipper, or the simulation, asks it
+//! what to send next and passes it every reply. It never skips a sequence, and the centre deduplicates what is sent
+//! twice. Pure.
 
 use std::collections::VecDeque;
 
 use protocol::{ids::Sequence, watermark::Watermark, wire::centre::Refusal};
 
-/// Batches of one log that may be unanswered: keeps a long line and the centre busy (it proposes three at once), bounds what
-/// is sent again after a cut: 1.5 MiB. Two more logs at the same speed still find room at the coordinator.
+/// The maximum number of unacknowledged batches of one log. This keeps a high-latency line and the centre busy (it
+/// proposes three at once), and limits what is resent after an outage to 1.5 MiB. A coordinator still has room for two
+/// more logs at the same speed.
 pub const IN_FLIGHT_MAX: usize = 6;
 
-/// After a refusal that only time can mend the log is not shipped for so long.
+/// The pause in shipping a log after a transient refusal.
 const BACKOFF_MS: u64 = 500;
 
-/// After a refusal that a person must mend it is tried again after so long, in case somebody did.
+/// The pause after a refusal that a person must fix, after which shipping is retried in case somebody has.
 const LONG_BACKOFF_MS: u64 = 30_000;
 
-/// How one log stands with the centre.
+/// The shipping state of one log.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Cursor {
-    /// What the centre acknowledged, ever. Never goes back.
+    /// The highest watermark that the centre has ever acknowledged. It never decreases.
     delivered: Watermark,
-    /// Whether the centre said on this connection how far it has the log.
+    /// Whether the centre has reported its watermark for the log on the current connection.
     is_known: bool,
     sent: Sequence,
-    /// The last sequences of unanswered batches.
+    /// The last sequence of each unacknowledged batch.
     in_flight: VecDeque<Sequence>,
     retry_at_ms: u64,
     fork: Option<Sequence>,
 }
 
 impl Cursor {
-    /// A new connection: nothing is in flight, and the centre must be asked how far it is.
+    /// Resets the cursor for a new connection: nothing is in flight, and the centre must be asked for its watermark.
     pub fn reconnected(&mut self) {
         self.is_known = false;
         self.in_flight.clear();
         self.retry_at_ms = 0;
     }
 
-    /// From where to send next, if anything may be sent now. `head` is how far the log goes here.
+    /// Returns the sequence from which to send next, or `None` if nothing may be sent now. `head` is the log's last
+    /// sequence on this disk.
     pub fn next(&self, head: Sequence, now_ms: u64) -> Option<Sequence> {
         let may = self.is_deliverable() && now_ms >= self.retry_at_ms && !self.is_window_full();
         (may && self.sent < head).then(|| self.sent.next())
     }
 
-    /// Whether the centre has said on this connection how far it is, and holds no other history.
+    /// Returns whether the centre has reported its watermark on this connection, and has no conflicting history.
     pub fn is_deliverable(&self) -> bool {
         self.is_known && self.fork.is_none()
     }
 
-    /// Whether as many batches are unanswered as may be.
+    /// Returns whether [`IN_FLIGHT_MAX`] batches are unacknowledged.
     pub fn is_window_full(&self) -> bool {
         self.in_flight.len() >= IN_FLIGHT_MAX
     }
 
-    /// How many records were not sent yet.
+    /// Returns the number of records up to `head` that have not been sent yet.
     pub fn unsent(&self, head: Sequence) -> u64 {
         head.0.saturating_sub(self.sent.0)
     }
 
-    /// A batch that ends with `last` was sent.
+    /// Records that a batch ending at `last` was sent.
     pub fn sent(&mut self, last: Sequence) {
         self.sent = self.sent.max(last);
         self.in_flight.push_back(last);
     }
 
-    /// The answer to the question how far the centre has the log.
+    /// Handles the centre's reply to a watermark query. The first reply on a connection sets where sending resumes.
     pub fn watermark(&mut self, watermark: Watermark) {
         self.advance(watermark);
         if !self.is_known {
@@ -73,7 +76,7 @@ impl Cursor {
         }
     }
 
-    /// The centre holds the log up to here.
+    /// Handles the centre's acknowledgement of the log up to `watermark`.
     pub fn delivered_to(&mut self, watermark: Watermark) {
         self.advance(watermark);
         while self
@@ -85,9 +88,9 @@ impl Cursor {
         }
     }
 
-    /// The centre did not take a batch.
+    /// Handles the centre's refusal of a batch.
     pub fn refused(&mut self, refusal: &Refusal, now_ms: u64) {
-        // Batches behind the refused one are refused too; all of them are sent again.
+        // The batches after the refused one are refused too, so all of them are resent.
         self.in_flight.clear();
         match refusal {
             Refusal::Busy(_) => {
@@ -103,17 +106,17 @@ impl Cursor {
         }
     }
 
-    /// Whether batches are unanswered.
+    /// Returns whether any batch is unacknowledged.
     pub fn is_under_way(&self) -> bool {
         !self.in_flight.is_empty()
     }
 
-    /// How far the centre holds the log, as far as was heard.
+    /// Returns the highest watermark that the centre has acknowledged.
     pub fn delivered(&self) -> Watermark {
         self.delivered
     }
 
-    /// Where the centre holds another history, if it does.
+    /// Returns the sequence at which the centre has a conflicting history, if it does.
     pub fn fork(&self) -> Option<Sequence> {
         self.fork
     }

@@ -1,8 +1,8 @@
-//! How far the centre has every log on this disk: one cursor each, and who is next. Pure.
+//! Tracks how far the centre has each log on this disk, with one cursor per log, and picks the log to ship next. Pure.
 //!
-//! The own log goes first: copies are sent only when it has nothing to send, and only those of which the centre lacks
-//! frames and has got none for a while, because their own nodes deliver them otherwise. The nodes of a district share one line, so a
-//! copy that is sent beside its original halves the rate of both.
+//! This node's current log goes first. Other logs are sent only when it has nothing to send. A copy of a peer's log is
+//! sent only if the centre lacks frames of it and has received none for a while, because normally the peer delivers it.
+//! The nodes of a district share one line, so shipping a copy alongside its original would halve the rate of both.
 
 use std::collections::BTreeMap;
 
@@ -14,22 +14,24 @@ use protocol::{
 
 use super::cursor::Cursor;
 
-/// A batch leaves once its log has not grown for so long, in milliseconds. Longer than the interval between paced commits.
+/// How long a log must not have grown before its unsent records are shipped, in milliseconds. It is longer than the
+/// interval between paced commits.
 pub const LINGER_MS: u64 = 100;
 
-/// While the log keeps growing, its oldest unsent record waits at most so long, in milliseconds. Each batch costs every coordinator
-/// a Raft entry and two syncs, and no candidate waits for it.
+/// The maximum time for which the oldest unsent record lingers while the log keeps growing, in milliseconds. Each batch
+/// costs every coordinator a Raft entry and two fsyncs, and no candidate waits for it.
 const LINGER_MAX_MS: u64 = 500;
 
-/// New records wait up to so much longer for the acknowledgement of the batch before them, in milliseconds. This is Nagle's algorithm:
-/// a busy centre gets fewer and larger batches. It proposes only one delivery of a node at a time anyway.
+/// The maximum additional time for which new records wait for the previous batch's acknowledgement, in milliseconds.
+/// This is Nagle's algorithm: a busy centre gets fewer and larger batches. The centre proposes only one delivery of a
+/// node at a time anyway.
 pub const HOLD_MAX_MS: u64 = 1_500;
 
-/// So many records wait for nothing.
+/// The number of unsent records from which a batch is sent without lingering.
 const COMPANY: u64 = 512;
 
-/// How long the centre may get nothing of a linked peer's log before its copy is shipped, in milliseconds. The largest frame needs a
-/// minute when two nodes share 16 kbit/s.
+/// How long the centre may receive nothing of a connected peer's log before this node ships its copy, in milliseconds.
+/// The largest frame needs a minute when two nodes share 16 kbit/s.
 const LINKED_PEER_PATIENCE_MS: u64 = 120_000;
 
 /// Tracks how far each log has been delivered, and picks what to ship next.
@@ -45,15 +47,16 @@ pub struct Deliveries {
 struct Tracked {
     cursor: Cursor,
     head: Sequence,
-    /// Since when the centre has lacked frames and got none.
+    /// Since when the centre has lacked frames of this log without its watermark advancing.
     lacking_since_ms: Option<u64>,
-    /// Since when a record has waited to be sent.
+    /// Since when there have been unsent records.
     unsent_since_ms: Option<u64>,
     /// When the log last grew.
     grown_ms: u64,
-    /// The last batch took all that the log had, so the unsent records are no backlog.
+    /// Whether the last batch reached the log's head, so that any unsent records are new and not a backlog.
     was_drained: bool,
-    /// Its own node was linked again after the last batch left here: that node goes on with it.
+    /// Whether the log's own node has reconnected to the centre since this node last shipped it. That node then takes
+    /// over again.
     is_handed_back: bool,
 }
 
@@ -62,14 +65,15 @@ impl Tracked {
         self.cursor.delivered().sequence < self.head
     }
 
-    /// From where to send, if anything may be sent and has company enough or has waited.
+    /// Returns the sequence from which to send, if the cursor allows it and the unsent records are many enough or have
+    /// lingered long enough.
     fn next(&self, now_ms: u64) -> Option<Sequence> {
         let from = self.cursor.next(self.head, now_ms)?;
         let has_waited = self.due_ms().is_some_and(|due| now_ms >= due);
         (has_waited || self.cursor.unsent(self.head) >= COMPANY).then_some(from)
     }
 
-    /// When the unsent records have lingered enough.
+    /// Returns the time at which the unsent records must be sent, or `None` if there are none.
     fn due_ms(&self) -> Option<u64> {
         let lingered = (self.grown_ms + LINGER_MS).min(self.unsent_since_ms? + LINGER_MAX_MS);
         let is_held = self.was_drained && self.cursor.is_under_way();
@@ -92,7 +96,8 @@ impl Tracked {
 }
 
 impl Deliveries {
-    /// Only the own log is tracked yet. A copy of which the centre gets nothing for `patience_ms` is shipped from here.
+    /// Creates the tracker with only the log `own`. A copy of which the centre receives nothing for `patience_ms` is
+    /// shipped from here.
     pub fn new(own: LogId, patience_ms: u64) -> Self {
         let logs = BTreeMap::from([(own, Tracked::default())]);
         Self {
@@ -103,7 +108,7 @@ impl Deliveries {
         }
     }
 
-    /// A log on this disk goes so far.
+    /// Records that `log` extends to `head` on this disk, and starts tracking it if it is new.
     pub fn head(&mut self, log: LogId, head: Sequence, now_ms: u64) {
         let tracked = self.logs.entry(log).or_default();
         if head > tracked.head {
@@ -113,13 +118,14 @@ impl Deliveries {
         tracked.look(before, now_ms);
     }
 
-    /// Logs that are on this disk besides the own one; what is not among them any more is forgotten.
+    /// Stops tracking every log except this node's current log and `others`.
     pub fn keep_only(&mut self, others: &[LogId]) {
         let own = self.own;
         self.logs.retain(|log, _| *log == own || others.contains(log));
     }
 
-    /// These peers are linked to the centre, by their own word.
+    /// Sets the peers that report being connected to the centre. A newly connected peer takes over the shipping of its
+    /// own logs.
     pub fn set_linked_peers(&mut self, peers: Vec<NodeId>) {
         for (log, tracked) in &mut self.logs {
             if peers.contains(&log.node) && !self.linked_peers.contains(&log.node) {
@@ -130,12 +136,12 @@ impl Deliveries {
         self.linked_peers = peers;
     }
 
-    /// The peers that are linked to the centre, by their own word.
+    /// Returns the peers that report being connected to the centre.
     pub fn linked_peers(&self) -> &[NodeId] {
         &self.linked_peers
     }
 
-    /// A new connection: the centre must be asked how far it has every log.
+    /// Resets all cursors for a new connection, on which the centre must be asked for every log's watermark.
     pub fn reconnected(&mut self) {
         for tracked in self.logs.values_mut() {
             tracked.cursor.reconnected();
@@ -143,22 +149,22 @@ impl Deliveries {
         }
     }
 
-    /// The centre's answer how far it has a log.
+    /// Handles the centre's reply to a watermark query for `log`.
     pub fn watermark(&mut self, log: LogId, watermark: Watermark, now_ms: u64) {
         self.change(log, now_ms, |cursor| cursor.watermark(watermark));
     }
 
-    /// The centre took frames and holds the log up to here.
+    /// Handles the centre's acknowledgement of `log` up to `watermark`.
     pub fn delivered_to(&mut self, log: LogId, watermark: Watermark, now_ms: u64) {
         self.change(log, now_ms, |cursor| cursor.delivered_to(watermark));
     }
 
-    /// The centre did not take a batch.
+    /// Handles the centre's refusal of a batch of `log`.
     pub fn refused(&mut self, log: LogId, refusal: &Refusal, now_ms: u64) {
         self.change(log, now_ms, |cursor| cursor.refused(refusal, now_ms));
     }
 
-    /// A batch that ends with `last` was sent.
+    /// Records that a batch of `log` ending at `last` was sent.
     pub fn sent(&mut self, log: LogId, last: Sequence) {
         if let Some(tracked) = self.logs.get_mut(&log) {
             tracked.cursor.sent(last);
@@ -170,7 +176,7 @@ impl Deliveries {
         }
     }
 
-    /// What to send next: a log and from where.
+    /// Returns the log to ship next and the sequence to start from, or `None` if nothing is due.
     pub fn next(&self, now_ms: u64) -> Option<(LogId, Sequence)> {
         let own = self.logs.get(&self.own);
         if let Some(from) = own.and_then(|own| own.next(now_ms)) {
@@ -183,19 +189,20 @@ impl Deliveries {
             .find_map(|(log, tracked)| Some((*log, tracked.next(now_ms)?)))
     }
 
-    /// Whether some log has as many batches unanswered as it may.
+    /// Returns whether any log has the maximum number of unacknowledged batches.
     pub fn is_any_window_full(&self) -> bool {
         self.logs.values().any(|tracked| tracked.cursor.is_window_full())
     }
 
-    /// How long until something of the own log that may be sent has waited enough; `None` when there is nothing.
+    /// Returns the milliseconds until the current log's unsent records are due, or `None` if nothing of it can be sent.
     pub fn wakes_in_ms(&self, now_ms: u64) -> Option<u64> {
         let own = self.logs.get(&self.own)?;
         own.cursor.next(own.head, now_ms)?;
         Some(own.due_ms()?.saturating_sub(now_ms))
     }
 
-    /// Whether nobody else delivers this log. An earlier log of this node has nobody else.
+    /// Returns whether this node should ship `log` because nobody else delivers it. That is always so for this node's
+    /// own earlier logs.
     fn is_orphan(&self, log: LogId, tracked: &Tracked, now_ms: u64) -> bool {
         let patience_ms = if self.linked_peers.contains(&log.node) {
             self.patience_ms.max(LINKED_PEER_PATIENCE_MS)
@@ -209,20 +216,19 @@ impl Deliveries {
             || (tracked.cursor.is_under_way() && !tracked.is_handed_back)
     }
 
-    /// Every log that is tracked.
     pub fn logs(&self) -> Vec<LogId> {
         self.logs.keys().copied().collect()
     }
 
-    /// The logs besides the own one that the centre does not hold whole, as far as was heard: their watermarks must be asked
-    /// for, because others may move them.
+    /// Returns the logs, other than the current one, that the centre is not known to have completely. Their watermarks
+    /// must be polled, because other nodes may advance them.
     pub fn unfinished(&self) -> Vec<LogId> {
         let others = self.logs.iter().filter(|(log, _)| **log != self.own);
         let lacking = others.filter(|(_, tracked)| tracked.cursor.delivered().sequence < tracked.head);
         lacking.map(|(log, _)| *log).collect()
     }
 
-    /// The logs of which the centre lacks frames that it would take, each with how far it has them.
+    /// Returns the logs of which the centre lacks frames that it would accept, each with the centre's last sequence.
     pub fn behind(&self) -> Vec<(LogId, Sequence)> {
         let behind = self
             .logs
@@ -233,7 +239,7 @@ impl Deliveries {
             .collect()
     }
 
-    /// How far the centre holds a log, as far as was heard.
+    /// Returns the watermark up to which the centre is known to have `log`.
     pub fn delivered(&self, log: &LogId) -> Watermark {
         self.logs
             .get(log)
@@ -241,8 +247,8 @@ impl Deliveries {
             .unwrap_or_default()
     }
 
-    /// Up to where nothing of a log waits; `None` until the centre has spoken of it. Of an earlier log that the centre holds
-    /// otherwise nothing will be delivered, so nothing waits.
+    /// Returns the sequence up to which no record of `log` awaits delivery, or `None` until the centre has reported on
+    /// it. For a forked log other than the current one this is its head, because nothing more of it will be delivered.
     pub fn settled(&self, log: &LogId) -> Option<Sequence> {
         let tracked = self.logs.get(log)?;
         if tracked.cursor.fork().is_some() && *log != self.own {
@@ -252,13 +258,13 @@ impl Deliveries {
         (tracked.cursor.is_deliverable() || delivered > Sequence(0)).then_some(delivered)
     }
 
-    /// Where the centre holds another history of the own log, if it does.
+    /// Returns the sequence at which the centre has a conflicting history of this node's current log, if it does.
     pub fn own_fork(&self) -> Option<Sequence> {
         self.logs.get(&self.own).and_then(|own| own.cursor.fork())
     }
 
     fn change(&mut self, log: LogId, now_ms: u64, change: impl FnOnce(&mut Cursor)) {
-        // An answer for a log that is not ours to ship is not expected and changes nothing.
+        // Ignore an unexpected reply about a log that is not tracked.
         if let Some(tracked) = self.logs.get_mut(&log) {
             let before = tracked.cursor.delivered().sequence;
             change(&mut tracked.cursor);

@@ -1,7 +1,8 @@
-//! How old the oldest record of this node is that the centre does not hold: the figure that status pages show as the lag.
+//! Computes the lag that status pages show: the age of this node's oldest record that the centre lacks.
 //!
-//! After a start without a line, the centre has not said how far it is. So what it said last is kept in a file. That file serves this
-//! figure alone: nothing is shipped, deleted or promised by it, so it is never synced, and may be missing or damaged.
+//! After a start without a line, the centre has not reported its watermarks, so the last reported ones are kept in a
+//! file. Only the lag and the doctor's report on a removed node use that file. Nothing is shipped, deleted or
+//! acknowledged because of it, so it is never synced, and may be missing or corrupt.
 
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
@@ -10,23 +11,23 @@ use store::{StoreError, frames::FrameReader};
 
 use crate::disk_work::disk_work;
 
-/// The file is written at most this often, in milliseconds.
+/// The minimum interval between writes of the file, in milliseconds.
 const SAVE_EVERY_MS: u64 = 2_000;
 
-/// Remembers the last look into each log, because the figure is asked for every second.
+/// Computes the lag, and caches each log's oldest undelivered record because the lag is requested every second.
 #[derive(Debug)]
 pub(super) struct Lag {
     path: PathBuf,
-    /// How far the centre had each log, by its name.
+    /// The centre's last sequence of each log, keyed by the log's id as text.
     delivered: BTreeMap<String, Sequence>,
     saved: BTreeMap<String, Sequence>,
     saved_ms: u64,
-    /// When the first record after a sequence was made.
+    /// For each log, a delivered sequence and the timestamp of the first record after it.
     oldest: BTreeMap<String, (Sequence, Instant)>,
 }
 
 impl Lag {
-    /// Reads the file, if it can. Blocks on the disk.
+    /// Loads the file, ignoring it if it is unreadable. Blocks on the disk.
     pub(super) fn open(path: PathBuf) -> Self {
         let saved = fs::read(&path)
             .ok()
@@ -41,8 +42,9 @@ impl Lag {
         }
     }
 
-    /// Milliseconds since the oldest undelivered record was made, by its own stamp; 0 when there is none. `said` tells how far the
-    /// centre has a log, where it has said so since the start. Fails only if the present log cannot be read.
+    /// Returns the age in milliseconds of the oldest undelivered record, or 0 if there is none. `said` returns the
+    /// centre's last sequence of a log, if the centre has reported it since this node started. Fails only if the
+    /// `present` log cannot be read.
     pub(super) async fn of(
         &mut self,
         present: FrameReader,
@@ -54,7 +56,7 @@ impl Lag {
         let known = |log: &FrameReader| said(log).or(before.get(&log.id().to_string()).copied());
         let delivered = known(&present).unwrap_or_default();
         let mut lag_ms = self.behind(present, delivered, now).await?;
-        // An earlier log of which nothing is known was most likely delivered long ago.
+        // Skip an earlier log whose watermark is unknown, because it was most likely delivered long ago.
         for (delivered, log) in earlier.into_iter().filter_map(|log| Some((known(&log)?, log))) {
             lag_ms = lag_ms.max(self.behind(log, delivered, now).await.unwrap_or(0));
         }
@@ -87,7 +89,7 @@ impl Lag {
         Ok(now.since_ms(made).max(1) as u64)
     }
 
-    /// Writes the file if it is out of date and was not written a moment ago.
+    /// Writes the file if it is out of date, at most every [`SAVE_EVERY_MS`].
     pub(super) async fn save(&mut self, now_ms: u64) {
         if self.saved == self.delivered || now_ms.abs_diff(self.saved_ms) < SAVE_EVERY_MS {
             return;

@@ -1,8 +1,8 @@
-//! What each peer last said of where its logs end. The shipper passes that on while the peer has no link to the centre, so the centre
-//! can tell whether a dead node confirmed answers that nobody else has.
+//! Relays to the centre where each peer last reported that its logs end. The shipper does this while that peer has no
+//! connection to the centre, so that the centre can tell whether a dead node acknowledged answers that nobody else has.
 //!
-//! While the line is down the statements are kept in a file, because schools switch their machines off. The file may be missing or
-//! damaged: the centre then waits for the peer itself.
+//! While the line is down, the reports are kept in a file, because schools switch their machines off. If the file is
+//! missing or corrupt, the centre waits for the peer itself.
 
 use std::{
     collections::BTreeMap,
@@ -15,22 +15,22 @@ use protocol::{ids::NodeId, time::Instant, wire::centre::LogEnds};
 
 use crate::disk_work::disk_work;
 
-/// The file is written at most this often, in milliseconds.
+/// The minimum interval between writes of the file, in milliseconds.
 const SAVE_EVERY_MS: u64 = 5_000;
 
-/// With more peers, the statement that is oldest makes room.
+/// The maximum number of peers whose reports are kept. Beyond it, the oldest report is dropped.
 const PEERS_MAX: usize = 64;
 
-/// The latest statement of each peer. Clones share them.
+/// The latest report of each peer's log ends. Clones share their state.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PeerEnds(Arc<Mutex<BTreeMap<NodeId, LogEnds>>>);
 
-/// Sends and saves each statement once.
+/// Tracks which reports have been sent and saved, so that each is sent and saved only once.
 #[derive(Debug)]
 pub(super) struct PeerEndsRelay {
     latest: PeerEnds,
     path: PathBuf,
-    /// The time of the statement that the present stream has carried, by peer.
+    /// For each peer, the time of the last report that was sent on the current stream.
     sent: BTreeMap<NodeId, Instant>,
     saved: Vec<LogEnds>,
     saved_ms: u64,
@@ -71,12 +71,13 @@ impl PeerEndsRelay {
         }
     }
 
-    /// A new stream has begun, perhaps to another coordinator.
+    /// Marks all reports as unsent, because a new stream may lead to another coordinator.
     pub(super) fn reconnected(&mut self) {
         self.sent.clear();
     }
 
-    /// The statements that the stream has not carried yet, without those of peers that report for themselves.
+    /// Returns the reports that have not been sent on this stream, and marks them as sent. It skips `linked_peers`,
+    /// which report for themselves.
     pub(super) fn take_unsent(&mut self, linked_peers: &[NodeId]) -> Vec<LogEnds> {
         let all = self.latest.lock();
         let unlinked = all.values().filter(|one| !linked_peers.contains(&one.node));
@@ -86,7 +87,7 @@ impl PeerEndsRelay {
             .collect()
     }
 
-    /// Writes the file if it is out of date and was not written a moment ago.
+    /// Writes the file if it is out of date, at most every [`SAVE_EVERY_MS`].
     pub(super) async fn save(&mut self, now_ms: u64) {
         let all: Vec<LogEnds> = self.latest.lock().values().cloned().collect();
         if all == self.saved || now_ms.abs_diff(self.saved_ms) < SAVE_EVERY_MS {

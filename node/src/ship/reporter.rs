@@ -1,5 +1,5 @@
-//! What this node says of itself to a coordinator, which answers with the time. Told by the shipper once a second, and by the
-//! watch over the clocks to coordinators that nothing is shipped to.
+//! Builds this node's status report for a coordinator, which replies with its time. The shipper sends one every second
+//! by default, and clock synchronisation sends one to each coordinator that it queries.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use store::frames::FrameReader;
 
 use crate::{attempts::AttemptTable, clock::DistrictTime};
 
-/// Makes reports. Clones are the same.
+/// Builds status reports. Clones share their state.
 #[derive(Clone)]
 pub struct Reporter {
     own: FrameReader,
@@ -19,7 +19,7 @@ pub struct Reporter {
 }
 
 impl Reporter {
-    /// Over this node's log and attempts; its key signs how far the log goes.
+    /// Creates the reporter. `signing_key` signs the head of the log `own` in each report.
     pub fn new(own: FrameReader, time: DistrictTime, signing_key: SigningKey, table: AttemptTable) -> Self {
         Self {
             own,
@@ -29,7 +29,8 @@ impl Reporter {
         }
     }
 
-    /// How the node fares now: its log's signed head, its counts, and the clock's question.
+    /// Builds a report with the log's signed head, the attempt counts, and the monotonic time for measuring the
+    /// centre's clock.
     pub(crate) fn report(&self, lag_ms: u64) -> Report {
         let checkpoint = Checkpoint {
             log: self.own.id(),

@@ -1,4 +1,5 @@
-//! One stream to one coordinator: what is sent must be answered before the link falls silent.
+//! One shipping stream to one coordinator, with a timeout that fires if a reply is due and the connection makes no
+//! progress.
 
 use std::time::Duration;
 
@@ -16,7 +17,7 @@ use store::StoreError;
 use super::{backlog::BacklogMeter, batch_size::BatchSize};
 use crate::uplink::Transfer;
 
-/// Why a connection was given up; the next one goes on from what the centre holds.
+/// The reason why a shipping session ended. The next session resumes from the centre's watermarks.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum ShipError {
     #[error(transparent)]
@@ -35,25 +36,26 @@ pub(super) enum ShipError {
     Store(#[from] StoreError),
 }
 
-/// Logs that are asked for in one message; a coordinator answers for twice as many.
+/// The maximum number of logs in one watermark query. A coordinator accepts twice as many.
 const LOGS_AT_ONCE: usize = 512;
 
-/// One connection's stream, and what is known of its line.
+/// The sending side of one connection's shipping stream, and the measurements of its line.
 pub(super) struct Session {
     send: SendHalf,
     progress: Progress,
     silence: Duration,
-    /// Runs while an answer is due.
+    /// The silence timer, which runs while a reply is due.
     unanswered: Option<SilenceTimer>,
-    /// A second report would only queue behind the first, and on a slow line reports would crowd out the frames.
+    /// Whether a report awaits its reply, in which case no other is sent. It would only queue behind the first, and on
+    /// a slow line reports would crowd out the frames.
     pub(super) is_report_unanswered: bool,
-    /// Since when it has refused frames as busy and taken none.
+    /// Since when the coordinator has refused frames as busy without accepting any.
     pub(super) busy_since_ms: Option<u64>,
-    /// Whose clock it is that answers.
+    /// The coordinator at the other end, to which the time measurements are attributed.
     pub(super) coordinator: CoordinatorId,
     pub(super) batch_size: BatchSize,
     pub(super) backlog: BacklogMeter,
-    /// Held while batches wait for the line.
+    /// Set while batches are waiting for the line, so that the uplink measures its rate.
     pub(super) transfer: Option<Transfer>,
 }
 
@@ -79,7 +81,7 @@ impl Session {
         }
     }
 
-    /// Sends one message; the wait for room on the link is bounded too.
+    /// Sends one message, and starts the silence timer. Waiting for flow control has the same timeout.
     pub(super) async fn send(&mut self, message: &Up) -> Result<(), ShipError> {
         let sending = self.send.send_message(message);
         self.progress.timeout(self.silence, sending).await??;
@@ -89,7 +91,7 @@ impl Session {
         Ok(())
     }
 
-    /// An answer came.
+    /// Notes a reply, and stops the silence timer, or restarts it if a report is still unanswered.
     pub(super) fn answered(&mut self, answer: &Down) {
         self.is_report_unanswered &= !matches!(answer, Down::Time { .. });
         self.unanswered = self
@@ -97,7 +99,7 @@ impl Session {
             .then(|| self.progress.timer(self.silence));
     }
 
-    /// Returns when an answer is due and the link is silent. Cancel-safe.
+    /// Completes when a reply is due and the connection has made no progress for the timeout. Cancel-safe.
     pub(super) async fn fell_silent(&mut self) {
         match &mut self.unanswered {
             Some(timer) => timer.expired().await,
@@ -105,12 +107,12 @@ impl Session {
         }
     }
 
-    /// Bytes that the line has carried to the centre on this link.
+    /// Returns the bytes that the transport has delivered to the centre on this connection.
     pub(super) fn acknowledged_bytes(&self) -> u64 {
         self.progress.traffic().acknowledged_bytes
     }
 
-    /// Asks how far the centre has these logs; as many at a time as it answers for.
+    /// Requests the centre's watermarks for `logs`, in chunks of [`LOGS_AT_ONCE`].
     pub(super) async fn ask_for(&mut self, logs: &[LogId]) -> Result<(), ShipError> {
         for some in logs.chunks(LOGS_AT_ONCE) {
             self.send(&Up::Logs(some.to_vec())).await?;
@@ -118,7 +120,8 @@ impl Session {
         Ok(())
     }
 
-    /// Frames were refused. What time mends by itself is loud only the first time.
+    /// Logs a refusal and notes when the coordinator became busy. Only the first of a series of busy refusals is a
+    /// warning.
     pub(super) fn refused(&mut self, log: LogId, reason: &Refusal, now_ms: u64) {
         self.batch_size.refused(log);
         match reason {
@@ -141,7 +144,7 @@ impl Session {
     }
 }
 
-/// How frames of a log are sent: as a chain, where they are one.
+/// Builds the message for `frames`: a compact [`Chain`] if they form one, and otherwise the whole frames.
 pub(super) fn message_of(log: LogId, frames: &[Frame]) -> Up {
     let whole = || Up::Frames {
         log,
@@ -150,7 +153,7 @@ pub(super) fn message_of(log: LogId, frames: &[Frame]) -> Up {
     Chain::of(frames).map_or_else(whole, Up::Chain)
 }
 
-/// The next answer. Cancel-safe.
+/// Receives the centre's next message. Cancel-safe.
 pub(super) async fn receive(recv: &mut RecvHalf) -> Result<Down, ShipError> {
     recv.recv_message().await?.ok_or(ShipError::Ended)
 }

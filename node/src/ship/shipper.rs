@@ -1,5 +1,5 @@
-//! The shipper: the task that carries frames to the centre over the link and listens to its answers. What to send is
-//! decided by [`Deliveries`]; here is only the sending, the report once a second, and noticing that nobody answers.
+//! The shipper: the task that sends frames to the centre and handles its replies. [`Deliveries`] decides what to send.
+//! This module does the sending, the periodic report, and the detection of a silent coordinator.
 
 use std::{
     path::PathBuf,
@@ -35,19 +35,18 @@ use super::{
 };
 use crate::{clock::DistrictTime, disk_work::disk_work, log::on_disk::LogsOnDisk, uplink::Uplink};
 
-/// What the shipper works with.
+/// The dependencies of the shipper.
 pub struct Deps {
-    /// What is shipped: this node's log, its earlier ones, copies of peers' logs.
+    /// The logs to ship: this node's current log, its earlier ones, and the copies of peers' logs.
     pub on_disk: LogsOnDisk,
-    /// The link to the centre.
     pub uplink: Uplink,
-    /// Told of every measurement of the centre's clock.
+    /// Receives every measurement of the centre's clock.
     pub time: DistrictTime,
-    /// Says how this node fares.
+    /// Builds the periodic status report.
     pub reporter: Reporter,
-    /// Where it is noted how far the centre has this node's logs, for the lag after a restart.
+    /// The file that stores the centre's watermarks for this node's logs, so that the lag is known after a restart.
     pub delivered_file: PathBuf,
-    /// Where the ends of the peers' logs are kept while the line is down.
+    /// The file that stores the ends of the peers' logs while the line is down.
     pub peer_ends_file: PathBuf,
 }
 
@@ -106,7 +105,8 @@ impl Shipper {
         result
     }
 
-    /// Ships until the own log cannot be read; then the node must stop and check its disk.
+    /// Ships until this node's own log cannot be read, and returns that error. The node must then stop and check its
+    /// disk.
     async fn ship_loop(&mut self) -> StoreError {
         loop {
             let connection = match self.await_connection().await {
@@ -129,7 +129,7 @@ impl Shipper {
         }
     }
 
-    /// Waits for a connection and keeps the status true meanwhile.
+    /// Waits for a connection, and keeps the status up to date meanwhile.
     async fn await_connection(&mut self) -> Result<Connection, StoreError> {
         let uplink = self.deps.uplink.clone();
         loop {
@@ -234,7 +234,8 @@ impl Shipper {
         Ok(())
     }
 
-    /// The centre relies on this order: an earlier log that is not asked for before a report is wholly delivered.
+    /// Sends the peers' log ends, the watermark query for unfinished logs, and then the report. The centre relies on
+    /// this order: it treats an earlier log that is not queried before a report as completely delivered.
     async fn report(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
         if version >= LOG_ENDS_SINCE {
             let linked_peers = self.deliveries().linked_peers().to_vec();
@@ -256,7 +257,8 @@ impl Shipper {
             .backlog
             .update(behind.collect(), acknowledged_bytes, self.now_ms())
             .await;
-        // While the centre is busy, or the other node has the backlog, the rate says nothing of this link.
+        // Announce a transfer only if the line is the bottleneck. While the centre is busy, or the backlog is a peer's,
+        // the rate says nothing about this connection.
         let waits_for_the_line =
             backlog.is_some() && session.busy_since_ms.is_none() && self.deliveries().is_any_window_full();
         session.transfer = waits_for_the_line.then(|| self.deps.uplink.transfer());
@@ -264,7 +266,8 @@ impl Shipper {
             .send_if_modified(|status| std::mem::replace(&mut status.backlog, backlog) != backlog);
     }
 
-    /// Says why the node is not ready, and its health, where one has changed. It is not answered; the report before it is.
+    /// Sends the node's readiness, health, preparation and checkup, if any of them has changed. They get no reply, but
+    /// the report before them does.
     async fn send_report(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
         let due = self.not_ready.has_changed().unwrap_or(false);
         let reasons = due.then(|| self.not_ready.borrow_and_update().clone()).flatten();
@@ -317,7 +320,7 @@ impl Shipper {
         self.note_fork();
     }
 
-    /// A fork is told at once: nothing more must be acknowledged under this incarnation.
+    /// Publishes a fork immediately, because nothing more may be acknowledged under this incarnation.
     fn note_fork(&self) {
         let fork = self.deliveries().own_fork();
         self.status.send_if_modified(|status| {
@@ -327,7 +330,8 @@ impl Shipper {
         });
     }
 
-    /// The centre having more of the own log than this disk means that this disk was rolled back.
+    /// Flags a fork if the centre has more of the current log than this disk, or a different hash at the same head.
+    /// That means that this disk was rolled back or cloned.
     fn check_own_history(&mut self) {
         let log = self.deps.on_disk.own.reader.id();
         let (here, there) = (
@@ -365,7 +369,7 @@ impl Shipper {
         self.deps.on_disk.reader(&log)
     }
 
-    /// Computes the status anew.
+    /// Recomputes and publishes the delivered watermark, the lag and the fork.
     async fn refresh(&mut self) -> Result<(), StoreError> {
         let present = self.deps.on_disk.own.reader.clone();
         let delivered = self.deliveries().delivered(&present.id());
@@ -393,7 +397,7 @@ impl Shipper {
         Ok(())
     }
 
-    /// By what the centre answers; `None` when it does not.
+    /// Updates the WAN status. `carrier` is the transport on which the centre answers, or `None` if it does not answer.
     fn set_carrier(&self, carrier: Option<Carrier>) {
         let (connected, since) = (carrier.is_some(), self.deps.time.now());
         self.status.send_if_modified(|status| {

@@ -1,6 +1,6 @@
-//! Exported logs: frames sealed to the cluster and signed by this node, for the day when the WAN never returns. Made by the
-//! running node for its operator port, and by `pariksha-node log export` while the node is stopped. What leaves here only
-//! the cluster can read.
+//! Exported logs: frames encrypted to the cluster's key and signed by this node, for when the WAN does not come back.
+//! The running node produces them for its operator port and the hall page, and `pariksha-node log export` does so while
+//! the node is stopped. Only the cluster can decrypt them.
 
 use std::{io, path::Path};
 
@@ -23,17 +23,17 @@ use crate::{
     log::on_disk::LogsOnDisk,
 };
 
-/// Bytes of frames that are read from the disk and sealed at once.
+/// The number of bytes of frames that are read and encrypted in one step.
 const STEP_BYTES: usize = 1024 * 1024;
 
-/// Who makes exported files.
+/// The credentials and key with which this node signs exported files.
 #[derive(Clone)]
 pub struct ExportSigner {
     credentials: Credentials,
     signing_key: SigningKey,
 }
 
-/// Makes exported files of the logs of a running node.
+/// Exports the logs of a running node.
 #[derive(Clone)]
 pub struct Exporter {
     maker: ExportSigner,
@@ -41,7 +41,7 @@ pub struct Exporter {
     time: DistrictTime,
 }
 
-/// A file that is being made.
+/// The state of an export between two steps.
 struct ExportInProgress {
     writer: Option<ExportWriter>,
     reader: FrameReader,
@@ -52,7 +52,7 @@ struct ExportInProgress {
 // === impl Maker ===
 
 impl ExportSigner {
-    /// This node, by its identity directory; `None` when the cluster's word for it is not there.
+    /// Loads the signer from the identity directory. Returns `None` if this node has no endorsement.
     pub fn load(identity_directory: &Path) -> Result<Option<Self>, anyhow::Error> {
         let Some(credentials) = credentials::load(identity_directory)? else {
             return Ok(None);
@@ -64,12 +64,12 @@ impl ExportSigner {
         }))
     }
 
-    /// The cluster's word for this node.
+    /// Returns the cluster's keys and its endorsement of this node.
     pub fn credentials(&self) -> &Credentials {
         &self.credentials
     }
 
-    /// Begins a file of a log from the frame that begins at `from`.
+    /// Begins the export of `log` from the frame that starts at `from`. Returns the writer and the header's bytes.
     pub fn begin(
         &self,
         log: LogId,
@@ -84,18 +84,17 @@ impl ExportSigner {
 // === impl Exporter ===
 
 impl Exporter {
-    /// Over all logs of a running node.
     pub fn new(maker: ExportSigner, on_disk: LogsOnDisk, time: DistrictTime) -> Self {
         Self { maker, on_disk, time }
     }
 
-    /// Every log here and how far.
+    /// Returns every log on this disk with its head.
     pub fn logs(&self) -> Vec<(LogId, Watermark)> {
         self.on_disk.logs()
     }
 
-    /// A log from the frame that holds `from` to where it goes now; `None` when it is not here. A stream that ends with an
-    /// error leaves a file without its end, which everybody refuses.
+    /// Streams `log` from the frame that contains `from` to its current head, or returns `None` if it is not on this
+    /// disk. If the stream fails, the file lacks its end marker, and every reader rejects it.
     pub async fn file(
         &self,
         log: LogId,
@@ -132,7 +131,7 @@ impl Exporter {
     }
 }
 
-/// The next pieces; after the last frame the end, after the end nothing.
+/// Produces the next chunk of the export: some frames, or after the last frame the end marker, and after that `None`.
 fn step(mut making: ExportInProgress) -> io::Result<Option<(Bytes, ExportInProgress)>> {
     let Some(mut writer) = making.writer.take() else {
         return Ok(None);

@@ -1,6 +1,6 @@
-//! Refetching from the centre: which logs of the district it holds, and the frames of them that this disk lacks. After a
-//! quarantine, a wiped or a restored disk this node's candidates go on with every delivered answer, even where there is no
-//! peer to ask. Started with the links; no request waits for it but the first ones after a new log was begun.
+//! Refetching: asks the centre which of the district's logs it has, and fetches the frames that this disk lacks. After
+//! a quarantine or a wiped or restored disk, candidates thus continue with every delivered answer, even if there is no
+//! peer to ask. No request waits for it, but start-up with an empty log waits briefly for its first round.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -23,34 +23,32 @@ use crate::{
 /// How often the centre is asked which logs it has.
 const ASK_EVERY: Duration = Duration::from_secs(5);
 
-/// After a failure it is asked again after so long.
+/// The delay before retrying a failed round.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
-/// The centre must go on answering within this time.
+/// The timeout without progress on the connection while waiting for the centre.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 
-/// What refetching works with.
+/// The dependencies of refetching.
 pub struct Deps {
-    /// The id under which the directory lists this node.
     pub node: NodeId,
-    /// The link to the centre.
     pub uplink: Uplink,
-    /// What lies here, and where the frames go.
+    /// The logs on this disk. Fetched frames are stored in its copies.
     pub on_disk: LogsOnDisk,
 }
 
-/// How refetching stands. Clones are the same.
+/// The handle for waiting on the progress of refetching. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Refetch {
     rounds: watch::Receiver<u64>,
 }
 
 impl Refetch {
-    /// Waits until everything that the centre had was fetched so many times since the start. Cancel-safe.
+    /// Waits until `count` rounds of refetching have completed since the start. Cancel-safe.
     pub async fn rounds(&self, count: u64) {
         let mut rounds = self.rounds.clone();
         if rounds.wait_for(|done| *done >= count).await.is_err() {
-            // The process is stopping; whoever waits here watches for that too.
+            // The process is stopping, and the caller watches for that itself.
             std::future::pending::<()>().await;
         }
     }
@@ -71,7 +69,7 @@ pub fn start(deps: Deps, tasks: &Tasks) -> Refetch {
 struct Fetcher {
     deps: Deps,
     done: watch::Sender<u64>,
-    /// How far the centre had each log when it was asked before; `None` until it was asked.
+    /// The centre's last sequence of each log in the previous round. `None` before the first round has completed.
     before: Option<BTreeMap<LogId, Sequence>>,
 }
 
@@ -106,7 +104,7 @@ impl Fetcher {
                 && let Err(error) = self.fetch(connection, *log).await
             {
                 tracing::warn!(%log, %error, "a log cannot be refetched from the centre");
-                // A log that cannot be stored here must not keep the others from coming.
+                // A log that cannot be stored here must not fail the round for the others.
                 match error {
                     FetchError::Copy(_) => {}
                     other => failed = Some(other),
@@ -120,8 +118,9 @@ impl Fetcher {
         Ok(())
     }
 
-    /// Up to where a log should lie here. A living peer brings its log itself: only what was missing the time before too is
-    /// asked for. The log that is being written is nobody else's to write.
+    /// Returns the sequence up to which `log` should be on this disk. A live peer replicates its own log, so after the
+    /// first round only what the centre already had in the previous round is wanted. The log that this node is writing
+    /// is never fetched.
     fn wanted(&self, log: &LogId, now: &BTreeMap<LogId, Sequence>) -> Option<Sequence> {
         if *log == self.deps.on_disk.own.reader.id() {
             return None;

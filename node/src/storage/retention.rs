@@ -1,8 +1,11 @@
-//! Retention: when a log leaves this disk. A task looks at every log that is not written any more and
-//! removes a whole directory when the rule allows it: delivered at the centre and copied by a peer to its head, every
-//! attempt in it over, and the retention time gone by. Nothing is ever deleted inside a log.
+//! Retention: decides when a log is removed from this disk. A task examines every log that is no longer written, and
+//! removes its whole directory when all of these hold:
+//! - the centre has it up to its head, and so does a peer if the district has one;
+//! - every attempt in it is over;
+//! - the retention period has passed.
 //!
-//! [`rule`] decides (pure), `sweeper` is the task that gathers the facts and has [`LogsOnDisk`] remove a log.
+//! Nothing is ever deleted inside a log. [`rule`] is the pure decision, and `sweeper` is the task that gathers the
+//! facts and has [`LogsOnDisk`] remove a log.
 //!
 //! [`LogsOnDisk`]: crate::log::on_disk::LogsOnDisk
 
@@ -21,13 +24,14 @@ const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// How long a log stays on this disk after the last thing that happened to an attempt in it, in days, once the centre
-    /// and a peer hold it whole. With 0 it goes as soon as they do and its attempts are over.
+    /// The number of days for which a log is kept after its last record and the end of its last attempt. It is removed
+    /// only if the centre and a peer have all of it. With 0, it is removed as soon as they do and its attempts are
+    /// over.
     pub days: u32,
-    /// How often the logs and former candidates are looked at, in milliseconds.
+    /// How often the logs and the former candidates are checked for removal, in milliseconds.
     pub look_every_ms: u64,
-    /// Whether a running node begins a new log at night, between 02:00 and 05:00 district time, by starting itself anew for
-    /// a second or two. Without it a new log begins only when the node is started on another day.
+    /// Whether a running node rotates its log at night, between 02:00 and 05:00 district time, by restarting itself for
+    /// a second or two. Otherwise the log is rotated only when the node is started on a later day.
     pub new_log_at_night: bool,
 }
 
@@ -42,7 +46,7 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// The retention time in milliseconds.
+    /// Returns the retention period in milliseconds.
     pub fn retention_ms(&self) -> i64 {
         i64::try_from(u64::from(self.days) * DAY_MS).unwrap_or(i64::MAX)
     }

@@ -1,9 +1,12 @@
-//! What quarantined logs still hold: frames that prove themselves by their hash. At the start they are put where they
-//! belong, into the copies, from where they are served, shipped and copied; what does not continue there (frames after a
-//! hole, a history that the centre holds otherwise) is served at once, and once the centre and the peers have given what
-//! they have, its records are appended to the own log: an acknowledged answer is not lost with the incarnation it was given in.
+//! Salvages the frames in quarantined logs whose hashes are intact, so that an acknowledged answer is not lost with its
+//! incarnation.
 //!
-//! The quarantine itself is never changed; a mark beside it says when it is done.
+//! At start-up, all of them are applied to the attempt table. A frame that continues its log is also stored in the
+//! copies, from where it is shipped and replicated. Other frames, which follow a hole or conflict with the centre's
+//! history, wait until the centre and the peers have supplied what they have. Their records are then appended to this
+//! node's current log, if they came from one of its own logs.
+//!
+//! The quarantined directory is never changed. A marker file beside it records that the salvage is done.
 
 use std::{
     fs, io,
@@ -32,63 +35,63 @@ use crate::{
     uplink::Uplink,
 };
 
-/// What is left is judged only after so many rounds of refetching: the second comes some seconds after the first, and
-/// peers are asked meanwhile too.
+/// The number of refetch rounds to wait before handling the remaining frames. The second round comes some seconds after
+/// the first, which also gives the peers time to be asked.
 const ROUNDS_BEFORE: u64 = 2;
 
-/// Frames of one quarantine that are shown to the centre as evidence; it keeps as many of one log.
+/// The maximum number of one quarantine's frames that are sent to the centre as evidence. The centre keeps the same
+/// number for each log.
 const EVIDENCE_MAX: usize = 8;
 
-/// The centre must answer within this time.
+/// The timeout without progress on the connection while waiting for the centre's reply.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 
-/// A log that is too busy or a disk that is too full is tried again after so long.
+/// The delay before retrying an append when the log is busy or the disk is full.
 const AGAIN: Duration = Duration::from_secs(1);
 
-/// Ends the name of the mark beside a quarantine that is done.
+/// The name suffix of the marker file that records that a quarantine has been salvaged.
 const DONE: &str = ".salvaged";
 
-/// A quarantine whose frames are not all known to lie somewhere else.
+/// A quarantine whose frames are not all known to be stored elsewhere yet.
 pub struct Pending {
     directory: PathBuf,
     salvage: Salvage,
 }
 
-/// What the salvager works with.
+/// The dependencies of the salvage task.
 pub struct Deps {
-    /// The id under which the directory lists this node.
     pub node: NodeId,
-    /// What was found at the start.
+    /// The quarantines that [`collect`] found at start-up.
     pub pending: Vec<Pending>,
-    /// The own log, where records go that no log can take any more.
+    /// This node's current log, which receives the records that fit into no other log.
     pub log: Log,
-    /// What lies here.
     pub on_disk: LogsOnDisk,
-    /// Says when all has come that can come.
+    /// Signals when the centre's frames have been fetched.
     pub refetch: Refetch,
     /// The link over which conflicting frames go to the centre as evidence.
     pub uplink: Uplink,
 }
 
-/// Where a salvaged frame stands.
+/// The result of trying to put a salvaged frame back into its log.
 enum FrameFate {
-    /// In a log, as it is.
+    /// The frame is stored unchanged in its log.
     Held,
-    /// In no log: frames before it are missing.
+    /// The frame could not be stored, usually because earlier frames are missing.
     Hole,
-    /// Another frame lies in its place.
+    /// Its log has a different frame at that position.
     Displaced,
 }
 
-/// Finds what the quarantines below these directories hold, puts into the copies what continues them and shows all of it
-/// to the table. Blocks while it reads, at the start. A quarantine that cannot be read is told of and left alone.
+/// Reads the unsalvaged quarantines below `directories`, stores the frames that continue their logs in the copies, and
+/// applies all frames to `table`. It blocks on the disk, so call it at start-up. An unreadable quarantine is logged and
+/// skipped.
 pub fn collect(directories: &[PathBuf], on_disk: &LogsOnDisk, table: &AttemptTable) -> Vec<Pending> {
     let mut pending = Vec::new();
     for directory in directories.iter().flat_map(|parent| quarantines_in(parent)) {
         match Salvage::of(&directory) {
             Ok(salvage) => {
                 tracing::warn!(quarantine = %directory.display(), frames = salvage.len(), "frames were found in a quarantined log");
-                // Its history is in dispute: whoever holds the other one gives it first.
+                // Do not store the frames of a forked log yet, so that the other history can be fetched first.
                 let is_disputed = directory.to_string_lossy().ends_with("other-history");
                 for frame in salvage.frames() {
                     if !is_disputed {
@@ -106,7 +109,7 @@ pub fn collect(directories: &[PathBuf], on_disk: &LogsOnDisk, table: &AttemptTab
     pending
 }
 
-/// Starts the task that brings what is left into the own log.
+/// Starts the task that appends the records of the remaining frames to this node's log.
 pub fn start(deps: Deps, tasks: &Tasks) {
     if deps.pending.is_empty() {
         return;
@@ -135,7 +138,8 @@ async fn salvage(mut deps: Deps) {
 }
 
 impl Deps {
-    /// Brings every frame of a quarantine somewhere; says how many records were carried over into the own log.
+    /// Stores each frame of a quarantine in its log, or else, for this node's own logs, appends its records to the
+    /// current log. Returns the number of records appended.
     async fn settle(&self, pending: &Pending) -> Result<usize, AppendError> {
         let (mut carried, mut shown) = (0, 0);
         for frame in pending.salvage.frames() {
@@ -155,7 +159,8 @@ impl Deps {
         Ok(carried)
     }
 
-    /// Appends a frame's records to the own log: merging them again changes nothing, so a crash in between is harmless.
+    /// Appends a frame's records to the current log, and returns how many. Merging records is idempotent, so it is
+    /// harmless to repeat this after a crash.
     async fn carry(&self, frame: &Frame) -> Result<usize, AppendError> {
         let mut records = Vec::new();
         for (sequence, entry) in frame.records() {
@@ -172,7 +177,7 @@ impl Deps {
             }
         }
         let count = records.len();
-        // A frame's records fit into a frame again, but a request must leave room for its header.
+        // Append in two halves, because a full frame's records may exceed the size limit of one append.
         let half = records.split_off(count / 2);
         for part in [records, half].into_iter().filter(|part| !part.is_empty()) {
             while let Err(error) = self.log.append(part.clone()).await {
@@ -185,7 +190,8 @@ impl Deps {
         Ok(count)
     }
 
-    /// Shows the centre a frame that stands against what it holds: it refuses it, keeps it for the auditor and alarms.
+    /// Sends the centre a frame that conflicts with its history. The centre refuses it, keeps it for the auditor and
+    /// raises an alarm.
     async fn show(&self, frame: &Frame) -> Result<(), StreamError> {
         let connection = self.uplink.connection().await;
         let (log, bytes) = (frame.log(), frame.bytes().clone());
@@ -215,7 +221,7 @@ impl Deps {
     }
 }
 
-/// Where the frame lies; puts it into the copies when it continues one. Blocks on the disk.
+/// Stores `frame` in the copies if it continues its log there, and returns its fate. Blocks on the disk.
 fn place_of(frame: &Frame, on_disk: &LogsOnDisk) -> FrameFate {
     if frame.log() == on_disk.own.reader.id() || on_disk.holds(frame) {
         return FrameFate::Held;
@@ -230,7 +236,7 @@ fn place_of(frame: &Frame, on_disk: &LogsOnDisk) -> FrameFate {
     }
 }
 
-/// The quarantines in a directory that are not done.
+/// Returns the quarantines in `parent` that have not been salvaged.
 fn quarantines_in(parent: &Path) -> Vec<PathBuf> {
     let Ok(entries) = fs::read_dir(parent) else {
         return Vec::new();

@@ -1,4 +1,4 @@
-//! A coordinator that speaks the protocol, keeps everything in memory and misbehaves as told.
+//! A mock coordinator that speaks the protocol, keeps everything in memory and misbehaves on request.
 
 use std::{
     collections::BTreeMap,
@@ -28,30 +28,30 @@ use tokio::task::JoinSet;
 
 use super::Cluster;
 
-/// What the coordinator holds, and how it misbehaves.
+/// The mock coordinator's data, counters and injected faults.
 #[derive(Default)]
 pub(crate) struct Contents {
     pub(crate) logs: BTreeMap<LogId, Vec<Frame>>,
-    /// Frames that came again, recognised and left out.
+    /// The number of duplicate frames that were received and ignored.
     pub(crate) repeats: usize,
     pub(crate) reports: usize,
     pub(crate) documents: Vec<FeedEntry>,
     pub(crate) blobs: BTreeMap<Hash, Bytes>,
     pub(crate) blob_offsets: Vec<u64>,
     pub(crate) messages: usize,
-    /// Every so many frame messages the link is torn before the answer.
+    /// Closes the connection instead of answering every Nth frame message.
     pub(crate) tear_every: Option<usize>,
-    /// Every so many frame messages are refused as busy.
+    /// Refuses every Nth frame message as busy.
     pub(crate) busy_every: Option<usize>,
-    /// Every answer is given twice.
+    /// Sends every reply on the shipping stream twice.
     pub(crate) repeat_answers: bool,
-    /// How far its clock is ahead.
+    /// How far the coordinator's clock is ahead.
     pub(crate) clock_off_ms: i64,
-    /// Blob streams end after so many chunks.
+    /// Ends each blob stream after this many chunks.
     pub(crate) chunks_max: Option<usize>,
-    /// Feeds end after so many documents that the node lacks.
+    /// Ends each feed stream after this many documents that the node lacks.
     pub(crate) differences_max: Option<usize>,
-    /// How often it was asked where somebody is seated, and what it answers.
+    /// The number of queries for a candidate's seat so far. `whereabouts` is the reply to them.
     pub(crate) questions: usize,
     pub(crate) whereabouts: Option<Whereabouts>,
     pub(crate) ignores_questions: bool,
@@ -94,7 +94,7 @@ impl Contents {
     }
 }
 
-/// A coordinator that keeps everything in memory. Dropping it cuts its links.
+/// The mock coordinator. Dropping it closes its connections.
 pub(crate) struct Coordinator {
     pub(crate) held: Arc<Mutex<Contents>>,
     pub(crate) address: SocketAddr,
@@ -137,7 +137,7 @@ impl Coordinator {
         }
     }
 
-    /// Takes links by TCP too.
+    /// Also accepts connections over TCP on `listener`.
     pub(crate) fn answer_tcp(&mut self, listener: tokio::net::TcpListener) {
         self.tasks.spawn(self.endpoint.clone().answer_tcp(listener));
     }

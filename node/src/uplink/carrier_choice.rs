@@ -1,29 +1,30 @@
-//! Whether the centre is dialled by UDP or by TCP. Pure.
+//! Chooses whether the centre is dialled over UDP or TCP. Pure.
 //!
-//! Some networks let UDP's handshake pass and then throttle or drop the rest, and some do that to TCP. A handshake cannot tell, so the
-//! choice follows what links did: repeated stalls, and the rate while a transfer waited.
+//! Some networks let a UDP handshake pass and then throttle or drop the rest, and some do the same to TCP. A handshake
+//! cannot reveal that, so the choice depends on how connections have behaved: repeated stalls, and the rate while a
+//! transfer was waiting.
 
 use std::time::Duration;
 
 use link::Carrier;
 use tokio::time::Instant;
 
-/// After so many links in a row stalled on one carrier, the other is dialled first.
+/// The number of consecutive stalls on one carrier after which the other is dialled first.
 const STALLS_MAX: u32 = 2;
 
-/// A link that lasted so long was no repeat of the stall before it.
+/// A connection that lasts this long before it stalls resets the count of consecutive stalls.
 const LASTED: Duration = Duration::from_mins(2);
 
-/// Below this rate it is worth a handshake to see whether the other carrier is faster: 256 kbit/s.
+/// The rate below which the other carrier is worth trying: 256 kbit/s.
 const SLOW_BYTES_PER_SECOND: u64 = 32_000;
 
-/// What was learnt holds so long; then the network may have changed.
+/// How long a measured rate or a preference is remembered. After that, the network may have changed.
 const REMEMBERED: Duration = Duration::from_mins(30);
 
-/// What links have shown lately.
+/// The recent stalls and rates of each carrier.
 #[derive(Debug, Default)]
 pub(super) struct CarrierChoice {
-    /// On which carrier the last links stalled, and how many.
+    /// The carrier on which the latest connections stalled, and how many did so in a row.
     stalls: Option<(Carrier, u32)>,
     preferred: Option<(Carrier, Instant)>,
     udp_rate: Option<(u64, Instant)>,
@@ -31,12 +32,12 @@ pub(super) struct CarrierChoice {
 }
 
 impl CarrierChoice {
-    /// Whether TCP gets the head start at the next dial, which UDP has otherwise.
+    /// Returns whether TCP gets the head start at the next dial. Otherwise UDP does.
     pub(super) fn prefers_tcp(&self, now: Instant) -> bool {
         fresh(self.preferred, now) == Some(Carrier::Tcp)
     }
 
-    /// A link that was made at `began` fell silent.
+    /// Records that a connection on `carrier`, which was made at `began`, has stalled.
     pub(super) fn stalled(&mut self, carrier: Carrier, began: Instant, now: Instant) {
         let before = self
             .stalls
@@ -48,7 +49,7 @@ impl CarrierChoice {
         }
     }
 
-    /// A link moved so many bytes a second while a transfer waited. Says whether to change to the other carrier.
+    /// Records the rate of `carrier` while a transfer was waiting, and returns whether to switch to the other carrier.
     pub(super) fn should_change(&mut self, carrier: Carrier, bytes_per_second: u64, now: Instant) -> bool {
         *self.rate_of(carrier) = Some((bytes_per_second, now));
         if bytes_per_second >= SLOW_BYTES_PER_SECOND {
@@ -57,18 +58,19 @@ impl CarrierChoice {
         let other = self.rate_of(carrier.other());
         let is_better = match (fresh(*other, now), carrier) {
             (None, _) => true,
-            // TCP costs more bytes for the same answers, so it must be clearly faster.
+            // TCP needs more bytes for the same answers, so it must be clearly faster to be preferred.
             (Some(tcp), Carrier::Udp) => tcp > bytes_per_second * 3 / 2,
             (Some(udp), Carrier::Tcp) => udp * 3 / 2 > bytes_per_second,
         };
         if is_better {
-            // Until it shows more: a carrier that cannot be dialled is not tried again and again.
+            // Assume a rate of 0 until it is measured, so that a carrier that cannot be dialled is not retried
+            // constantly.
             *other = Some((0, now));
         }
         is_better
     }
 
-    /// The link was changed to this carrier.
+    /// Records that the connection has switched to `carrier`, which is now preferred.
     pub(super) fn changed_to(&mut self, carrier: Carrier, now: Instant) {
         self.preferred = Some((carrier, now));
     }
@@ -123,7 +125,7 @@ mod tests {
         assert!(choice.should_change(Tcp, 8_500, now));
         assert!(!choice.should_change(Udp, 7_000, now));
         assert!(choice.should_change(Udp, 8_000, now + REMEMBERED));
-        // It could not be dialled this time.
+        // The other carrier could not be dialled, so it is not tried again.
         assert!(!choice.should_change(Udp, 8_000, now + REMEMBERED));
     }
 }

@@ -1,9 +1,9 @@
-//! Where the coordinators are: as the configuration has them, and as the centre's directory does. Those of the file may have been replaced
-//! long ago. Asked by whoever dials the centre.
+//! The coordinators' addresses, from both the configuration and the centre's directory. The configured coordinators may
+//! have been replaced long ago. Used by all code that dials the centre.
 
 use std::{fmt, sync::Arc};
 
-/// Addresses to dial, `host:port`. Clones are the same.
+/// The coordinators' addresses, each as `host:port`. Clones share their state.
 #[derive(Clone)]
 pub struct Coordinators {
     configured: Vec<String>,
@@ -17,7 +17,7 @@ impl fmt::Debug for Coordinators {
 }
 
 impl Coordinators {
-    /// Those of the configuration, and those that the directory lists whenever it is asked.
+    /// Combines the `configured` addresses with those that `listed` returns, which is called on every look-up.
     pub fn of(configured: &[String], listed: impl Fn() -> Vec<String> + Send + Sync + 'static) -> Self {
         Self {
             configured: configured.to_vec(),
@@ -25,13 +25,13 @@ impl Coordinators {
         }
     }
 
-    /// Those of the configuration alone.
+    /// Uses only the given addresses.
     #[cfg(test)]
     pub(crate) fn configured(addresses: &[String]) -> Self {
         Self::of(addresses, Vec::new)
     }
 
-    /// All that are known now, each once.
+    /// Returns all currently known addresses without duplicates, the configured ones first.
     pub fn addresses(&self) -> Vec<String> {
         let mut addresses = self.configured.clone();
         for address in (self.listed)() {

@@ -1,4 +1,5 @@
-//! What came of an import, as the operator port and `pariksha-node answers import --json` tell it. No answer is in it.
+//! The result of importing an answers file, as the operator port and `pariksha-node answers import --json` report it.
+//! It contains no answers.
 
 use std::fmt;
 
@@ -14,66 +15,61 @@ use crate::{
     log::Durability,
 };
 
-/// What came of a file's import.
+/// The result of importing one file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Imported {
-    /// The candidate whose answers the file holds.
     pub candidate: CandidateId,
-    /// In which sitting.
     pub sitting: SittingId,
-    /// When the device made the file, as it says.
+    /// When the file was made, according to the device.
     pub made_at: Option<Instant>,
-    /// Responses that became records now.
+    /// The number of responses that this import has logged.
     pub saved: usize,
-    /// Of these, those that count as late.
+    /// How many of the `saved` responses are late.
     pub late: usize,
-    /// Responses that were held.
+    /// The number of responses that were already stored.
     pub already: usize,
-    /// Responses that are not needed: a later one to the same item is held.
+    /// The number of responses that were skipped because a later response to the same item is stored.
     pub superseded: usize,
-    /// Responses that were not taken.
     pub refused: Vec<RefusedResponse>,
-    /// On how many disks all of it is; none when nothing had to be asked.
+    /// The weakest durability among the accepted saves, or `None` if there were none.
     pub durability: Option<Durability>,
-    /// What became of the submission.
+    /// The outcome of the file's submission.
     pub handed_in: HandedIn,
 }
 
-/// A response that was not taken.
+/// A response that the import refused.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RefusedResponse {
-    /// To which item.
     pub item: ItemNo,
-    /// With which seq.
     pub seq: ResponseSeq,
-    /// Why, in words.
+    /// The reason, as a sentence for the invigilator.
     pub why: String,
 }
 
-/// What became of a file's submission.
+/// The outcome of the submission in a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "kebab-case")]
 pub enum HandedIn {
-    /// The candidate had not handed in when the file was made.
+    /// The file contains no submission, because the candidate had not submitted when it was made.
     NotAsked,
-    /// It stands now.
+    /// This import has submitted the attempt.
     Now {
         /// The receipt's reference.
         reference: String,
     },
-    /// The attempt had been handed in.
+    /// The attempt had already been submitted with the same answers.
     Already {
-        /// The reference of what stands.
+        /// The reference of the submission in force.
         reference: String,
     },
-    /// The attempt had been handed in with other answers: at its deadline, as a rule, before these came.
+    /// The attempt had already been submitted with other answers, usually by its deadline before these arrived.
     Otherwise {
-        /// The reference of what stands.
+        /// The reference of the submission in force.
         reference: String,
     },
-    /// It was not taken.
+    /// The submission was refused.
     Refused {
-        /// Why, in words.
+        /// The reason, as a sentence for the invigilator.
         why: String,
     },
 }
@@ -81,7 +77,7 @@ pub enum HandedIn {
 // === impl Imported ===
 
 impl Imported {
-    /// The report of an import that has just begun.
+    /// Creates an empty report for the attempt `key`.
     pub(super) fn of(key: AttemptKey, made_at: Option<Instant>) -> Self {
         Self {
             candidate: key.candidate,
@@ -97,7 +93,8 @@ impl Imported {
         }
     }
 
-    /// Counts what became of responses. Where nothing could be taken any more, `closed` says why.
+    /// Counts the verdicts on `requests`. If `closed` is set, responses that would have been saved count as refused for
+    /// that reason.
     pub(super) fn note(
         &mut self,
         requests: &[AnswerRequest],
@@ -136,12 +133,12 @@ impl Imported {
         }
     }
 
-    /// Whether the log has more in it than before.
+    /// Returns whether the import has saved a response or submitted the attempt.
     pub fn has_changed_anything(&self) -> bool {
         self.saved > 0 || matches!(self.handed_in, HandedIn::Now { .. })
     }
 
-    /// Whether everything in the file stands at the node.
+    /// Returns whether the node has accepted everything in the file.
     pub fn is_complete(&self) -> bool {
         let is_handed_in = match self.handed_in {
             HandedIn::NotAsked | HandedIn::Now { .. } | HandedIn::Already { .. } => true,
@@ -150,7 +147,7 @@ impl Imported {
         self.refused.is_empty() && is_handed_in
     }
 
-    /// The incident's words.
+    /// Returns the text of the incident that records this import.
     pub(super) fn note_text(&self) -> String {
         format!("answers file imported at this exam server: {self}")
     }

@@ -1,5 +1,5 @@
-//! The stays of an attempt that a file proves by their tokens: under which epoch and until which deadline a response was
-//! given. Pure.
+//! Validates the tokens in an answers file. Each token proves one epoch ("stay") of the attempt, and the deadline that
+//! applied in it. Pure.
 
 use std::collections::BTreeMap;
 
@@ -10,28 +10,28 @@ use crate::attempts::{
     tokens::{self, Keys, TokenError},
 };
 
-/// Why a stay is not proved.
+/// The reason why an epoch in a file is not proved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub(super) enum StayFault {
-    /// There is no token.
+    /// The file has no token for this epoch.
     #[error("the file does not prove stay {0} of the attempt: its token is missing")]
     Missing(u16),
-    /// There is none at all.
+    /// The file has no tokens at all.
     #[error("the file has no token that proves the attempt")]
     NoToken,
-    /// It cannot be opened, or is of something else.
+    /// The token is invalid, or is for another attempt, epoch or device.
     #[error("the file does not prove stay {0} of the attempt: its token is not one of this attempt")]
     Foreign(u16),
-    /// The stay's token expired too long ago to vouch for its responses.
+    /// The token expired too long ago to vouch for its responses.
     #[error("the token of stay {0} expired more than 7 days ago")]
     Expired(u16),
 }
 
-/// All stays of a file.
+/// The result of validating each token in a file, by epoch number.
 pub(super) struct Stays(BTreeMap<u16, Result<Sender, StayFault>>);
 
 impl Stays {
-    /// Opens the tokens of a file that was sealed for `attempt`.
+    /// Validates the tokens of a file that was sealed for `attempt`.
     pub(super) fn of(
         tokens: &BTreeMap<u16, String>,
         keys: Keys<'_>,
@@ -44,7 +44,7 @@ impl Stays {
         Self(stays.collect())
     }
 
-    /// A stay by its epoch's number.
+    /// Returns the sender that the token of epoch `number` proves.
     pub(super) fn get(&self, number: u16) -> Result<Sender, StayFault> {
         self.0
             .get(&number)
@@ -52,7 +52,7 @@ impl Stays {
             .unwrap_or(Err(StayFault::Missing(number)))
     }
 
-    /// The last stay: the one in which the attempt was handed in.
+    /// Returns the sender of the latest epoch, in which any submission in the file was made.
     pub(super) fn latest(&self) -> Result<Sender, StayFault> {
         self.0
             .last_key_value()

@@ -1,4 +1,5 @@
-//! What an invigilator writes down, and the two kinds of help that no command gives: handing in, and a code for one sign-in.
+//! The entries that an invigilator records, and two actions that have no command: submitting for a candidate, and
+//! issuing a spare code.
 
 use futures::{StreamExt, TryStreamExt, stream};
 use protocol::{
@@ -18,12 +19,13 @@ use crate::{
 };
 
 const SEAT_CHARS_MAX: usize = 12;
-/// With so many entries and parts of entries about one candidate in one exam, nothing more is written down. They can still be helped.
+/// The number of entry records for one attempt, counting each part of a long entry, at which further remarks are
+/// refused. Unlocking, extending and submitting still work.
 const ENTRIES_MAX: usize = 200;
-/// Entries that wait for the disk at once: they share its syncs.
+/// The maximum number of entries that are written concurrently, so that they share fsyncs.
 const AT_ONCE: usize = 64;
 
-/// The same entry for each of these candidates.
+/// A request to record the same entry for each of `candidates`.
 #[derive(Debug, Deserialize)]
 pub struct RecordForm {
     sitting: SittingId,
@@ -32,7 +34,7 @@ pub struct RecordForm {
     deed: Deed,
 }
 
-/// The entry, and the reference that the candidate gets.
+/// The reply to a written entry, with the reference to give to the candidate.
 #[derive(Debug, Serialize)]
 pub struct Written {
     id: EntryId,
@@ -51,7 +53,8 @@ impl Written {
 }
 
 impl Service {
-    /// Attendance, an incident, or another entry that changes nothing about an exam.
+    /// Records attendance, an incident, a change of seat, a waived lock, or a similar entry for the candidates in
+    /// `form`.
     pub async fn record(&self, who: &Invigilator, form: RecordForm) -> Result<Written, Error> {
         let RecordForm {
             sitting,
@@ -107,7 +110,7 @@ impl Service {
         Ok(Written::of(who, self.deps.time.now()))
     }
 
-    /// Tells the board that the exam can begin in this hall.
+    /// Logs for the board that this hall is ready for `sitting`.
     pub async fn report_ready(&self, who: &Invigilator, sitting: SittingId) -> Result<(), Error> {
         let (catalogue, hall) = (self.deps.feed.catalogue(), who.session.hall);
         self.authorize_hall(who, sitting)?;
@@ -123,7 +126,8 @@ impl Service {
         Ok(())
     }
 
-    /// Hands in the answers that have arrived. An exam that is handed in already stays as it is.
+    /// Submits a candidate's attempt with the answers that have arrived. An attempt that is already submitted is left
+    /// unchanged.
     pub async fn hand_in(&self, who: &Invigilator, key: AttemptKey) -> Result<Written, Error> {
         self.admit_entry(who, key.sitting, &[key.candidate])?;
         let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
@@ -140,7 +144,7 @@ impl Service {
         })
     }
 
-    /// A code that signs the candidate in once, within 15 minutes.
+    /// Issues a spare code that signs the candidate in once, within 15 minutes.
     pub async fn give_code(&self, who: &Invigilator, key: AttemptKey) -> Result<String, Error> {
         self.admit_entry(who, key.sitting, &[key.candidate])?;
         let district_key = district_key(&self.deps.feed.catalogue())?;
@@ -185,7 +189,7 @@ impl Service {
     }
 }
 
-/// A seat's label as it is stored.
+/// Trims and validates a seat's label.
 pub(super) fn seat_label(typed: &str) -> Result<String, Error> {
     let label = typed.trim();
     if !(1..=SEAT_CHARS_MAX).contains(&label.chars().count()) || label.contains(char::is_control) {

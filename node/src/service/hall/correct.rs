@@ -1,4 +1,5 @@
-//! Correcting a candidate's medium, subjects, room or seat in the hall. It needs no line: the correction is an entry.
+//! Corrects a candidate's medium, subjects, room or seat in the hall. It needs no line to the centre, because a
+//! correction is an entry in the log.
 
 use protocol::{
     choices::{self, ELECTIVES_MAX, Elective, Electives},
@@ -20,20 +21,20 @@ use crate::{
     service::{Error, Invigilator, Service, error::CorrectionRefusal as Refusal, lookup::exams_of},
 };
 
-/// What is left out stays as it is.
+/// A request for a correction. Fields that are omitted stay unchanged.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CorrectForm {
     sitting: SittingId,
     candidate: CandidateId,
     medium: Option<String>,
-    /// All that they shall have of those that the paper offers.
+    /// The candidate's complete new choice among the electives that this paper offers.
     electives: Option<Electives>,
     room: Option<HallId>,
     seat: Option<String>,
 }
 
-/// What a correction can choose from.
+/// The electives, mediums and rooms from which a correction can choose.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Offer {
     offered: Vec<Elective>,
@@ -55,7 +56,8 @@ struct Room {
 }
 
 impl Offer {
-    /// Every medium is offered, because a reserve paper may have others. The hall page marks those that the paper lacks.
+    /// Lists the choices for `sitting`. Every medium is offered, because a reserve paper may have other languages. The
+    /// hall page marks those that the current paper lacks.
     pub(super) fn of(catalogue: &Catalogue, own: HallId, sitting: SittingId) -> Self {
         let medium = |language: &Language| Medium {
             code: language.code,
@@ -78,7 +80,8 @@ impl Offer {
 }
 
 impl Service {
-    /// Medium and subjects can change until the candidate begins; room and seat until they hand in.
+    /// Records a correction. Medium and subjects can change until the candidate begins, and room and seat until they
+    /// submit.
     pub async fn correct(&self, who: &Invigilator, form: CorrectForm) -> Result<Written, Error> {
         let (catalogue, attempts) = (&*self.deps.feed.catalogue(), &self.deps.attempts);
         let key = AttemptKey {
@@ -86,7 +89,8 @@ impl Service {
             candidate: form.candidate,
         };
         let _turn = self.shared.seating.lock().await;
-        // The first try may have moved them out of the caller's hall.
+        // Recognise a retry before authorising, because the first try may have moved the candidate out of the caller's
+        // hall.
         let earlier = attempts.table().corrections(key);
         if let Some((_, entry)) = earlier.iter().find(|(id, _)| *id == who.request) {
             return Ok(Written::of(who, entry.at));
@@ -119,7 +123,8 @@ impl Service {
         Ok(Written::of(who, self.deps.time.now()))
     }
 
-    /// A seat is taken by anybody of any sitting who needs it during this candidate's exam. The caller holds `shared.seating`.
+    /// Checks that the candidate may move to the seat `label` in `hall`. The seat is taken if a candidate of any
+    /// sitting needs it during this candidate's exam. The caller must hold `shared.seating`.
     pub(super) fn may_move(
         &self,
         catalogue: &Catalogue,
@@ -181,7 +186,8 @@ fn place(catalogue: &Catalogue, now: &Seat, form: &CorrectForm) -> Result<Seat, 
     })
 }
 
-/// All their electives afterwards, if that is a change. Those that this paper lacks are for other papers, and stay.
+/// Returns the candidate's complete new set of electives, or `None` if it is unchanged. Electives that this paper does
+/// not offer belong to other papers, and are kept.
 fn electives(offered: &Electives, now: &Electives, chosen: &Electives) -> Result<Option<Electives>, Refusal> {
     let new = chosen | &(now - offered);
     if new == *now {
@@ -205,7 +211,8 @@ fn offered(catalogue: &Catalogue, sitting: &Sitting) -> Electives {
     items.iter().flat_map(|items| items.0.keys().cloned()).collect()
 }
 
-/// The rooms of a hall's exam centre, itself included. A node knows only those in which somebody is seated.
+/// Returns the rooms of the venue that contains the hall `own`, including that hall. A node knows only rooms in which
+/// somebody is seated.
 fn rooms_beside(catalogue: &Catalogue, own: HallId) -> impl Iterator<Item = (HallId, &Hall)> {
     let halls = catalogue.halls();
     let centre = halls.get(&own).map(|(hall, _)| &hall.centre);

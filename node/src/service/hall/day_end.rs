@@ -1,4 +1,5 @@
-//! Whether the servers may be switched off. It looks at every hall of the district, and at what each of its nodes has delivered.
+//! Decides whether the nodes may be switched off at the end of the day. It considers every hall of the district, and
+//! what each node has delivered.
 
 use std::{collections::BTreeMap, sync::PoisonError};
 
@@ -14,18 +15,18 @@ use crate::{
     service::{Invigilator, Service},
 };
 
-/// All halls ask at the same time, and share one walk over the district for so long.
+/// How long the scan of the district is cached. All halls poll at the same time, so they share one scan.
 const CACHED_MS: u64 = 1_000;
 
 #[derive(Debug, Serialize)]
 pub struct DayEnd {
     state: Verdict,
-    /// The caller's own hall.
+    /// What remains to be done in the caller's own hall.
     #[serde(flatten)]
     own: Remaining,
     /// The names of the other halls that have not finished.
     halls: Vec<String>,
-    /// Records of any node that the centre lacks.
+    /// The number of records, from any node, that the centre is not known to have.
     undelivered: u64,
 }
 
@@ -41,12 +42,12 @@ enum Verdict {
 #[derive(Debug, Clone, Default, Serialize)]
 struct Remaining {
     sitting: usize,
-    /// They may still begin an exam today, and are not marked absent.
+    /// The number of candidates who may still begin an exam today and are not marked absent.
     expected: usize,
     unreceived: Vec<SeatView>,
 }
 
-/// The last walk: its day and period, and the halls in which something remained.
+/// The cached result of the last scan: its day and cache period, and the halls that have not finished.
 #[derive(Debug, Default)]
 pub(in crate::service) struct Unfinished {
     of: Option<(Day, u64)>,
@@ -54,7 +55,8 @@ pub(in crate::service) struct Unfinished {
 }
 
 impl Service {
-    /// A node that is not heard may hold records that nobody else has, so the day is not done without it.
+    /// Reports whether the day is done. It is not done while any node is unreachable, because that node may have
+    /// records that no other has.
     pub fn day_end(&self, who: &Invigilator) -> DayEnd {
         let (catalogue, presence) = (self.deps.feed.catalogue(), &self.deps.presence);
         let mut unfinished = self
@@ -101,7 +103,8 @@ impl Service {
             for seat in exam.all_seats().filter(counts) {
                 let hall = seat.hall.id();
                 match seat.state {
-                    // Somebody who was removed may be in no hall that could check their computer.
+                    // Ignore a candidate who was removed from the list, because no hall may be able to check their
+                    // computer.
                     SeatState::Unreceived if catalogue.is_listed(sitting.exam(), seat.candidate) => {
                         halls.entry(hall).or_default().unreceived.push(seat);
                     }

@@ -1,4 +1,5 @@
-//! Which sittings a hall's code is for, and how long it holds. An evening's sitting belongs to its day until it has ended.
+//! Decides which sittings a hall's code is for, and how long the code is valid. An evening's sitting belongs to its day
+//! until it has ended.
 
 use std::ops::RangeInclusive;
 
@@ -11,14 +12,15 @@ use protocol::{
 use super::seat::Exam;
 use crate::{attempts::eligibility::OVERRUN_MS, feed::Catalogue, service::Service};
 
-/// A sitting is due in its hall this long before it opens.
+/// How long before it opens a sitting counts as due in its hall.
 const DUE_WITHIN_MS: i64 = 2 * 3_600_000;
-/// After the last deadline, staff have so long to collect answers, write reports and end the day.
+/// How long after the last deadline staff can still collect answers, write reports and end the day.
 pub(super) const MARGIN_MS: i64 = 2 * 3_600_000;
-/// A sitting that is still open so far into the next day is no evening's. That day has a code of its own for it.
+/// How far into the next day an evening's sitting may stay open. A sitting that is open later than that needs the next
+/// day's code.
 const NIGHT_MS: i64 = 5 * 3_600_000;
 
-/// The sittings that are no drills and no reserves.
+/// Returns the sittings that are neither drills nor reserves.
 pub(super) fn originals(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting> {
     catalogue
         .sittings
@@ -26,24 +28,26 @@ pub(super) fn originals(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting>
         .filter(|one| !one.id.is_drill() && catalogue.original_of(one.id) == one.id)
 }
 
-/// The days on which a sitting may be sat. A late start does not take it from the day whose code was printed for it.
+/// Returns the days on which a sitting may be sat. After a late start, they still include the day whose code was
+/// printed for it.
 pub(super) fn days_of(catalogue: &Catalogue, sitting: &Sitting) -> RangeInclusive<Day> {
     let late_ms = i64::from(catalogue.amendment(sitting.id).opens_late_ms);
     Day::of(sitting.opens.plus_ms(-late_ms))..=Day::of(sitting.closes.plus_ms(sitting.duration_ms.into()))
 }
 
-/// Whether a sitting has opened, or will soon.
+/// Returns whether a sitting has opened, or opens within [`DUE_WITHIN_MS`].
 pub(super) fn is_due(sitting: &Sitting, now: Instant) -> bool {
     sitting.opens.since_ms(now) < DUE_WITHIN_MS
 }
 
-/// False where nobody can be sitting it or waiting for it. It looks at no candidate.
+/// Returns `false` if, by the times alone, nobody can be sitting this sitting or waiting for it.
 pub(super) fn may_be_on(sitting: &Sitting, now: Instant) -> bool {
     is_due(sitting, now) && now.since_ms(sitting.closes) < OVERRUN_MS
 }
 
 impl Service {
-    /// Whether a day's code acts in a sitting: one of that day, or one of any day that is on in the hall now.
+    /// Returns whether the code for `hall` and `day` may act in `sitting`. That is so for a sitting of that day, and
+    /// for any sitting that is running in the hall now.
     pub(in crate::service) fn is_in_scope(
         &self,
         catalogue: &Catalogue,
@@ -53,7 +57,8 @@ impl Service {
         days_of(catalogue, sitting).contains(&day) || self.is_on(catalogue, hall, sitting)
     }
 
-    /// A code and its sessions hold on their day, and after midnight while one of that day's sittings is on in the hall.
+    /// Returns whether the code for `hall` and `day`, and its sessions, are valid now. They are valid on that day, and
+    /// after midnight while one of that day's sittings is still running in the hall.
     pub(super) fn holds(&self, catalogue: &Catalogue, hall: HallId, day: Day) -> bool {
         let (now, next) = (self.deps.time.now(), Day(day.0 + 1));
         let morning = next.begins().plus_ms(NIGHT_MS);

@@ -1,6 +1,7 @@
-//! Where somebody belongs who has come to the wrong room, or at the wrong time.
+//! Finds the seat of a candidate who has come to the wrong room, or at the wrong time.
 //!
-//! A hall's code must not list other halls' people. So only a whole number or a whole name finds anybody, and the reply has no name.
+//! A hall's code must not allow listing other halls' candidates. So only a complete number or name matches, and the
+//! reply contains no name.
 
 use protocol::{hall::Day, roster::Candidate, time::Instant};
 use serde::Serialize;
@@ -8,16 +9,16 @@ use serde::Serialize;
 use super::{days::originals, seat::Exam};
 use crate::service::{Invigilator, Service};
 
-/// The most places in one reply. Only namesakes have more than two or three.
+/// The maximum number of seats in one reply. Only namesakes produce more than two or three.
 const PLACES_MAX: usize = 6;
 
-/// One sitting of the person who was looked for.
+/// The seat of a matching candidate in one sitting.
 #[derive(Debug, Serialize)]
 pub struct SeatElsewhere {
     /// The last four digits of the candidate number, which tell namesakes apart.
     digits: u32,
     opens: Instant,
-    /// Empty if it is the invigilator's own venue.
+    /// The venue's name. Empty if it is the invigilator's own venue.
     venue: String,
     room: String,
     seat: String,
@@ -25,7 +26,8 @@ pub struct SeatElsewhere {
 }
 
 impl Service {
-    /// The places of whoever has this candidate number, application number or name, from today on and the earliest first.
+    /// Returns the seats of the candidates whose candidate number, application number or name is `typed`, from the
+    /// session's day on and the earliest first.
     pub fn places_of(&self, who: &Invigilator, typed: &str) -> Vec<SeatElsewhere> {
         let (catalogue, typed) = (&*self.deps.feed.catalogue(), typed.trim());
         if typed.is_empty() {

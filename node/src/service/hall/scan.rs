@@ -1,16 +1,16 @@
-//! Reads an admit card's QR code from a camera's frame, for browsers that cannot: those of laptops have no `BarcodeDetector`. The frame
-//! is not kept.
+//! Decodes an admit card's QR code from a camera frame, for browsers that have no `BarcodeDetector`, such as those on
+//! laptops. The frame is not stored.
 
 use bytes::Bytes;
 
 use crate::service::{Error, Invigilator, Operation, Service};
 
-/// Of one frame, at a byte each.
+/// The maximum number of pixels in one frame, at one byte each.
 pub const PIXELS_MAX: usize = 640 * 640;
 
 impl Service {
-    /// The text of a code in a grey picture, if there is one. A node reads one frame at a time, so that cameras never take more than one
-    /// core from the exam. A frame that comes meanwhile is skipped.
+    /// Returns the text of a QR code in a greyscale frame, if there is one. A node decodes one frame at a time, so that
+    /// cameras never take more than one core from the exam. A frame that arrives meanwhile yields `None`.
     pub async fn scan(
         &self,
         who: &Invigilator,
@@ -37,7 +37,7 @@ impl Service {
                 .iter()
                 .find_map(|grid| Some(grid.decode().ok()?.1))
         });
-        // A frame on which the library panics has no code.
+        // If the decoder panics, treat the frame as having no code.
         Ok(read.await.unwrap_or_default())
     }
 }

@@ -1,4 +1,5 @@
-//! How one candidate stands in one exam, from the log's records and from what the nodes have heard of their page.
+//! Derives one candidate's state in one exam for the hall page, from the log's records and the presence of their exam
+//! page.
 
 use std::{cell::LazyCell, sync::Arc};
 
@@ -27,14 +28,16 @@ use crate::{
     service::Service,
 };
 
-/// Somebody who is present needs help with signing in after this long,
+/// How long after being marked present a candidate who has not signed in is flagged as needing help.
 const SIGN_IN_TAKES_MS: i64 = 3 * 60_000;
-/// but not earlier than this before the exam opens.
+/// How long before the exam opens that flag can appear at the earliest. See [`SIGN_IN_TAKES_MS`].
 const SIGN_IN_BY_MS: i64 = 10 * 60_000;
-/// A running node hands an attempt in this soon after its deadline, also one that another node left behind.
+/// An upper bound on how long after its deadline a running node submits an attempt, including one that another node
+/// left behind.
 const HANDED_IN_WITHIN_MS: i64 = 2 * 60_000;
 
-/// Nothing in it changes while all is well, so a quiet hall is not sent again.
+/// One candidate's row on the hall page. Nothing in it changes while all is well, so an unchanged hall need not be sent
+/// again.
 #[derive(Debug, Clone, Default, Hash, Serialize)]
 pub(super) struct SeatView {
     pub(super) candidate: CandidateId,
@@ -45,21 +48,22 @@ pub(super) struct SeatView {
     pub(super) seat: String,
     needs: Needs,
     medium: String,
-    /// Of those that the paper offers; after the start, those that they began with.
+    /// The candidate's electives among those that the paper offers. After the start, these are the ones that the
+    /// attempt began with.
     electives: Electives,
-    /// The original sitting. One person can be in the room for two.
+    /// The original sitting. One person can be in the same room for two sittings.
     exam: SittingId,
-    /// The original or the reserve that they sit.
+    /// The sitting that the candidate actually sits: the original or a reserve.
     pub(super) sitting: SittingId,
     pub(super) state: SeatState,
-    /// Since when they are silent, or at the sign-in.
+    /// Since when the candidate's page has been silent or, before the start, when their attendance was marked.
     since: Option<Instant>,
-    /// Answers that their computer holds, as it said last.
+    /// The number of unsent answers that the candidate's computer last reported.
     unsent: u16,
     present: Option<bool>,
-    /// When `present` was written.
+    /// When `present` was recorded.
     marked: Option<Instant>,
-    /// They began, and nobody checked them at the door. It stands beside any state.
+    /// Set if the candidate began without being checked at the door. It is independent of `state`.
     pub(super) unchecked: Option<DoorCase>,
     #[serde(flatten)]
     pub(super) written: Remarks,
@@ -68,21 +72,23 @@ pub(super) struct SeatView {
     pub(super) done: bool,
     pub(super) deadline: Option<Instant>,
     time: TimeParts,
-    /// The recorded silences, and the time that was given for such trouble.
+    /// The total length of the candidate's silences. `given_ms` is the time granted for lost time.
     silent_ms: i64,
     given_ms: u32,
-    /// Whether it has begun, no person has handed it in, and it is not `closed`. More time also opens what the deadline ended.
+    /// Whether the attempt can get more time: it has begun, no person has submitted it, and it is not `closed`. More
+    /// time also reopens an attempt that its deadline has submitted.
     extendable: bool,
     /// Whether the board has closed the exam.
     pub(super) closed: bool,
 }
 
-/// What the hall has written about a candidate.
+/// Flags for the entries that the hall has written about a candidate.
 #[derive(Debug, Clone, Default, Hash, Serialize)]
 pub(super) struct Remarks {
-    /// Whether their choices or their place differ from the registration.
+    /// Whether the candidate's choices or seat differ from the registration.
     corrected: bool,
-    /// Whether an incident about them stands that was written since the close. An earlier one cannot say why they never began.
+    /// Whether an incident about the candidate was written since the sitting closed, and not crossed out. An earlier
+    /// one cannot explain why they never began.
     pub(super) noted: bool,
 }
 
@@ -93,17 +99,17 @@ pub(super) enum SeatState {
     Expected,
     Absent,
     Present,
-    /// Present for a while, and not signed in.
+    /// The candidate has been present for a while, and has not signed in.
     SigningIn,
     Ready,
-    /// Present, and the sitting closed before they began.
+    /// The candidate was present, but the sitting closed before they began.
     NotBegun,
     Sitting,
     Silent,
     Unsent,
-    /// Another device waits for leave.
+    /// Another device is waiting for the invigilator's unlock.
     Asks,
-    /// The time is over, and the computer may still hold answers.
+    /// The time is over, and the computer may still hold unsent answers.
     Unreceived,
     HandedIn,
 }
@@ -115,7 +121,7 @@ pub(super) struct Exam<'a> {
     catalogue: &'a Catalogue,
     service: &'a Service,
     pub(super) now: Instant,
-    /// Whether pages have had the time to be heard since this node started.
+    /// Whether this node has been running long enough that a page that has not been heard counts as silent.
     is_settled: bool,
 }
 
@@ -139,7 +145,7 @@ impl<'a> Exam<'a> {
         }
     }
 
-    /// The paper that somebody would begin now.
+    /// Returns the sitting, original or reserve, that a candidate would begin now.
     pub(super) fn selected(&self) -> &'a Sitting {
         self.papers
             .iter()
@@ -148,7 +154,7 @@ impl<'a> Exam<'a> {
             .unwrap_or(self.original)
     }
 
-    /// Whether this candidate sits, or may still begin.
+    /// Returns whether the candidate is still sitting the exam, or may still begin it.
     pub(super) fn is_unfinished(&self, seat: &SeatView) -> bool {
         use SeatState::{
             Absent, Asks, Expected, HandedIn, NotBegun, Present, Ready, SigningIn, Silent, Sitting,
@@ -165,7 +171,7 @@ impl<'a> Exam<'a> {
         }
     }
 
-    /// The seats of all halls, by candidate.
+    /// Returns the seats of all halls, ordered by candidate.
     pub(super) fn all_seats(&self) -> impl Iterator<Item = SeatView> {
         let table = self.service.deps.attempts.table();
         let theirs = self
@@ -176,7 +182,7 @@ impl<'a> Exam<'a> {
         ids.into_iter().filter_map(|id| self.seat(id))
     }
 
-    /// The seats of one hall, by candidate. Only these say who is `unchecked`.
+    /// Returns the seats of one hall, ordered by candidate. Only this method fills in `unchecked`.
     pub(super) fn seats_in(&self, hall: HallId) -> impl Iterator<Item = SeatView> {
         let takes_attendance = LazyCell::new(move || {
             let mut slots = self.slots_in(hall, self.original.id);
@@ -191,14 +197,15 @@ impl<'a> Exam<'a> {
         })
     }
 
-    /// Until when this candidate sits, or could sit if they began at the last moment.
+    /// Returns the candidate's deadline or, if they have not begun, the deadline that a start at the last moment would
+    /// give.
     pub(super) fn end_of(&self, seat: &SeatView) -> Instant {
         let extra_ms = seat.time.roster_ms + seat.time.board_ms;
         seat.deadline
             .unwrap_or(self.original.closes.plus_ms(extra_ms.into()))
     }
 
-    /// The close, or the last deadline in a hall if that is later.
+    /// Returns the sitting's closing time, or the last deadline in `hall` if that is later.
     pub(super) fn ends_in(&self, hall: HallId) -> Instant {
         let slots = self.papers.iter().flat_map(|one| self.slots_in(hall, one.id));
         let deadlines = slots.filter_map(|slot| slot.read(|state| state.merged.deadline()));
@@ -217,7 +224,7 @@ impl<'a> Exam<'a> {
             .filter_map(move |candidate| table.get(AttemptKey { sitting, candidate }))
     }
 
-    /// `None` if the exam is not theirs.
+    /// Builds the candidate's row, or returns `None` if this exam is not theirs.
     pub(super) fn seat(&self, candidate: CandidateId) -> Option<SeatView> {
         let (catalogue, table) = (self.catalogue, self.service.deps.attempts.table());
         if !self
@@ -329,7 +336,8 @@ impl<'a> Exam<'a> {
             .max(merged.reopened_until())
             .map_or(start.at, |last| last.max(start.at));
         if self.now.since_ms(last) > SILENT_AFTER_MS && !is_closed_by_person(merged) {
-            // A node of an earlier version tells nothing of its pages, but their answers are copied here.
+            // A peer of an earlier version reports no presence, but its copied answers also show that the page is
+            // alive.
             last = state.last_answer().map_or(last, |answer| answer.max(last));
         }
         let is_on = self
@@ -353,7 +361,8 @@ impl<'a> Exam<'a> {
         };
         let is_recorded = since_the_end(|act| matches!(act, Act::Silence { .. }));
         let may_hold_answers = |submitted: Instant| {
-            // What was heard before a restart is forgotten. A late hand-in shows that the nodes were off at the end.
+            // Presence is lost in a restart. Then assume a silence if this node stopped before the deadline, or if a
+            // late submission shows that the nodes were off at the end.
             let was_off = stopped < Some(deadline) || submitted.since_ms(deadline) > HANDED_IN_WITHIN_MS;
             let was_silent = heard.map_or(is_recorded || was_off, |heard| heard < deadline);
             (was_silent || view.unsent > 0) && !since_the_end(|act| *act == Act::ComputerChecked)
@@ -378,7 +387,7 @@ impl<'a> Exam<'a> {
     }
 }
 
-/// The state of somebody who had not begun at the close.
+/// Returns the state of a candidate who had not begun when the sitting closed.
 fn missed(present: Option<bool>) -> SeatState {
     match DoorCase::of(present, Progress::Missed, || true) {
         Some(_) => SeatState::NotBegun,

@@ -1,4 +1,5 @@
-//! What district IT does from the hall page: the doctor's findings, photos, a bundle, and the file for the centre.
+//! The hall page's operations for district IT: the doctor's findings, photos, importing a bundle, and exporting logs
+//! for the centre.
 
 use std::{collections::BTreeSet, io};
 
@@ -18,19 +19,19 @@ use crate::{
     service::{Error, Invigilator, Operation, Service, lookup::exams_of},
 };
 
-/// Examines this node. It blocks for as long as the centre takes to answer.
+/// A function that runs the doctor's checks on this node. It blocks for as long as the centre takes to answer.
 pub type Doctor = Box<dyn Fn() -> anyhow::Result<Findings> + Send + Sync>;
 
-/// Each examination sends probes over the line, so all halls share one for so long.
+/// How long the doctor's findings are cached for all halls, because each examination sends probes over the line.
 const FINDINGS_CACHED_MS: u64 = 20_000;
 
 impl Service {
-    /// The doctor asks the running node, so it comes after the start.
+    /// Installs the doctor. It queries the running node, so it can be set only after the node has started.
     pub fn set_doctor(&self, doctor: Doctor) {
         self.shared.doctor.get_or_init(|| doctor);
     }
 
-    /// What `doctor` finds at this node.
+    /// Returns the doctor's findings for this node, from the cache if they are recent.
     pub async fn findings(&self, _: &Invigilator) -> Result<Findings, Error> {
         let (mut last, service) = (self.shared.findings.clone().lock_owned().await, self.clone());
         disk_work(move || match &*last {
@@ -49,7 +50,7 @@ impl Service {
         .await
     }
 
-    /// The photo of somebody in the caller's hall.
+    /// Returns the photo of a candidate, who must be in the caller's hall.
     pub async fn photo(&self, who: &Invigilator, candidate: CandidateId) -> Result<Option<Photo>, Error> {
         let catalogue = self.deps.feed.catalogue();
         if !is_in_hall(
@@ -64,7 +65,8 @@ impl Service {
         Ok(disk_work(move || photos.get(candidate)).await)
     }
 
-    /// Any hall may bring the district's photos, but only a candidate's own hall may replace one.
+    /// Stores a candidate's photo. Any hall may import a missing photo for the district, but only the candidate's own
+    /// hall may replace one.
     pub async fn import_photo(
         &self,
         who: &Invigilator,
@@ -98,12 +100,13 @@ impl Service {
             }
             disk_work(move || photos.keep(candidate, &photo).map_err(Error::Disk)).await?;
         }
-        // The photos of one import come under one request id.
+        // All photos of one import share a request id, so this writes only one entry.
         self.note_for_node(&who.caller(), "photos imported").await;
         Ok(())
     }
 
-    /// Writes an entry in each of the candidate's sittings that is on or still to come. Another face could sit those.
+    /// Logs the replacement in each of the candidate's running or upcoming sittings, because a replaced photo could let
+    /// an impostor sit them.
     async fn note_replaced_photo(&self, who: &Invigilator, candidate: CandidateId) -> Result<(), Error> {
         let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
         let mut own =
@@ -120,7 +123,7 @@ impl Service {
         Ok(())
     }
 
-    /// The node passes the bundle on to the district's others.
+    /// Imports a bundle, which this node then offers to the district's other nodes.
     pub async fn import_bundle(
         &self,
         who: &Invigilator,
@@ -139,7 +142,7 @@ impl Service {
         Ok(imported)
     }
 
-    /// Every log of which the centre lacks something, sealed so that only the centre opens it.
+    /// Exports every log of which the centre lacks a part, encrypted so that only the centre can read it.
     pub async fn export(
         &self,
         who: &Invigilator,

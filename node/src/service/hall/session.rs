@@ -1,6 +1,8 @@
-//! Signing in with the hall's code of the day. The token is good at every node of the district, so no node keeps a session.
+//! Signing in with the hall's code of the day. The token is self-contained and valid at every node of the district, so
+//! no node stores sessions.
 //!
-//! The board replaces a code by raising its generation. A node learns of that from the feed, or from a sign-in with the new code.
+//! The board replaces a code by raising its generation. A node learns of that from the feed, or from a sign-in with the
+//! new code.
 
 use std::{collections::BTreeSet, net::IpAddr};
 
@@ -17,12 +19,13 @@ use crate::{
     service::{Error, Invigilator, Operation, Service, caller::Session},
 };
 
-/// A minute, from one address. The right code is refused too after that, or guessing would go on.
+/// The maximum number of wrong codes per minute from one address. Beyond it the right code is refused too, or guessing
+/// could continue.
 const WRONG_CODES_MAX: usize = 10;
-/// While the time is not known, the codes of so many days of each sitting are tried.
+/// The maximum number of days of each sitting whose codes are tried while the time is unconfirmed.
 const DAYS_MAX: usize = 31;
 
-/// What an invigilator types.
+/// An invigilator's name and the hall's code, as typed.
 #[derive(Deserialize)]
 pub struct SignInForm {
     name: String,
@@ -30,7 +33,8 @@ pub struct SignInForm {
 }
 
 impl Service {
-    /// Gives a token. `from` is what wrong codes are counted by.
+    /// Validates the hall's code, logs the sign-in and returns a token. Wrong codes are rate-limited by the address
+    /// `from`.
     pub async fn sign_in(&self, from: IpAddr, form: &SignInForm, request: EntryId) -> Result<String, Error> {
         let name = form.name.split_whitespace().collect::<Vec<_>>().join(" ");
         if !(1..=NAME_CHARS_MAX).contains(&name.chars().count()) || name.contains(char::is_control) {
@@ -82,7 +86,7 @@ impl Service {
         Ok(format!("{claims}.{}", mac(&key, &claims)))
     }
 
-    /// Ends the token at every node that hears this one.
+    /// Logs the sign-out, which invalidates the token at every node that receives the entry.
     pub async fn sign_out(&self, who: Invigilator) -> Result<(), Error> {
         let who = Invigilator {
             request: who.session.id.ending(),
@@ -98,7 +102,7 @@ impl Service {
         .await
     }
 
-    /// Who has this token. Nobody is let in while the day is not known.
+    /// Validates a hall page's token. It fails while the time is unconfirmed, because the current day is then unknown.
     pub fn invigilator(&self, token: &str, request: EntryId) -> Result<Invigilator, Error> {
         let who = self.clock_witness(token, request)?;
         if self.deps.time.is_in_question() {
@@ -108,7 +112,8 @@ impl Service {
         }
     }
 
-    /// The same for confirming the clock, which a token of any day may do while that is needed.
+    /// Like [`Self::invigilator`], but while the time is unconfirmed it accepts a token of any day, so that its holder
+    /// can confirm the clock.
     pub fn clock_witness(&self, token: &str, request: EntryId) -> Result<Invigilator, Error> {
         let catalogue = self.deps.feed.catalogue();
         let session = open(&district_key(&catalogue)?, token).ok_or(Error::SignedOut)?;
@@ -126,14 +131,16 @@ impl Service {
         Ok(Invigilator { session, request })
     }
 
-    /// Codes of lower generations are ended.
+    /// Returns the current generation of the hall's code, from the feed or the log. Codes of lower generations are
+    /// invalid.
     fn generation(&self, catalogue: &Catalogue, hall: HallId, day: Day) -> u32 {
         let told = catalogue.hall_codes.generations.get(&(hall, day)).copied();
         told.unwrap_or_default()
             .max(self.deps.attempts.table().generation(hall, day))
     }
 
-    /// The entry tells the district's other nodes.
+    /// Invalidates the hall's codes below the session's generation, and logs an entry from which the other nodes learn
+    /// of that.
     async fn end_lower_codes(&self, who: &Invigilator) -> Result<(), Error> {
         let ((hall, day), generation) = (who.scope(), who.session.generation);
         let author = Invigilator {
@@ -150,7 +157,8 @@ impl Service {
         Ok(())
     }
 
-    /// The hall, day and generation of a code whose day is not over. It may be one of the last that were replaced.
+    /// Finds the hall, day and generation of the `typed` code, if its day is still valid. Recently replaced generations
+    /// match too, so the caller must check the generation.
     fn hall_of(&self, catalogue: &Catalogue, key: &Hash, typed: &str) -> Option<(HallId, Day, u32)> {
         let (today, is_in_question) = (Day::of(self.deps.time.now()), self.deps.time.is_in_question());
         let mut days = BTreeSet::from([Day(today.0 - 1), today]);
@@ -162,7 +170,7 @@ impl Service {
                     .flat_map(|one| Day::between(one.opens, one.closes).take(DAYS_MAX)),
             );
         }
-        // Hashes are compared in constant time.
+        // Compare hashes, because `blake3::Hash` compares in constant time.
         let hashed = |code: &str| blake3::hash(code.replace(['-', ' '], "").as_bytes());
         let typed = hashed(typed);
         let halls = catalogue.halls().keys();
@@ -186,14 +194,15 @@ impl Service {
             .write_entry(hall_key(sitting), &who.author(), deed)
             .await
         {
-            // The page is where people learn that the disk is full.
+            // Allow the sign-in on a full disk, because the hall page is where people learn that the disk is full.
             Ok(_) | Err(AppendError::DiskFull { .. }) => Ok(()),
             Err(error) => Err(error.into()),
         }
     }
 }
 
-/// Unlike the key of candidates' tokens, no other district has it.
+/// Returns the key from which hall codes and sessions are derived. Unlike the key of candidates' tokens, no other
+/// district has it.
 pub(super) fn district_key(catalogue: &Catalogue) -> Result<Hash, Error> {
     catalogue
         .telephone_key

@@ -1,4 +1,5 @@
-//! What the hall page says about a seat's computer. Each sign asks somebody to go and look; none stops an exam.
+//! The warning signs that the hall page shows about a seat's computer. Each asks somebody to go and look, and none
+//! stops an exam.
 
 use std::{collections::HashMap, net::IpAddr};
 
@@ -11,27 +12,28 @@ use serde::Serialize;
 
 use crate::attempts::{AttemptTable, presence::Presence, state::AttemptState};
 
-/// More candidates than this at one address are behind a router.
+/// The maximum number of candidates at one address that counts as a shared computer. More than this are assumed to be
+/// behind a router.
 const AT_ONE_COMPUTER_MAX: usize = 3;
 
-/// Empty while all is well.
+/// The warning signs of one seat. It is empty while all is well.
 #[derive(Debug, Clone, Default, Hash, Serialize)]
 pub(super) struct Signs {
-    /// Devices without a lock that wait for the invigilator's leave.
+    /// The devices that were refused for having no lock, and are waiting for the invigilator to waive it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     waiting: Vec<DeviceTag>,
-    /// They sit without a lock, though the exam needs one.
+    /// Set if the candidate sits at an unlocked computer although the exam requires a lock.
     #[serde(skip_serializing_if = "Option::is_none")]
     unlocked: Option<Unlocked>,
     #[serde(skip_serializing_if = "Option::is_none")]
     shared: Option<Shared>,
-    /// How often their page was out of view, and when last.
+    /// How often the candidate's page went out of view, and the last time.
     #[serde(skip_serializing_if = "Option::is_none")]
     left: Option<(usize, Instant)>,
-    /// Where they sit now, and since when.
+    /// Since when the candidate has used their current computer, and that computer.
     #[serde(skip)]
     computer: Option<(Instant, Computer)>,
-    /// When the last incident about them was written.
+    /// When the last incident about the candidate was written.
     #[serde(skip)]
     pub(super) incident: Option<Instant>,
 }
@@ -42,12 +44,12 @@ struct Unlocked {
     allowed: bool,
 }
 
-/// Somebody else sits an exam with the same computer or stick.
+/// The sign that another candidate is sitting an exam with the same computer or exam stick.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize)]
 struct Shared {
     what: Sharing,
     with: CandidateId,
-    /// Whether an incident was written since both sit so. Then it no longer asks for attention.
+    /// Whether an incident was written since the sharing began. If so, the sign no longer asks for attention.
     noted: bool,
 }
 
@@ -55,15 +57,15 @@ struct Shared {
 #[serde(rename_all = "lowercase")]
 enum Sharing {
     Computer,
-    /// At another address: the stick was copied after its first boot.
+    /// The same stick is in use at another address, so it was cloned after its first boot.
     Stick,
 }
 
-/// Somebody whose exam is open, with their computer and since when they have it.
+/// A candidate with an open attempt, since when they have used their computer, and that computer.
 type Sitter = (CandidateId, Instant, Computer);
 
 impl Signs {
-    /// What the attempt itself shows. [`compare`] adds the rest.
+    /// Sets the signs that follow from this attempt alone. [`compare`] adds those about sharing.
     pub(super) fn read(&mut self, state: &AttemptState, presence: &Presence, now: Instant) {
         let (known, holder) = (&state.computers, state.merged.epoch().map(|epoch| epoch.device));
         self.waiting = known
@@ -80,7 +82,7 @@ impl Signs {
         self.left = known.left().max().map(|last| (known.left().count(), last));
     }
 
-    /// For an exam that any computer may sit.
+    /// Clears the signs about locks, for an exam that requires none.
     pub(super) fn ignore_lock(&mut self) {
         (self.waiting, self.unlocked) = (Vec::new(), None);
     }
@@ -91,11 +93,13 @@ impl Signs {
     }
 }
 
-/// Finds who shares a computer among one hall's `seats`, and who shares a stick with anybody at these nodes.
+/// Marks the `seats` of one hall that share a computer, or that share an exam stick with any candidate known to this
+/// node.
 ///
-/// Without sticks, computers are told apart by their address, and an address with many candidates is taken for a router. So this misses a
-/// hall behind a router, more than three candidates at one computer, and two who are more than half of those who sit. While a hall with two
-/// routers begins, it can report a shared computer wrongly.
+/// Without sticks, computers are distinguished by their IP address, and an address with many candidates is assumed to
+/// be a router. So this misses a hall behind a router, more than three candidates at one computer, and a group that is
+/// more than half of those who are sitting. While a hall with two routers is starting, it can report a shared computer
+/// wrongly.
 pub(super) fn compare(table: &AttemptTable, mut seats: Vec<(CandidateId, &mut Signs)>) {
     let mut by_address = HashMap::<IpAddr, Vec<Sitter>>::new();
     for one in seats.iter().filter_map(|(id, signs)| signs.sitter(*id)) {
@@ -125,7 +129,7 @@ pub(super) fn compare(table: &AttemptTable, mut seats: Vec<(CandidateId, &mut Si
     }
 }
 
-/// The first other candidate who sits with this stick now.
+/// Returns the first other candidate who is currently using `stick`.
 fn at_stick(table: &AttemptTable, stick: &str, own: CandidateId) -> Option<Sitter> {
     let mut others = table
         .used_stick(stick)
@@ -145,7 +149,8 @@ mod tests {
 
     use super::*;
 
-    /// Candidates 0, 1, … sit in Safe Exam Browser at these addresses. Gives those who have the sign.
+    /// Seats candidates 0, 1, … in Safe Exam Browser at the addresses `hosts`, and returns those who get the sharing
+    /// sign.
     fn sharing(hosts: &[u8]) -> Vec<usize> {
         let at = |host: &u8| Signs {
             computer: Some((

@@ -1,4 +1,4 @@
-//! What the hall page reads: the room at a glance, one candidate, and the hall's entries.
+//! The hall page's read operations: the overview of the room, one candidate's details, and the hall's entries.
 
 use std::{
     collections::BTreeSet,
@@ -26,31 +26,31 @@ use crate::{
     service::{Error, Invigilator, Service},
 };
 
-/// Another node reports every two seconds.
+/// How long without a presence report before a peer is shown as not answering. Peers report every two seconds.
 const PEER_SILENT_AFTER_MS: i64 = 8_000;
 
 #[derive(Debug, Serialize)]
 pub struct HallView {
     now: Instant,
-    /// The district's name where the roster names no halls.
+    /// The hall's name, or the district's if the roster names no halls.
     hall: String,
-    /// This one first.
+    /// The district's nodes, this one first.
     servers: Vec<Server>,
-    /// Whether answers are confirmed on two disks.
+    /// Whether a peer is currently confirming copies of this node's answers.
     replicated: bool,
-    /// Whether something keeps this node from serving exams; the doctor says what.
+    /// Whether this node is not ready to serve exams. The doctor's findings give the reason.
     faulty: bool,
-    /// Since when the line to the centre is cut.
+    /// Since when the line to the centre has been down, or `None` if it is up.
     cut: Option<Instant>,
     exams: Vec<ExamView>,
-    /// The exams that `seats` is about, the earliest first.
+    /// The sittings that `seats` covers, the earliest first.
     room: Vec<SittingId>,
-    /// The one that was asked for, or else `current`.
+    /// The sitting that the page asked for, or else `current`.
     exam: Option<SittingId>,
-    /// The earliest that is being sat, or else the next.
+    /// The earliest sitting that is being sat, or else the next one.
     current: Option<SittingId>,
     tag: String,
-    /// Left out if the page has those of this `tag`.
+    /// The seats. Omitted if the page sent the current `tag`, and so already has them.
     #[serde(skip_serializing_if = "Option::is_none")]
     seats: Option<Vec<SeatView>>,
 }
@@ -60,7 +60,7 @@ pub(super) struct Server {
     name: String,
     url: String,
     pub(super) answers: bool,
-    /// When one that does not answer was last heard.
+    /// When the node last reported. Set only if it is not answering now.
     heard: Option<Instant>,
 }
 
@@ -71,14 +71,14 @@ struct ExamView {
     opens: Instant,
     closes: Instant,
     duration_ms: u32,
-    /// On other days nothing can be done in it.
+    /// Whether the invigilator's code may act in this sitting.
     today: bool,
     paper: String,
     /// The codes of the paper's languages; empty if the centre has not sent them.
     languages: Vec<String>,
     /// `stopped`, `missing`, `sealed` or `open`.
     state: &'static str,
-    /// When the hall was reported ready.
+    /// When the hall was reported ready, if it was.
     ready: Option<Instant>,
 }
 
@@ -103,15 +103,16 @@ pub struct EntryView {
 }
 
 pub(super) struct Exams<'a> {
-    /// Those of the day, the earliest first. On a day without any: the nearest one.
+    /// The hall's sittings of the day, the earliest first. On a day without any, the nearest sitting.
     all: Vec<&'a Sitting>,
-    /// Those of them that are on, and `current`.
+    /// The sittings among `all` that are in progress, plus `current`.
     room: Vec<&'a Sitting>,
     pub(super) current: Option<&'a Sitting>,
 }
 
 impl Service {
-    /// Everybody who sits, waits or is due in the hall, whatever their sitting; or those of the exam that is `wanted`.
+    /// Returns the hall's overview, with the seats of all sittings in progress, or only those of the sitting `wanted`.
+    /// `known` is the `tag` of the seats that the page already has.
     pub fn hall_view(&self, who: &Invigilator, wanted: Option<SittingId>, known: &str) -> HallView {
         let (catalogue, hall) = (&*self.deps.feed.catalogue(), who.session.hall);
         let exams = self.exams_of_hall(catalogue, hall, who.session.day);
@@ -156,7 +157,7 @@ impl Service {
         }
     }
 
-    /// What changes too often to be in the hall's view.
+    /// Returns one candidate's details, which change too often to be part of the hall's overview.
     pub fn candidate_detail(&self, who: &Invigilator, key: AttemptKey) -> Result<CandidateDetail, Error> {
         self.authorize(&who.caller(), Some(key.sitting), &[key.candidate])?;
         let mut detail = CandidateDetail {
@@ -179,7 +180,7 @@ impl Service {
         Ok(detail)
     }
 
-    /// All that was written about the hall's candidates in an exam, for the sheets.
+    /// Returns all entries about the hall's candidates in `sitting`, for the printed sheets.
     pub fn hall_entries(&self, who: &Invigilator, sitting: SittingId) -> Result<Vec<EntryView>, Error> {
         let catalogue = self.deps.feed.catalogue();
         self.authorize_hall(who, sitting)?;
@@ -304,7 +305,8 @@ impl Service {
     }
 }
 
-/// What the door left open stays in view until the people have long gone. The board's list keeps it after that.
+/// Returns whether this seat keeps its sitting in the hall's overview. An unresolved attendance case does so until
+/// [`MARGIN_MS`] after the exam's end, and after that only the board's list shows it.
 fn keeps_exam_on(exam: &Exam<'_>, seat: &SeatView) -> bool {
     let is_open_case = seat.unchecked.is_some() || (seat.state == SeatState::NotBegun && !seat.written.noted);
     !seat.done || (is_open_case && exam.now.since_ms(exam.end_of(seat)) < MARGIN_MS)

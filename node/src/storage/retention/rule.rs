@@ -1,77 +1,74 @@
-//! When a log may be removed. Pure: the sweeper gathers the facts, this says yes or why not. Whatever is not known is a
-//! reason to keep.
+//! The rule for when a log may be removed. It is pure: the sweeper gathers the facts, and this module returns a
+//! verdict. Any unknown fact is a reason to keep the log.
 
 use protocol::{ids::Sequence, time::Instant, watermark::Watermark};
 
 use crate::{attempts::Completion, log::on_disk::HighWatermark};
 
-/// Who else could hold a copy.
+/// What is known of the peers' copies of a log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Others {
-    /// The directory has not come yet.
+    /// The directory has not arrived yet, so the peers are unknown.
     Unknown,
     /// The district has no other node.
     None,
-    /// What each of the others was heard to hold.
+    /// The watermark that each peer has reported.
     Reported(Vec<HighWatermark>),
 }
 
 /// What is known of one log on this disk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Facts {
-    /// Whether nobody writes it any more.
+    /// Whether the log is no longer being written.
     pub is_closed: bool,
-    /// How far it goes here.
+    /// The log's head on this disk.
     pub head: Watermark,
-    /// The stamp of its last record; `None` when it cannot be read.
+    /// The timestamp of the log's last record, or `None` if it cannot be read.
     pub last_record: Option<Instant>,
-    /// What the centre was heard to hold.
+    /// The watermark that the centre has reported.
     pub centre: HighWatermark,
-    /// What the other nodes of the district were heard to hold.
+    /// The watermarks that the district's other nodes have reported.
     pub others: Others,
-    /// Its attempts; `None` when they were not looked at, which is dear.
+    /// Whether the log's attempts are over. `None` if that has not been checked, because it is expensive.
     pub attempts: Option<Completion>,
 }
 
-/// What is to become of a log.
+/// The decision about a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
-    /// It may be removed.
     Remove,
     /// The log stays on the disk for this reason.
     Keep(KeepReason),
 }
 
-/// Why a log stays.
+/// The reason why a log is kept.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum KeepReason {
-    /// It may still be written.
     #[error("it may still be written")]
     Written,
-    /// District time is only the operating system's.
+    /// District time has not been confirmed since the start.
     #[error("district time has not been measured since the start")]
     TimeUnmeasured,
-    /// The centre lacks some of it.
+    /// The centre is not known to have the log up to its head.
     #[error("the centre does not hold it to its head")]
     NotDelivered,
-    /// No peer holds all of it.
+    /// No peer is known to have the log up to its head.
     #[error("no other node of the district holds it to its head")]
     NotCopied,
-    /// Its end cannot be read.
     #[error("its last record cannot be read by this version")]
     Unreadable,
-    /// The retention time has not passed.
+    /// The retention period lasts until this time.
     #[error("it is kept until {0}")]
     Until(Instant),
-    /// Its attempts were not looked at yet.
+    /// Everything else allows the removal, but [`Facts::attempts`] has not been determined yet.
     #[error("its attempts must be looked at")]
     AttemptsNotSeen,
-    /// An attempt in it may still be written to.
+    /// An attempt in the log may still be written to.
     #[error("an attempt in it is still open")]
     AttemptOpen,
 }
 
-/// Whether the log may be removed at `now` (`None` while district time is not measured).
+/// Decides whether the log may be removed. `now` is `None` while district time is unconfirmed.
 pub fn judge(facts: &Facts, now: Option<Instant>, retention_ms: i64) -> Verdict {
     match why_not(facts, now, retention_ms) {
         None => Verdict::Remove,
@@ -299,7 +296,7 @@ mod tests {
             let mut after = facts.clone();
             let head = facts.head.sequence.0;
             let lower = |furthest: &mut HighWatermark| {
-                // What was heard is at most what was heard before.
+                // Report only watermarks that are no higher than those reported before.
                 let known = (0..12).find(|at| furthest.covers(mark(*at))).unwrap_or(0);
                 for at in back.iter().filter(|at| **at <= known) {
                     furthest.advance(mark(*at));

@@ -1,5 +1,6 @@
-//! The sweeper: the task that looks at every log on this disk and has those removed that the rule lets go. Nobody else does.
-//! Also makes room among the copies when their bound is reached: the oldest that everybody else holds yield.
+//! The sweeper: the only task that removes logs for retention. It examines every log on this disk, and removes those
+//! that the rule allows. When the limit on copies is reached, it also removes the oldest copies early, if the centre
+//! and a peer have them.
 
 use std::{collections::HashSet, sync::Arc, time::Duration};
 
@@ -26,73 +27,73 @@ use crate::{
     ship::Ship,
 };
 
-/// When the bound of copies is reached, so many are left after the oldest have yielded.
+/// The number of copies that remain after the oldest were removed to make room.
 const COPIES_AFTER_YIELDING: usize = COPIES_MAX - 8;
 
-/// From so many copies on district IT is told.
+/// The number of copies from which district IT is warned.
 const COPIES_NEAR_MAX: usize = COPIES_MAX * 3 / 4;
 
-/// Bytes of frames that are read at a time when a log's attempts are looked at.
+/// The number of bytes of frames that are read at a time while a log's attempts are checked.
 const READ_BYTES: usize = 1024 * 1024;
 
-/// Between two looks at least, however often room is wanted.
+/// The minimum interval between two sweeps, however often room for copies is requested.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// What the sweeper works with.
+/// The dependencies of the sweeper.
 #[derive(Clone)]
 pub struct Deps {
-    /// The id under which the directory lists this node.
     pub node: NodeId,
-    /// Says who the other nodes of the district are.
+    /// Supplies the directory, which lists the peers.
     pub feed: Feed,
-    /// Every log that lies here.
     pub on_disk: LogsOnDisk,
     /// Decides whether the retention period has passed.
     pub time: DistrictTime,
-    /// Knows how far the centre holds a log.
+    /// Supplies the centre's watermark for each log.
     pub ship: Ship,
-    /// Knows whether an attempt is over.
+    /// Shows whether an attempt is over.
     pub table: AttemptTable,
 }
 
-/// What lies here and what retention will do about it, for status pages.
+/// The space that logs use and what retention will free, for status pages.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetentionReport {
-    /// The retention time.
+    /// The retention period.
     pub days: u32,
-    /// Logs that nobody writes any more: earlier incarnations of the own log, copies.
+    /// The number of logs that are no longer written: earlier incarnations of this node's log, and finished copies.
     pub closed_logs: usize,
-    /// The bytes that these take.
+    /// The disk space that the closed logs use.
     pub closed_bytes: u64,
-    /// Closed logs that the centre and a peer hold whole: retention frees them when their time has passed.
+    /// The number of closed logs that the centre and a peer have completely. Retention removes them when their period
+    /// has passed.
     pub freeable_logs: usize,
-    /// The bytes that it will free.
+    /// The disk space that the freeable logs use.
     pub freeable_bytes: u64,
-    /// Closed logs whose time has passed and that stay because the centre or every peer lacks some of them.
+    /// The number of closed logs that are past their retention period, but are kept because the centre or every peer
+    /// lacks a part, or because they cannot be read.
     pub held_back_logs: usize,
-    /// Logs that were removed.
+    /// The number of logs that have been removed.
     pub removed_logs: usize,
-    /// Copies of other logs.
+    /// The number of copied logs.
     pub copies: usize,
-    /// So many there may be, beside those that are being written.
+    /// The limit on copies. Logs that peers are currently writing may exceed it.
     pub copies_max: usize,
-    /// Whether the bound is near.
+    /// Whether `copies` is near `copies_max`.
     pub copies_near_max: bool,
 }
 
-/// What retention does. Clones are the same.
+/// The handle to the sweeper's latest report. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Retention {
     kept: watch::Receiver<RetentionReport>,
 }
 
 impl Retention {
-    /// As of the last look.
+    /// Returns the report of the last sweep.
     pub fn kept(&self) -> RetentionReport {
         self.kept.borrow().clone()
     }
 
-    /// Of a node whose keeper does not run.
+    /// Returns a handle without a running sweeper.
     #[cfg(test)]
     pub(crate) fn idle() -> Self {
         Self {
@@ -127,13 +128,13 @@ pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Retention {
     Retention { kept }
 }
 
-/// Looks at the logs.
+/// Examines the logs and removes those that the rule allows.
 pub(super) struct Sweeper {
     pub(super) settings: Settings,
     pub(super) deps: Deps,
 }
 
-/// A log that lies here.
+/// A log on this disk, with the facts about it.
 struct StoredLog {
     log: LogId,
     reader: FrameReader,
@@ -142,7 +143,7 @@ struct StoredLog {
 }
 
 impl Sweeper {
-    /// Looks once at every log and removes what may go. Blocks on the disk.
+    /// Sweeps once over all logs, and removes those that the rule allows. Blocks on the disk.
     pub(super) fn look(&self) -> RetentionReport {
         let now = self.deps.time.is_measured().then(|| self.deps.time.now());
         let mut kept = RetentionReport {
@@ -167,7 +168,8 @@ impl Sweeper {
         kept
     }
 
-    /// At the bound, the oldest copies yield that all others hold and whose attempts are over, whatever their age.
+    /// If the limit on copies is reached, removes the oldest copies that the rule allows with a retention period of
+    /// zero.
     fn make_room(&self, mut staying: Vec<StoredLog>, now: Option<Instant>) {
         if self.deps.on_disk.copies.count() < COPIES_MAX {
             return;
@@ -251,8 +253,8 @@ impl Sweeper {
         }
     }
 
-    /// Whether nobody writes a log any more: an earlier incarnation of the own one, one whose node said that it writes another,
-    /// or one whose node has left the district.
+    /// Returns whether `log` is no longer written: it is an earlier incarnation of this node's log, its node has
+    /// reported writing another log, or its node has left the district.
     fn is_closed(&self, log: LogId, catalogue: &Catalogue) -> bool {
         if log.node == self.deps.node {
             return true;
@@ -282,7 +284,8 @@ impl Sweeper {
         )
     }
 
-    /// Reads the log through once: it is done only when nothing else keeps the log.
+    /// Returns whether all attempts in the log are over. It reads the whole log, so it is called only when nothing else
+    /// prevents the removal.
     fn completion(&self, reader: &FrameReader, now: Instant) -> Completion {
         let (mut from, mut seen, mut since) = (Sequence(1), HashSet::new(), Instant(i64::MIN));
         loop {
@@ -328,7 +331,7 @@ fn knows_its_district(catalogue: &Catalogue, node: NodeId) -> bool {
     catalogue.district.is_some() && catalogue.node(node).is_some()
 }
 
-/// The stamp of a log's last record; `None` when there is none that can be read.
+/// Returns the timestamp of a log's last record, or `None` if no record of its last frame can be read.
 fn last_record(reader: &FrameReader) -> Option<Instant> {
     let frames = reader.read(reader.head().sequence, 1).ok()?;
     let records = frames.iter().flat_map(Frame::known_records);

@@ -1,4 +1,4 @@
-//! What a page answers.
+//! The replies that a page's handler can return.
 
 use askama::Template;
 use ops_api::{Decided, Download, download::CSV};
@@ -10,12 +10,13 @@ pub(crate) type PageResult = Result<Reply, ServiceError>;
 
 pub(crate) enum Reply {
     Page(Page),
-    /// Stands in the place that the form names, or in a part of the page that loads later.
+    /// HTML that the script inserts into the element that the form names, or into a part of the page that is loaded
+    /// later.
     Fragment(String),
     Redirect(&'static str),
-    /// The page of an older address is now at this one.
+    /// A redirect from an older address to the page's current address.
     Moved(String),
-    /// The browser opens `to` and shows the message there. An empty `to` is the page that it is on.
+    /// The browser opens `to` and shows the message there. An empty `to` means the current page.
     Done {
         to: String,
         message: String,
@@ -29,7 +30,7 @@ pub(crate) enum Reply {
 pub(crate) struct Page {
     pub(crate) title: String,
     pub(crate) html: String,
-    /// The sitting that the page belongs to, where its address does not say so.
+    /// The sitting that the page belongs to, if its address does not name it.
     pub(crate) sitting: Option<u32>,
 }
 
@@ -54,7 +55,7 @@ impl Reply {
     }
 
     pub(crate) fn decided(to: impl Into<String>, decided: &Decided) -> Self {
-        // A request that waits stands at the top of every page.
+        // A pending request needs no message, because it appears at the top of every page.
         Self::done(
             to,
             if decided.done {
@@ -77,7 +78,8 @@ impl Reply {
     }
 }
 
-/// Begins a CSV file with a byte order mark, without which Excel does not read it as UTF-8. Other files stay as they are.
+/// Prepends a byte order mark to a CSV file, without which Excel does not read it as UTF-8. Other files stay as they
+/// are.
 pub(crate) fn for_excel(mut file: Download) -> Download {
     const MARK: &[u8] = "\u{feff}".as_bytes();
     if file.media_type == CSV {

@@ -1,4 +1,5 @@
-//! Every address of the console. Each names the operation whose permission it takes, and under whose name a refusal is audited.
+//! Every route of the console. Each names the operation whose permission it requires, and under whose name a refusal is
+//! audited.
 
 use std::sync::Arc;
 
@@ -49,7 +50,7 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
         the_portal(),
     ]
     .concat();
-    // A link must never sign anybody in over a network.
+    // Signing in by link must never work over a network, so only the loopback listener for plain HTTP has this route.
     if site.plain_port.is_some() {
         all.extend(routes! { Post "/sign-in/link", access::accounts::SignIn => sign_in::by_link; });
     }

@@ -1,4 +1,5 @@
-//! The console's texts, from `console/texts/en.toml`. They are plain text: templates escape them with all that is filled in.
+//! The console's texts, from `console/texts/en.toml`. They are plain text: templates escape them together with the
+//! values of their placeholders.
 
 use std::{collections::HashMap, fmt, sync::LazyLock};
 
@@ -6,12 +7,12 @@ use papers::plural;
 
 static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| parse(include_str!("../texts/en.toml")));
 
-/// What replaces some of them while one officer approves alone.
+/// The texts that override some of `TEXTS` while one officer approves alone.
 static ALONE: LazyLock<HashMap<String, String>> =
     LazyLock::new(|| parse(include_str!("../texts/alone.toml")));
 
 tokio::task_local! {
-    /// Set for each request, like a language.
+    /// Whether one officer approves alone. It is set for each request, and selects the texts as a language would.
     pub(crate) static IS_ALONE: bool;
 }
 
@@ -53,7 +54,7 @@ impl Text {
         self
     }
 
-    /// Fills `{count}`.
+    /// Sets the value of the placeholder `{count}`.
     pub(crate) fn count(self, count: impl fmt::Display) -> Self {
         self.with("count", count)
     }
@@ -65,7 +66,7 @@ impl Text {
             .map(|(_, value)| value.as_str())
     }
 
-    /// Writes what stands for `{name}` or `{name|one|many}`.
+    /// Writes the replacement for the placeholder `{name}` or `{name|one|many}`.
     fn fill(&self, placeholder: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (name, forms) = placeholder.split_once('|').unwrap_or((placeholder, ""));
         let value = self.value(name).unwrap_or(name);
@@ -82,7 +83,7 @@ impl fmt::Display for Text {
         let pattern = replaced
             .or_else(|| TEXTS.get(self.key))
             .map_or(self.key, String::as_str);
-        // One pass, so that braces in a value stay as they are.
+        // Substitute in one pass, so that braces inside a value are not taken for placeholders.
         pattern
             .split(['{', '}'])
             .enumerate()
@@ -135,7 +136,7 @@ mod tests {
 
     #[test]
     fn an_officer_who_approves_alone_reads_of_no_second() {
-        // These are shown only with two officers, such as beside a request that waits.
+        // These texts are shown only if there are two officers, for example beside a pending request.
         let unseen = "closings.second_officer closings.second_officer_approves layout.waits_for_second_officer steps.second_officer_must one_pc.back_up_on_pc";
         let speaks_of_two = |key: &&String| {
             let text = ALONE.get(*key).unwrap_or(&TEXTS[*key]).to_lowercase();
@@ -164,7 +165,7 @@ mod tests {
         );
     }
 
-    /// Placeholders that name something, so that a word in -s after them is no counted noun.
+    /// The placeholders that are names and not counts, so that a word ending in -s after them is not a counted noun.
     const NOT_COUNTS: &str =
         "account district folder header item name number officer paper place sitting sittings url";
 
@@ -187,7 +188,7 @@ mod tests {
             })
     }
 
-    /// Whether every choice has two forms, and no count stands before a fixed plural.
+    /// Returns whether every plural choice in `pattern` has two forms, and no count is followed by a fixed plural.
     fn agrees(pattern: &str) -> bool {
         pattern.split('{').skip(1).all(|piece| {
             let (placeholder, after) = piece.split_once('}').unwrap();

@@ -92,8 +92,8 @@ pub struct Case {
     pub decision: Option<CaseDecision>,
 }
 
-/// What a case is about. The halls' reports are listed first, from the gravest down, then the leads from screening, and
-/// last the permissions to depart from a rule.
+/// What a case is about. Lists show the halls' reports first, from the gravest down, then the leads from screening, and
+/// last `unlocked` and `sat-elsewhere`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]

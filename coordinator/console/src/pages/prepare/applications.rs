@@ -194,7 +194,7 @@ pub(crate) async fn check(cx: Context) -> PageResult {
     })
     .await?;
     if let Some(columns) = columns {
-        let errors = file.map_or_else(|error| columns::whole(error.0), |file| file.own_faults());
+        let errors = file.map_or_else(|error| columns::file_error(error.0), |file| file.own_faults());
         return Reply::fragment(&columns::ColumnsStep::of_applications(
             form, columns, errors, exams,
         ));

@@ -277,8 +277,8 @@ fn parse(lines: impl Iterator<Item = String>) -> Result<ColumnMapping, ServiceEr
         .collect()
 }
 
-/// Wraps a problem of the whole file as a list of errors for the step to show.
-pub(crate) fn whole(problem: String) -> Vec<InputError> {
+/// Wraps a file-level problem as a list of errors for the step to show.
+pub(crate) fn file_error(problem: String) -> Vec<InputError> {
     vec![InputError {
         line: 0,
         column: String::new(),

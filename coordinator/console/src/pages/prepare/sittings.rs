@@ -1,4 +1,4 @@
-//! The list of sittings, and watching one.
+//! The list of sittings, and the page that monitors one sitting.
 
 pub(crate) mod plan;
 pub(crate) mod releases;
@@ -53,7 +53,7 @@ struct District<'a> {
     counts: Counts,
     halls: Option<Totals>,
     not_known: Text,
-    /// The mark and title of its worst problem in this sitting.
+    /// The status mark and title of the district's worst problem in this sitting.
     problem: Option<(&'static str, String)>,
 }
 
@@ -70,7 +70,7 @@ impl Sitting<'_> {
         problems::contact(self.overview, Some(&site.district))
     }
 
-    /// For each kind of change: whether it is possible now, its value in the form, and its label.
+    /// Returns, for each kind of change, whether it is possible now, its value in the form, and its label.
     fn changes(&self) -> [(bool, &'static str, Text); 6] {
         use SittingAction::{Cancel, MoreTime, Move, Notice, Paper, Replan, StartLate};
         let can = |action| self.detail.can(action);
@@ -114,14 +114,15 @@ pub(crate) async fn list(cx: Context) -> PageResult {
     Reply::page(t("common.sittings"), &List { cx: &cx, sittings })
 }
 
-/// By name, with the ticked one first: in a long list it would be out of sight.
+/// Sorts `names` alphabetically, but puts `ticked` first, because it could be out of sight in a long list.
 fn in_order<'a>(names: &'a [String], ticked: &str) -> Vec<&'a String> {
     let mut names: Vec<_> = names.iter().collect();
     names.sort_by_cached_key(|name| (*name != ticked, name.to_lowercase()));
     names
 }
 
-/// Ticking no district must never mean all of them.
+/// Returns the districts that the form selects. It fails if none is ticked, because an empty list must never be taken
+/// to mean all districts.
 pub(crate) fn chosen_districts(form: &Form) -> Result<Vec<String>, ServiceError> {
     let chosen = if form.text("where") == "all" {
         vec!["all".into()]
@@ -200,7 +201,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     )
 }
 
-/// Who sat and who had handed in, from the first start to `now` or the last hand-in.
+/// Builds the chart of how many candidates were sitting and how many had handed in, from the first start until `now` or
+/// the last hand-in.
 fn course(progress: &Progress, overview: &Overview, now: Option<i64>) -> Option<Chart> {
     let times = || {
         progress

@@ -1,4 +1,5 @@
-//! The slips of an exam that was made from a list of names, with the invigilator's own, and adding a latecomer.
+//! The slips of an exam that was made from a list of names, including the invigilator's slip, and the form for adding a
+//! latecomer.
 
 use std::collections::BTreeSet;
 
@@ -44,7 +45,7 @@ impl Slips<'_> {
         self.sittings.iter().find(|row| is_for(slip, row))
     }
 
-    /// The batches that can still take somebody. There are none if the class sits together.
+    /// Returns the batches that can still accept a candidate. There are none if the class sits together.
     fn open_batches(&self) -> Vec<&SittingRow> {
         let batches = self.sittings.iter().filter(|row| row.resit_of.is_none());
         batches
@@ -85,7 +86,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     Reply::page(t("slips.slips_of").with("title", &exam.title), &slips)
 }
 
-/// One slip for each day that has an unclosed sitting, and each hall in which somebody sits.
+/// Returns the invigilators' slips: one for each day that has an unclosed sitting, and each hall in which somebody
+/// sits.
 async fn invigilators(cx: &Context, slips: &Slips<'_>) -> Result<Vec<HallSheet>, ServiceError> {
     let mut days = BTreeSet::new();
     for row in slips
@@ -120,7 +122,7 @@ async fn invigilators(cx: &Context, slips: &Slips<'_>) -> Result<Vec<HallSheet>,
     Ok(sheets)
 }
 
-/// The list for the notice board. It has no access codes.
+/// Renders the timetable for the notice board. It shows no access codes.
 pub(crate) async fn timetable(cx: Context) -> PageResult {
     let exam = &named(&cx).await?;
     let mut all = cx
@@ -166,7 +168,8 @@ fn is_for(slip: &Slip, row: &SittingRow) -> bool {
 
 pub(crate) async fn add(cx: Context) -> PageResult {
     let (exam, districts) = (named(&cx).await?, cx.call(ListDistricts {}).await?);
-    // Names identify nobody, so only the count tells a repeated request from a namesake.
+    // Names are not unique, so only the number of registered candidates can tell a repeated request from a second
+    // person with the same name.
     if exam.registered != cx.form.get::<u64>("registered")? {
         return Err(ServiceError::bad_request(t("slips.list_has_changed")));
     }

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::prelude::*;
 
-/// Up to so many venues, the districts are shown unfolded.
+/// The maximum number of venues for which the districts are shown expanded.
 const UNFOLDED_MAX: usize = 12;
 
 const EXAMPLE: &str = "district,exam centre,address,hall,seats,accessible\n\
@@ -28,7 +28,7 @@ const EXAMPLE: &str = "district,exam centre,address,hall,seats,accessible\n\
 #[template(path = "prepare/venues/page.html")]
 struct List<'a> {
     cx: &'a Context,
-    /// The districts that a file without that column can be for.
+    /// The districts that the user can choose for a file without a district column.
     choices: Vec<DistrictRow>,
     districts: Vec<(&'a str, Capacity, &'a [VenueRow])>,
     all: Capacity,
@@ -44,7 +44,7 @@ struct Checked {
     carried: Carried,
 }
 
-/// What some venues hold together.
+/// The total capacity of some venues.
 #[derive(Default)]
 struct Capacity {
     venues: usize,
@@ -136,7 +136,7 @@ pub(crate) async fn import(cx: Context) -> PageResult {
     if !done.errors.is_empty() {
         return Err(ServiceError::input(done.errors));
     }
-    // Whoever came from an exam goes on to its draw, or back to it.
+    // An officer who came from an exam continues with its draw of seats, or else returns to its page.
     let to = match super::exams::asked(&cx).await? {
         Some(exam) if exam.can(ExamAction::Draw) => format!("/exams/{}/seats", exam.name),
         Some(exam) => format!("/exams/{}", exam.name),

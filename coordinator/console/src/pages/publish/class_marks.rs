@@ -1,4 +1,4 @@
-//! The marks of exams with slips: the list, showing them to the class, what is printed, and the term's workbook.
+//! The marks of exams with slips: the list, showing the marks to the class, the printouts, and the term's workbook.
 
 use import::exported_paper::ExportedPaper;
 use ops_api::{
@@ -23,7 +23,7 @@ use crate::{
     prelude::*,
 };
 
-/// The most exams that the form offers, and so the most columns of a term's workbook.
+/// The maximum number of exams that the form offers, and so of columns in a term's workbook.
 const TERM_EXAMS_MAX: usize = 200;
 
 #[derive(Template)]
@@ -33,7 +33,7 @@ struct Marks<'a> {
     exam: &'a ExamRow,
     rows: Vec<ExamResult>,
     shown: ShownMarks,
-    /// What candidates type, on one PC.
+    /// The address that candidates type, if the installation runs on one PC.
     address: Option<String>,
 }
 
@@ -51,7 +51,7 @@ struct Term {
 }
 
 impl Marks<'_> {
-    /// The papers on which somebody has marks.
+    /// Returns the papers on which somebody has marks.
     fn papers(&self) -> std::collections::BTreeSet<&str> {
         self.rows.iter().filter_map(|row| row.paper.as_deref()).collect()
     }
@@ -68,7 +68,7 @@ impl Marks<'_> {
     }
 }
 
-/// All results of an exam with slips, by roll number.
+/// Fetches all results of an exam with slips, sorted by roll number.
 pub(crate) async fn results_of(cx: &Context, exam: &str) -> Result<Vec<ExamResult>, ServiceError> {
     let mut all = Vec::new();
     loop {
@@ -89,7 +89,8 @@ pub(crate) async fn results_of(cx: &Context, exam: &str) -> Result<Vec<ExamResul
     }
 }
 
-/// Whether an exam's marks are shown by this module. Imported applicants can make one too large for that.
+/// Returns whether this module shows the marks of `exam`. An exam with slips can be too large for that if applicants
+/// were imported into it.
 pub(crate) fn covers(exam: &ExamRow) -> bool {
     exam.has_slips()
         && exam.can(ExamAction::Results)
@@ -156,7 +157,7 @@ pub(crate) async fn sheets(cx: Context) -> PageResult {
     )
 }
 
-/// A sign and a word, so that a page in black and white tells right from wrong.
+/// Prefixes a verdict with a symbol, so that right and wrong can be told apart when printed in black and white.
 fn verdict(word: &str) -> String {
     let sign = match word {
         "right" | "bonus" => '✓',
@@ -167,7 +168,8 @@ fn verdict(word: &str) -> String {
     format!("{sign} {}", word.capitalised())
 }
 
-/// The page has styles of its own, which the console's policy forbids. So it is a download.
+/// Downloads a paper with its key as an HTML file. It cannot be shown as a page, because the console's Content Security
+/// Policy forbids its inline styles.
 pub(crate) async fn paper_with_key(cx: Context) -> PageResult {
     let name = cx.form.text("paper");
     let document = cx.call(ExportPaper { paper: name.clone() }).await?;

@@ -1,4 +1,5 @@
-//! Candidates' objections: the rounds in which they came, those to results, and one candidate's. All texts in them are strangers'.
+//! Candidates' objections: the rounds in which they came, the objections to results, and one candidate's objections.
+//! All their texts are untrusted input.
 
 pub(crate) mod questions;
 
@@ -24,7 +25,7 @@ use crate::{naming::Named, pages::prepare::exams::medium, prelude::*};
 struct OneExam<'a> {
     cx: &'a Context,
     schedule: &'a Schedule,
-    /// The rounds in which the candidate that was looked for has objected.
+    /// The rounds in which the searched candidate has objected, each with the objections.
     found: Vec<(&'a ScheduledPublication, Vec<ObjectionRow>)>,
 }
 
@@ -38,10 +39,10 @@ struct ToResults<'a> {
     page: ObjectionPage,
 }
 
-/// Where an [`ObjectionPage`] stands in its list.
+/// The position of an [`ObjectionPage`] in its list, with links to its neighbours.
 struct Pager {
     shown: Text,
-    /// The addresses of the pages around it.
+    /// The address of the previous page, if there is one.
     previous: Option<String>,
     next: Option<String>,
 }
@@ -71,7 +72,7 @@ fn has_rounds(schedule: &Schedule) -> bool {
     schedule.rounds.iter().any(is_round)
 }
 
-/// The name of a medium, also for those who chose none.
+/// Returns the name of a medium, or a label for no medium if `code` is empty.
 fn medium_name(code: &str) -> String {
     if code.is_empty() {
         t("objections.no_medium").into()
@@ -80,7 +81,7 @@ fn medium_name(code: &str) -> String {
     }
 }
 
-/// This older address listed the rounds of all exams.
+/// Redirects the older address that listed the rounds of all exams.
 pub(crate) async fn of_all_exams(_: Context) -> PageResult {
     Ok(Reply::Moved("/exams".into()))
 }
@@ -104,7 +105,7 @@ pub(crate) async fn of_exam(cx: Context) -> PageResult {
     )
 }
 
-/// Somebody may have objected to more questions than a page holds.
+/// Fetches all of a candidate's objections to publication `number`, which may fill more than one page.
 async fn of_candidate(
     cx: &Context,
     number: u32,
@@ -181,7 +182,7 @@ pub(crate) async fn answer_result(cx: Context) -> PageResult {
     Ok(Reply::done("", done.with("number", candidate)))
 }
 
-/// A stranger made the file, so no browser may show it as a page of the console.
+/// Downloads an objection's evidence. The file is untrusted, so a browser must never show it as a page of the console.
 pub(crate) async fn evidence(cx: Context) -> PageResult {
     let (exam, number, id) = (cx.form.text("exam"), cx.form.get("number")?, cx.form.text("id"));
     let name = format!("evidence-{id:.12}");

@@ -16,7 +16,7 @@ struct PortalPage<'a> {
     cx: &'a Context,
     portals: Vec<PortalRow>,
     notices: Vec<PortalNoticeRow>,
-    /// Names the board's details that are missing.
+    /// A text that names the board's missing details, if any are missing.
     board_lacks: Option<String>,
 }
 
@@ -26,7 +26,7 @@ struct Invited {
     made: PortalInvitation,
 }
 
-/// A portal's mark, and the words for it.
+/// Returns a portal's status mark and its description.
 fn status(portal: &PortalRow) -> (&'static str, Text) {
     if portal.is_offline {
         ("unknown", t("portal.is_offline"))

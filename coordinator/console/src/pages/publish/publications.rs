@@ -33,14 +33,14 @@ use crate::{
 struct Publications<'a> {
     cx: &'a Context,
     exam: &'a ExamRow,
-    /// The newest first.
+    /// The exam's publications, the newest first.
     rows: Vec<PublicationRow>,
     schedule: &'a Schedule,
     portals: Vec<PortalRow>,
 }
 
 impl Publications<'_> {
-    /// The stages that can be published now: each one's value in the form, its name and what it means.
+    /// Returns the stages that can be published now, each as its value in the form, its name and an explanation.
     fn stages(&self) -> Vec<(&'static str, Text, Text)> {
         let choice = |stage: &Stage| match stage {
             Stage::Provisional => ("provisional", stage.name(), t("publications.provisional_means")),
@@ -95,7 +95,7 @@ pub(crate) async fn publish(cx: Context) -> PageResult {
     approval_steps::ask(&cx, preview, Publish { exam, body }, "").await
 }
 
-/// Unpacked, it is the folder that `parikshactl verify` reads.
+/// Downloads the auditor's set as a ZIP archive. Unpacked, it is the folder that `parikshactl verify` reads.
 pub(crate) async fn auditors_set(cx: Context) -> PageResult {
     let exam = || cx.form.text("exam");
     let PublicationRow { number, editions, .. } = publication(&cx, cx.form.get("number")?).await?;

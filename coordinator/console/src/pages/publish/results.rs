@@ -1,4 +1,5 @@
-//! A closed exam's result in figures: the one that would be declared now, or with `publication` the one that was.
+//! The statistics of a closed exam's result: the result that would be declared now or, with `publication`, the result
+//! that this publication declared.
 
 pub(crate) mod adjustments;
 pub(crate) mod list;
@@ -26,7 +27,7 @@ use crate::{
 /// The result that an address names.
 struct Chosen {
     exam: ExamRow,
-    /// `None` for the present result.
+    /// The publication whose result is shown, or `None` for the current result.
     publication: Option<PublicationRow>,
 }
 
@@ -66,7 +67,7 @@ impl Chosen {
         self.publication.as_ref().map(|row| row.number)
     }
 
-    /// What keeps a link at the same result: nothing, or a query.
+    /// Returns the query string that keeps a link on the same result. It is empty for the current result.
     fn query(&self) -> String {
         self.number()
             .map(|number| format!("?publication={number}"))
@@ -88,7 +89,7 @@ impl SummaryFragment<'_> {
             .count()
     }
 
-    /// A group's count and percentage for each status that occurs in the exam.
+    /// Returns a group's count and percentage for each status that occurs in the exam.
     fn shares(&self, counts: &Counts) -> Vec<(u32, String)> {
         let whole: u32 = counts.values().sum();
         let each = self
@@ -128,7 +129,7 @@ fn bar(counts: &Counts) -> Vec<Segment> {
     chart::split(&parts)
 }
 
-/// One publication of the exam that the address names.
+/// Returns publication `number` of the exam that the address names.
 pub(crate) async fn publication(cx: &Context, number: u32) -> Result<PublicationRow, ServiceError> {
     let exam = cx.form.text("exam");
     let mut all = cx.call(ListPublications { exam }).await?.into_iter();
@@ -136,7 +137,7 @@ pub(crate) async fn publication(cx: &Context, number: u32) -> Result<Publication
         .ok_or_else(|| ServiceError::not_found(t("publications.there_is_none").with("number", number)))
 }
 
-/// The figures read every sheet, so they load after the page.
+/// Renders the page without its statistics. They are loaded afterwards, because they read every sheet.
 pub(crate) async fn page(cx: Context) -> PageResult {
     let chosen = &Chosen::read(&cx).await?;
     let title = t("results.result_of_title").with("title", &chosen.exam.title);

@@ -1,4 +1,4 @@
-//! Planning a sitting, and planning it anew. Both show their warnings before they do anything.
+//! Planning and replanning a sitting. Both show their warnings before they change anything.
 
 use ops_api::{
     CreateSitting, PlanWarning, SittingRow,
@@ -19,9 +19,9 @@ struct New<'a> {
     overview: &'a Overview,
     districts: Vec<String>,
     exams: Vec<ExamRow>,
-    /// The field `who`: `exam:NAME` or `batch:NAME`. Empty where the officer must choose.
+    /// The preselected value of the field `who`: `exam:NAME` or `batch:NAME`. Empty if the officer must choose.
     proposed: String,
-    /// What the form is filled in with; each may be empty.
+    /// `exam_name`, `title` and `paper` prefill the form. Each may be empty.
     exam_name: String,
     title: String,
     paper: String,
@@ -59,9 +59,9 @@ pub(crate) async fn new(cx: Context) -> PageResult {
         let shifts = exam.sittings.iter().filter(|row| row.reserve_of.is_none());
         t("steps.shift_number").with("number", shifts.count() + 1).into()
     });
-    // Those that are over come last.
+    // Exams that are over come last.
     exams.sort_by_key(|exam| exam.step >= ExamStep::Over);
-    // A board that plans batch by batch most likely means the next one.
+    // A board that plans batch by batch most likely means the first batch that has no sitting yet.
     let planned = overview.sittings.iter().map(|row| &row.batch);
     let planned: Vec<_> = planned.filter(|batch| !batch.is_empty()).collect();
     let next_batch = overview
@@ -139,7 +139,7 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
 
 pub(crate) async fn replan(cx: Context) -> PageResult {
     let form = &cx.form;
-    // The fields have no seconds, so a time that was not edited is not sent.
+    // The form's time fields have no seconds, so sending back an unedited time could change it.
     let time = |name| form.edited(name).map(|_| form.time(name)).transpose();
     let (opens, closes) = (time("opens")?, time("closes")?);
     let body = Replan {
@@ -172,12 +172,13 @@ pub(super) fn duration_ms(form: &Form) -> Result<u32, ServiceError> {
     Ok(u32::from(form.get::<u16>("minutes")?) * 60_000)
 }
 
-/// Leaves out the warnings of a newer version.
+/// Returns the text of each warning, and skips kinds that this version does not know.
 pub(crate) fn in_words(warnings: &[PlanWarning]) -> Vec<Text> {
     warnings.iter().filter_map(words).collect()
 }
 
-/// An exam's page asks about the electives and mediums that its paper lacks, so those need no other advice here.
+/// Returns the warnings' texts for a sitting of an exam. Missing electives and mediums only point to the exam's page,
+/// which offers to match them.
 pub(super) fn in_exams_words(warnings: &[PlanWarning]) -> Vec<Text> {
     let (mut lacking, mut others) = (Vec::new(), Vec::new());
     for warning in warnings {
@@ -195,7 +196,7 @@ pub(super) fn in_exams_words(warnings: &[PlanWarning]) -> Vec<Text> {
                     .with("medium", medium(code))
                     .count(candidates.count.grouped()),
             ),
-            // It follows from the unknown electives, which come before it.
+            // Skip this warning: it results from the unknown electives, which come earlier in the list.
             PlanWarning::OtherMaximum(_) if !lacking.is_empty() => {}
             other => others.extend(words(other)),
         }

@@ -1,6 +1,7 @@
-//! Plans several shifts in one table, which a daily pattern fills in.
+//! Plans several shifts in one table, which is prefilled from a daily pattern.
 //!
-//! Every row is checked before the first is planned. Rows that are planned already are skipped, so the form is safe to send again.
+//! Every row is checked before the first is planned. Rows that are planned already are skipped, so the form is safe to
+//! send again.
 
 use std::collections::BTreeMap;
 
@@ -100,7 +101,7 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
             .call(PreviewSitting { body: one.clone() })
             .await
             .map_err(|error| at_row(&one.title, error))?;
-        // Several shifts always need a draw, and the exam's page offers it next.
+        // Drop this warning: several shifts always need a draw, and the exam's page offers it next.
         found.retain(|warning| !matches!(warning, PlanWarning::NeedsAllotment { .. }));
         for text in in_exams_words(&found)
             .into_iter()
@@ -157,7 +158,8 @@ fn read(form: &Form, exam: &ExamRow) -> Result<Vec<CreateSitting>, ServiceError>
     Ok(rows)
 }
 
-/// The service previews one row at a time, so it cannot see these slips of the hand.
+/// Warns if the row `one` repeats the paper or title of an `earlier` row, or overlaps it in time. The service previews
+/// one row at a time, so it cannot detect these mistakes.
 fn conflicts(one: &CreateSitting, earlier: &[CreateSitting]) -> impl Iterator<Item = Text> + use<> {
     let has =
         |row: &CreateSitting, paper: &String| row.paper == *paper || row.reserve.as_ref() == Some(paper);

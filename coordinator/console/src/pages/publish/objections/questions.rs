@@ -1,4 +1,5 @@
-//! Objections to the questions of a provisional key: the expert answers each question once, and an officer makes the correction of that.
+//! Objections to the questions of a provisional key. An expert answers each question once, and an officer turns the
+//! accepted answers into a key correction.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -30,9 +31,9 @@ use crate::{
     prelude::*,
 };
 
-/// Of each question in the list. The others have only their counts.
+/// The number of mediums that the list shows in detail for each question. For the other mediums it shows only counts.
 const MEDIUMS_SHOWN: usize = 3;
-/// Of each question in the list.
+/// The number of characters of each question's text that the list shows.
 const STEM_CHARS_SHOWN: usize = 140;
 
 #[derive(Template)]
@@ -47,7 +48,7 @@ struct Frame<'a> {
 #[template(path = "publish/objections/questions.html")]
 struct List<'a> {
     cx: &'a Context,
-    /// The address under which all of the round is.
+    /// The common prefix of the addresses of this round's pages.
     base: String,
     questions: Vec<ObjectedQuestion>,
 }
@@ -60,7 +61,7 @@ struct OneQuestion<'a> {
     round: ScheduledPublication,
     base: String,
     question: &'a ObjectedQuestion,
-    /// The next one without an answer.
+    /// The next question whose objections have no answer.
     next: Option<&'a ObjectedQuestion>,
     pager: Pager,
     page: ObjectionPage,
@@ -71,7 +72,7 @@ struct OneQuestion<'a> {
 struct Correction {
     /// The HTML of the preview and its button.
     offer: String,
-    /// Of the correction that the preview shows.
+    /// The hash of the correction that the preview shows. It detects answers that change before the confirmation.
     digest: String,
 }
 
@@ -84,7 +85,7 @@ impl List<'_> {
         self.questions.iter().map(|one| one.objections).sum()
     }
 
-    /// Each paper whose key lacks accepted answers, with how many.
+    /// Returns each paper whose key lacks accepted answers, with the number of those answers.
     fn uncorrected(&self) -> Vec<(&str, usize)> {
         let awaits =
             |one: &&ObjectedQuestion| one.answer.as_ref().is_some_and(|given| given.awaits_correction);
@@ -95,7 +96,8 @@ impl List<'_> {
 }
 
 impl OneQuestion<'_> {
-    /// The paper's main language and those from which objections came, and then the others.
+    /// Splits the question's texts in two: first the paper's main language and the languages from which objections
+    /// came, then the others.
     fn texts(&self) -> (Vec<&QuestionText>, Vec<&QuestionText>) {
         let all = &self.question.texts;
         all.iter().partition(|text| {
@@ -112,7 +114,8 @@ impl OneQuestion<'_> {
         self.question.answer.as_ref().map(|given| &given.answer)
     }
 
-    /// The inverse of [`read_answer`]: the chosen remedy, and the right answer that it names.
+    /// Returns the form values that [`read_answer`] would parse: the chosen remedy, and the correct answer that it
+    /// names.
     fn remedy(&self) -> (&str, &str) {
         match self.given().map(|answer| &answer.remedy) {
             None => ("", ""),
@@ -130,7 +133,7 @@ impl OneQuestion<'_> {
         self.given().is_some_and(|answer| !answer.mediums.is_empty())
     }
 
-    /// The mediums to choose from, each with whether the answer is limited to it.
+    /// Returns the mediums to choose from, each with whether the answer is limited to it.
     fn mediums(&self) -> Vec<(&str, bool)> {
         let chosen = self.given().map_or(&[][..], |answer| &answer.mediums);
         let written = self.question.texts.iter().map(|text| &text.language);
@@ -154,14 +157,14 @@ fn stem(question: &ObjectedQuestion) -> String {
     }
 }
 
-/// The most frequent first.
+/// Returns the grounds of a medium's objections with their counts, the most frequent first.
 fn grounds(medium: &MediumObjections) -> Vec<(Ground, u32)> {
     let mut all: Vec<_> = medium.grounds.clone().into_iter().collect();
     all.sort_by_key(|(_, count)| Reverse(*count));
     all
 }
 
-/// What was given, by its words where it is an option.
+/// Returns a candidate's response for display. An option's number is replaced by the option's text.
 fn words<'a>(question: &'a ObjectedQuestion, given: &'a GivenReport) -> &'a str {
     if !given.words.is_empty() {
         return &given.words;
@@ -187,7 +190,7 @@ fn verdict(given: &GivenAnswer) -> Text {
     }
 }
 
-/// Only where it says more than the verdict.
+/// Returns the new key only if the remedy names an answer. For other remedies the verdict says everything.
 fn new_key(given: &GivenAnswer) -> Option<&str> {
     let names_answer = matches!(given.answer.remedy, Some(KeyRemedy::Key(_) | KeyRemedy::Also(_)));
     given.new_key.as_deref().filter(|_| names_answer)
@@ -211,7 +214,8 @@ async fn all(cx: &Context) -> Result<Vec<ObjectedQuestion>, ServiceError> {
     cx.call(ListObjectedQuestions { exam, number }).await
 }
 
-/// The question that the address names, and the next one without an answer. After the last comes the first.
+/// Returns the question that the address names, and the next question without an answer. The search wraps around at the
+/// end of the list.
 fn locate<'a>(
     form: &Form,
     all: &'a [ObjectedQuestion],
@@ -225,7 +229,7 @@ fn locate<'a>(
     Ok((&all[place], others.find(|one| one.answer.is_none())))
 }
 
-/// The item analysis reads every sheet, so the list loads after the page.
+/// Renders the page without its list. The list is loaded afterwards, because its item analysis reads every sheet.
 pub(crate) async fn page(cx: Context) -> PageResult {
     let (exam, round) = schedule::round(&cx).await?;
     let title = t("objections.to_questions_in").with("title", &exam.title);
@@ -290,7 +294,7 @@ fn read_answer(form: &Form) -> Result<QuestionAnswer, ServiceError> {
     } else {
         Vec::new()
     };
-    // No medium would mean all of them.
+    // Refuse an empty list, which the service would take to mean all mediums.
     if is_for_some && mediums.is_empty() {
         return Err(ServiceError::bad_request(t("objections.tick_a_medium")));
     }
@@ -321,7 +325,8 @@ pub(crate) async fn answer(cx: Context) -> PageResult {
     Ok(Reply::done(to, done.with("item", question.item)))
 }
 
-/// The form first gets its preview, and the button in that sends it again with `confirmed`.
+/// Turns the accepted answers into a key correction. Submitting the form first returns its preview, and the button in
+/// the preview submits it again with `confirmed`.
 pub(crate) async fn correct(cx: Context) -> PageResult {
     let (form, paper) = (&cx.form, cx.form.text("paper"));
     let request = ExportCorrection {

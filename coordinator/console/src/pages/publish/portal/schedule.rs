@@ -32,7 +32,7 @@ struct Timing<'a> {
     cx: &'a Context,
     exam: ExamRow,
     round: ScheduledPublication,
-    /// Names the board's details that are missing.
+    /// A text that names the board's missing details, if any are missing.
     board_lacks: Option<String>,
 }
 
@@ -52,12 +52,12 @@ struct Waiting<'a> {
 }
 
 impl Schedule {
-    /// Of the exam that the address names.
+    /// Loads the schedule of the exam that the address names.
     pub(crate) async fn named(cx: &Context) -> Result<Self, ServiceError> {
         Self::of(cx, exams::named(cx).await?).await
     }
 
-    /// Of every closed exam, the newest first.
+    /// Loads the schedule of every closed exam, the newest first.
     pub(crate) async fn all(cx: &Context) -> Result<Vec<Self>, ServiceError> {
         let mut all = Vec::new();
         for exam in cx
@@ -84,14 +84,14 @@ impl Schedule {
         self.rounds.iter().find(|one| one.number == *number.borrow())
     }
 
-    /// Whether a later publication is live.
+    /// Returns whether a publication later than `round` is live.
     pub(crate) fn is_followed(&self, round: &ScheduledPublication, now: i64) -> bool {
         self.rounds
             .iter()
             .any(|other| other.number > round.number && is_live(other, now))
     }
 
-    /// The publications without a time, unless a later one has taken their place on the portals.
+    /// Returns the unscheduled publications, except those that a later scheduled publication supersedes on the portals.
     pub(crate) fn waiting(&self) -> Vec<&ScheduledPublication> {
         let is_overtaken = |one: &ScheduledPublication| {
             let mut later = self.rounds.iter().filter(|other| other.number > one.number);
@@ -105,7 +105,7 @@ impl Schedule {
     }
 }
 
-/// The exam and the publication that the address names.
+/// Returns the exam and the publication that the address names.
 pub(crate) async fn round(cx: &Context) -> Result<(ExamRow, ScheduledPublication), ServiceError> {
     let (number, schedule) = (cx.form.get::<u32>("number")?, Schedule::named(cx).await?);
     let round = schedule.round(number).cloned();
@@ -117,7 +117,7 @@ pub(crate) fn is_live(round: &ScheduledPublication, now: i64) -> bool {
     round.live_at.is_some_and(|at| at <= now)
 }
 
-/// Until when a publication takes objections, or took them.
+/// Describes until when a publication accepts objections, or accepted them.
 pub(crate) fn closing(round: &ScheduledPublication, now: i64) -> Text {
     match round.objections_until {
         None => t("portal.takes_no_objections"),
@@ -126,7 +126,8 @@ pub(crate) fn closing(round: &ScheduledPublication, now: i64) -> Text {
     }
 }
 
-/// Empty while nothing is scheduled, so that a portal that does not answer holds up no page needlessly.
+/// Queries the portals. While nothing is scheduled it returns an empty list instead, so that an unresponsive portal
+/// does not delay the page needlessly.
 pub(crate) async fn portals(cx: &Context, schedule: &Schedule) -> Result<Vec<PortalRow>, ServiceError> {
     if schedule.rounds.iter().all(|one| one.live_at.is_none()) {
         return Ok(Vec::new());
@@ -134,7 +135,8 @@ pub(crate) async fn portals(cx: &Context, schedule: &Schedule) -> Result<Vec<Por
     cx.call(ListPortals {}).await
 }
 
-/// Whether a portal has a publication, as a mark and words. It needs the exam's codes and times too, so the worst of those files counts.
+/// Returns a status mark and text for whether `portal` has the publication. The portal also needs the exam's files of
+/// codes and times, so the worst state of these files counts.
 pub(crate) fn delivery(portal: &PortalRow, exam: &str, round: &ScheduledPublication) -> (&'static str, Text) {
     if portal.is_offline || portal.version.is_none() {
         return super::status(portal);
@@ -199,7 +201,8 @@ pub(crate) async fn set(cx: Context) -> PageResult {
     })
 }
 
-/// It reads every exam, so it loads once, apart from the live page.
+/// Lists the publications that wait to be scheduled. It reads every exam, so it is loaded once, separately from the
+/// polled page.
 pub(crate) async fn waiting(cx: Context) -> PageResult {
     let schedules = Schedule::all(&cx).await?;
     Reply::fragment(&Waiting { cx: &cx, schedules })

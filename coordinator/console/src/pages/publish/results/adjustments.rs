@@ -36,9 +36,10 @@ struct AdjustmentPage<'a> {
 #[derive(Default)]
 struct Choices {
     sittings: Vec<SittingRow>,
-    /// These are only suggestions, because a venue from which everybody has been moved is not among them.
+    /// The venue names to suggest. The officer may type another, because a venue from which everybody has been moved is
+    /// not among them.
     venues: BTreeSet<String>,
-    /// The annulments and awards that stand, with their numbers.
+    /// The annulments and awards that are in force, with their numbers.
     orders: Vec<(u32, OrderRow)>,
 }
 
@@ -152,7 +153,7 @@ async fn uploaded(
     read.map(Some).map_err(ServiceError::input)
 }
 
-/// Like [`approval_steps::ask`], and the preview also warns of the file's doubtful rows.
+/// Works like [`approval_steps::ask`], but the preview also warns of the doubtful rows in `file`.
 async fn ask(cx: &Context, effect: NewEffect, file: Option<OrderFile>) -> PageResult {
     let (exam, body) = (
         cx.form.text("exam"),

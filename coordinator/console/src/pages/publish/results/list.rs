@@ -1,4 +1,4 @@
-//! Each candidate's result: in the ranking, in the files for the board, and with how it came about.
+//! Individual results: the ranking, the files for the board, and the explanation of one result.
 
 use export::declared::{self, Heading, PageOptions, by_venue};
 use ops_api::{
@@ -25,7 +25,7 @@ struct Ranking<'a> {
     cx: &'a Context,
     chosen: &'a Chosen,
     rows: Vec<ExamResult>,
-    /// The addresses of the pages around this one.
+    /// The address of the previous page, if there is one.
     previous: Option<String>,
     next: Option<String>,
 }
@@ -83,7 +83,8 @@ pub(crate) async fn explain(cx: Context) -> PageResult {
     Reply::page(title, &Explained { chosen, explanation })
 }
 
-/// The page to print has styles of its own, which the console's policy forbids. So it is a download too.
+/// Downloads the results as CSV, as a workbook, or as an HTML page to print. The page is a download too, because the
+/// console's Content Security Policy forbids its inline styles.
 pub(crate) async fn file(cx: Context) -> PageResult {
     let (chosen, format) = (Chosen::read(&cx).await?, cx.form.text("format"));
     let (exam, publication) = (chosen.exam.name.clone(), chosen.number());
@@ -139,7 +140,7 @@ pub(crate) async fn file(cx: Context) -> PageResult {
     .await?
 }
 
-/// The counts by exam centre, as a workbook or as a page to print.
+/// Downloads the counts by exam centre, as a workbook or as a page to print.
 pub(crate) async fn venues_file(cx: Context) -> PageResult {
     let chosen = Chosen::read(&cx).await?;
     let summary = chosen.summary(&cx).await?;

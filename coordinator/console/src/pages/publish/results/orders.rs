@@ -1,4 +1,5 @@
-//! Orders that withhold, disqualify or reinstate. The form first gets its preview, and the button in that sends it again with `confirmed`.
+//! Orders that withhold, disqualify or reinstate. Submitting the form first returns its preview, and the button in the
+//! preview submits it again with `confirmed`.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +22,7 @@ use crate::{
     prelude::*,
 };
 
-/// Of each order's candidates.
+/// The maximum number of candidate numbers that the list shows for each order.
 const NUMBERS_SHOWN_MAX: usize = 30;
 
 #[derive(Template)]
@@ -29,12 +30,12 @@ const NUMBERS_SHOWN_MAX: usize = 30;
 struct OrdersPage<'a> {
     cx: &'a Context,
     exam: &'a ExamRow,
-    /// The newest first.
+    /// The exam's orders, the newest first.
     orders: Vec<OrderRow>,
     prefill: Prefill,
 }
 
-/// An order's preview below the rows of its file that may name the wrong people.
+/// An order's preview, preceded by the rows of its file that may name the wrong people.
 #[derive(Template)]
 #[template(path = "publish/results/doubted.html")]
 struct Doubted {
@@ -91,7 +92,7 @@ pub(crate) async fn give(cx: Context) -> PageResult {
     }
 }
 
-/// The candidate numbers that were typed into the form of any order.
+/// Parses the candidate numbers that were typed into the form of any order.
 pub(super) fn typed_numbers(form: &Form) -> Result<BTreeSet<CandidateId>, ServiceError> {
     let typed = form.text("candidates").replace([',', ';'], " ");
     let candidates = typed.split_whitespace().map(|word| {

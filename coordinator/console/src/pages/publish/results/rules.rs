@@ -1,4 +1,5 @@
-//! The board's rules as a form. It first gets its preview, and the button in that preview sends it again with `confirmed`.
+//! The board's rules as a form. Submitting it first returns its preview, and the button in the preview submits it again
+//! with `confirmed`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +21,7 @@ use crate::{
     prelude::*,
 };
 
-/// How many more lower pass marks one request can add.
+/// The number of blank rows in the form for adding further relaxed pass marks.
 const SPARE_ROWS: usize = 3;
 
 #[derive(Template)]
@@ -28,30 +29,30 @@ const SPARE_ROWS: usize = 3;
 struct RulesForm<'a> {
     cx: &'a Context,
     exam: &'a ExamRow,
-    /// The newest first.
+    /// The versions of the rules, the newest first.
     versions: &'a [RulesRow],
     general: Group,
-    /// Empty without a pass mark.
+    /// The chosen rounding of the pass mark. Empty if there is no pass mark.
     rounding: String,
     relaxed: Vec<Group>,
-    /// The kind of each step, and its section.
+    /// The kind of each tie-break, with its section's name if it has one.
     tie_breaks: Vec<(String, String)>,
     sections: Vec<String>,
-    /// Each with its treatment, which is empty where the rules name none.
+    /// Each paper's treatment, which is empty if the rules name none.
     papers: BTreeMap<String, String>,
-    /// The publication that has fixed the scale.
+    /// The number of the publication that has fixed the scale, if any has.
     fixed_by: Option<u32>,
-    /// The new normalisation that the rules have ordered already.
+    /// The current rules' `normalise_anew_after`, if they already order a new normalisation.
     anew_after: Option<u32>,
-    /// The number of the latest final or revised result.
+    /// The number of the latest final or revised result, or 0 if there is none.
     latest: u32,
-    /// Each question whose keys differ, with its sentence and whether the rules let it stand.
+    /// Each question whose key differs between papers, with an explanation and whether the rules confirm its key.
     differing_keys: Vec<(String, String, bool)>,
 }
 
 /// The fields of one pass mark.
 struct Group {
-    /// Without the sign; empty in a spare row.
+    /// The percentage without the `%` sign; empty in a blank row.
     pass: String,
     /// Every category that the exam or its rules have, and whether it is ticked.
     categories: Vec<(String, bool)>,
@@ -125,7 +126,7 @@ impl<'a> RulesForm<'a> {
         }
     }
 
-    /// The papers in the order of their sittings, each with its label and its treatment.
+    /// Returns the papers in the order of their sittings, each with its label and its treatment.
     fn paper_choices(&self) -> Vec<(&str, String, &str)> {
         let each = self
             .papers
@@ -137,7 +138,8 @@ impl<'a> RulesForm<'a> {
     }
 }
 
-/// What the rules keep stays in the form even if the summary could not be read.
+/// Merges the differing keys in `found` with the rules' `keep_keys`, so that confirmed keys stay in the form even if
+/// the summary could not be read.
 fn differing_keys(rules: &Rules, mut found: BTreeMap<String, String>) -> Vec<(String, String, bool)> {
     for question in &rules.keep_keys {
         found.entry(question.clone()).or_insert_with(|| question.clone());
@@ -156,7 +158,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let detail = cx.call(GetExam { exam: name() }).await?;
     let mut versions = cx.call(ListRules { exam: name() }).await?;
     versions.reverse();
-    // It only offers the sections' names, so the form can do without.
+    // The summary is optional: it only supplies suggestions for the form, such as the sections' names.
     let summary = if has_closing(&detail.exam) {
         cx.call_if_allowed(SummariseExam {
             exam: name(),
@@ -193,7 +195,7 @@ pub(crate) async fn set(cx: Context) -> PageResult {
     approval_steps::ask(&cx, preview, SetRules { exam, body }, &to).await
 }
 
-/// The fields of the pass marks are not sent if the officer chose to have none.
+/// Parses the rules from the form. The fields of the pass marks are absent if the officer chose to have none.
 fn read(form: &Form) -> Result<Rules, ServiceError> {
     let mut rules = Rules {
         pass: form
@@ -241,7 +243,7 @@ fn percent(typed: &str) -> Result<Percent, ServiceError> {
         .map_err(|_| ServiceError::bad_request(t("results.give_percentage")))
 }
 
-/// An option whose value is the word that the rules' file has.
+/// Parses the value of a form's option, which is spelt as in the rules' TOML file.
 fn choice<T: DeserializeOwned>(word: &str) -> Result<T, ServiceError> {
     T::deserialize(StrDeserializer::<serde::de::value::Error>::new(word)).map_err(unreadable)
 }

@@ -20,7 +20,7 @@ pub(super) struct ByShift<'a> {
     pub(super) summary: &'a Summary,
 }
 
-/// One shift's line in a square of 100 by 100.
+/// One shift's curve, with coordinates in a square of 100 by 100.
 struct Curve<'a> {
     title: &'a str,
     class: &'static str,
@@ -28,7 +28,8 @@ struct Curve<'a> {
 }
 
 impl ByShift<'_> {
-    /// The shifts with the lowest and the highest mean before normalisation.
+    /// Returns the shifts with the lowest and the highest mean before normalisation, or `None` if there are fewer than
+    /// two.
     fn extremes(&self) -> Option<(&SittingResult, &SittingResult)> {
         let means = self.summary.sittings.iter().filter_map(|one| {
             let mean = one.before.as_ref()?.mean;
@@ -77,13 +78,13 @@ impl ByShift<'_> {
                 points: points.join(" "),
             })
         });
-        // The two named lines are drawn last, on top of the others.
+        // Draw the lowest and the highest shift last, on top of the others.
         let mut all: Vec<_> = all.collect();
         all.sort_by_key(|one| one.class);
         all
     }
 
-    /// Each pass mark once, such as `60%`.
+    /// Returns the distinct pass marks, such as `60%`.
     fn pass_marks(&self) -> Vec<String> {
         let all: BTreeSet<_> = self
             .summary
@@ -109,7 +110,7 @@ impl ByShift<'_> {
         self.summary.equating.iter().any(|one| one.paper == row.paper)
     }
 
-    /// The address of a paper's conversion table, or of all for an empty `paper`.
+    /// Returns the address of a paper's conversion table, or of all tables if `paper` is empty.
     fn conversion(&self, paper: &str) -> String {
         format!(
             "/exams/{}/result/conversion?paper={paper}{}",

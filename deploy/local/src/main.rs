@@ -1,6 +1,8 @@
-//! The whole system on one machine; or, as a child of itself, one of its programs.
+//! The `pariksha` binary. It runs the whole system on one machine or, when started as its own child process, one of the
+//! system's programs.
 //!
-//! Only this file names those programs. The system tests use [`local`], so an edit of the centre does not compile them again.
+//! Only this file depends on those programs. The system tests use the [`local`] crate, so a change to the centre's code
+//! does not recompile them.
 
 use std::{ffi::OsString, process::ExitCode};
 

@@ -1,51 +1,52 @@
-//! The candidates' page as files: scripts, one stylesheet, the texts of each language. A node serves them to candidates,
-//! `parikshactl paper preview` shows papers with the same. What is wrong with the sources (a text that a language lacks, a
-//! module that is imported and not there) fails the build of this crate; see `build.rs`.
+//! The exam page as embedded files: scripts, one stylesheet, and the texts of each language. A node serves them to
+//! candidates, and `parikshactl paper preview` uses them to show papers. An error in the sources, such as a missing
+//! translation or an import of a missing module, fails this crate's build: see `build.rs`.
 
-/// A file of the page, compressed when it was built.
+/// A file of the page, compressed at build time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct File {
-    /// Its path, relative to wherever the page is served.
+    /// The file's path, relative to wherever the page is served.
     pub name: &'static str,
-    /// As it is.
+    /// The uncompressed contents.
     pub plain: &'static [u8],
-    /// With gzip; `None` where that is not smaller, and for source maps.
+    /// The contents compressed with gzip. `None` if that is not smaller, and for source maps.
     pub gzip: Option<&'static [u8]>,
-    /// With brotli; `None` in the same places.
+    /// The contents compressed with brotli. `None` if that is not smaller, and for source maps.
     pub brotli: Option<&'static [u8]>,
 }
 
 include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
-/// The modules that a document starts, as one file.
+/// The bundle that the HTML document loads as its entry point.
 pub const START: &str = "js/app.js";
 
-/// The script that runs before the document is shown; no module.
+/// The classic (non-module) script that runs before the document is shown.
 pub const FIRST: &str = "js/first.js";
 
-/// The oldest browsers that are good for an exam, as people read them.
+/// The oldest browsers that are supported for an exam, as text for people.
 pub const BROWSERS: &str = include_str!("../browsers.txt").trim_ascii_end();
 
-/// What replaces a board's words on one PC, as JSON. `js/words.js` describes it.
+/// The wording, as JSON, that replaces an examination board's terms when the system runs on one PC. `js/words.js`
+/// describes it.
 pub const CLASS_WORDS: &str = include_str!("../class_words.json");
 
-/// The name of the file that holds all styles.
+/// The name of the file that contains all styles.
 pub const STYLE: &str = "app.css";
 
-/// The service worker's source: served at the root of a site, with the version and the names of the files put in.
+/// The name of the service worker's source. It is served at the site's root, with the version and the list of files
+/// filled in.
 pub const WORKER: &str = "sw.js";
 
-/// The file of this name.
 pub fn file(name: &str) -> Option<&'static File> {
     FILES.iter().find(|file| file.name == name)
 }
 
-/// The uncompressed bytes of the file of this name.
+/// Returns the uncompressed contents of the file `name`.
 pub fn plain(name: &str) -> Option<&'static [u8]> {
     file(name).map(|file| file.plain)
 }
 
-/// The texts of a language.
+/// Returns the JSON file with the texts of `language`.
 pub fn words(language: &str) -> Option<&'static File> {
     file(&format!("locales/{language}.json"))
 }

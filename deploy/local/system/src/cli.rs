@@ -65,7 +65,8 @@ impl Arguments {
         let usual = match self.command {
             Some(Verb::Serve(_)) => Some(serve::DATA_DEFAULT.into()),
             Some(Verb::Setup { .. }) => packaged_data(),
-            // What the demonstration tells people to type must never reach real exams.
+            // Prefer the demonstration's data if it exists, so that the commands which it suggests never act on real
+            // exams.
             Some(Verb::Ctl { .. }) if !Path::new(DATA_DEFAULT).exists() => packaged_data(),
             _ => None,
         };
@@ -73,10 +74,10 @@ impl Arguments {
     }
 }
 
-/// Runs `parikshactl` in this process, and gives its exit code. It calls the function after the failure of a command that needs the centre.
+/// A function that runs `parikshactl` in this process and returns its exit code. It calls its second argument if a
+/// command that needs the centre has failed.
 pub type RunCtl = fn(Vec<OsString>, &dyn Fn()) -> u8;
 
-/// Runs the program.
 pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     let parsed = Arguments::parse_from(arguments);
     let data = parsed.data();
@@ -108,7 +109,8 @@ pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     result.map_or_else(|error| failed(&error), |()| ExitCode::SUCCESS)
 }
 
-/// Some commands of `parikshactl` need no system, so its absence is only said after one has failed that does.
+/// Runs `parikshactl` against the system in `data`. Some commands need no running system, so the advice that none is
+/// running is printed only after a command that needs one has failed.
 fn ctl(data: &Path, arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     let arguments =
         std::iter::once("parikshactl".into()).chain(Role::Ctl.with_data(Some(data.to_owned()), arguments));

@@ -1,5 +1,5 @@
-//! This binary as a child in a role that ends by itself: `parikshactl --json` for an answer, `init` and `join` for what
-//! they make.
+//! Runs this binary as a short-lived child process: `parikshactl --json` for queries and commands, and the programs'
+//! `init` and `join` for setup.
 
 use std::{
     ffi::OsString,
@@ -13,7 +13,7 @@ use tokio::process::Command;
 
 use crate::role::{Role, own_program};
 
-/// The exit code by which `parikshactl` says that it reached nobody.
+/// The exit code with which `parikshactl` reports that it reached no coordinator.
 const NOT_REACHABLE: i32 = 3;
 
 /// `parikshactl --json` as a child process.
@@ -23,19 +23,19 @@ pub(crate) struct Ctl {
 }
 
 impl Ctl {
-    /// A client of the cluster that this context file names.
+    /// Creates a client for the cluster that the file `context` describes.
     pub(crate) fn new(context: PathBuf) -> Self {
         Self { context }
     }
 
-    /// Runs a command once, without waiting for a centre that does not answer.
+    /// Runs a command once, and fails if no coordinator answers.
     pub(crate) async fn ask_now(&self, arguments: &[&str]) -> anyhow::Result<Value> {
         self.ask_once(arguments)
             .await?
             .context("no machine of the main server answers")
     }
 
-    /// Runs a command once; nothing when it reached nobody.
+    /// Runs a command once and parses its JSON output. Returns `None` if no coordinator answers.
     pub(crate) async fn ask_once(&self, arguments: &[&str]) -> anyhow::Result<Option<Value>> {
         let context = [
             OsString::from("--context"),
@@ -73,7 +73,7 @@ async fn role_output(role: Role, arguments: &[OsString]) -> anyhow::Result<Outpu
     command.output().await.context("this program cannot run itself")
 }
 
-/// Runs a command of a program to its end.
+/// Runs the program `role` with `arguments` until it exits. If it fails, the error includes its stderr.
 pub(crate) async fn run_role(role: Role, arguments: Vec<OsString>) -> anyhow::Result<()> {
     role_stdout(role, arguments).await.map(drop)
 }

@@ -1,9 +1,9 @@
-//! The demonstration: three coordinators, six nodes in five districts and a portal as child processes of one program. Each link between
-//! them passes a relay that can be cut and healed. The whole-system tests start it too.
+//! The demonstration: three coordinators, six nodes in five districts and a portal, all as child processes of one
+//! program. The nodes' links pass through relays that can be cut and healed. The whole-system tests start it too.
 //!
-//! [`plan`] says which machines there are, and `ports` where they listen. [`relay`] carries the links, and [`line`] degrades them.
-//! [`setup`] founds the cluster, and [`seed`] fills an empty one with the [`sample`]. [`system`] owns all of it, and [`control`] takes
-//! [`commands`] from other terminals.
+//! [`plan`] defines the machines, and `ports` chooses where they listen. [`relay`] carries the links, and [`line`]
+//! degrades them. [`setup`] creates the cluster, and [`seed`] fills an empty cluster with the [`sample`]. [`system`]
+//! owns all of it, and [`control`] accepts [`commands`] from other terminals.
 
 pub(crate) mod cli;
 pub mod commands;

@@ -1,32 +1,32 @@
-//! What people type to call this program where it stands. Messages that name a command take it from here, so that it works
-//! in a checkout, where cargo starts the program, and where it is installed.
+//! Builds the command line with which a person can call this program. Messages that suggest a command use it, so that
+//! the command works both in a checkout, through cargo, and in an installation.
 
 use std::path::{Path, PathBuf};
 
 use upkeep::Package;
 
-/// Where the system's data stays when nobody says where.
+/// The demonstration's default data directory.
 pub(crate) const DATA_DEFAULT: &str = "data/local";
 
 pub(crate) const PACKAGE: Package = Package::ONE_PC;
 
-/// The service's data directory, if this program is the package's.
+/// Returns the service's data directory if this program was installed from the Debian package.
 pub(crate) fn packaged_data() -> Option<PathBuf> {
     let program = std::env::current_exe().ok()?;
     (program == Path::new("/usr/bin/pariksha")).then(|| PACKAGE.data.into())
 }
 
-/// The line to type for a command to the system in `data`; an empty command starts it.
+/// Returns the command line that runs `command` on the system in `data`. An empty `command` starts the system.
 pub(crate) fn to_type(data: &Path, command: &str) -> String {
     if packaged_data().as_deref() == Some(data) {
-        // There the service runs `serve`, and `setup` starts the service.
+        // With the package, the service runs `serve`, and people start the service with `setup`.
         return format!(
             "sudo pariksha {}",
             if command == "serve" { "setup" } else { command }
         );
     }
     let name = "pariksha";
-    // Cargo says to what it runs which package that is.
+    // `cargo run` sets this variable for the program that it starts.
     if std::env::var_os("CARGO_PKG_NAME").is_some_and(|package| package == name) {
         let program = std::env::current_exe().unwrap_or_default();
         return line(&cargo_run(&program), data, command);
@@ -35,7 +35,7 @@ pub(crate) fn to_type(data: &Path, command: &str) -> String {
     line(&quoted(&called.to_string_lossy()), data, command)
 }
 
-/// How cargo starts the program that lies there: each profile has a folder of its own.
+/// Returns the `cargo run` command that starts `program`, inferring the profile from the program's folder.
 fn cargo_run(program: &Path) -> String {
     let folder = program.parent().and_then(Path::file_name);
     match folder.and_then(|name| name.to_str()) {
@@ -54,7 +54,7 @@ fn line(program: &str, data: &Path, command: &str) -> String {
     words.join(" ").trim_end().trim_end_matches(" --").to_owned()
 }
 
-/// As a shell takes it for one word.
+/// Quotes `word`, if necessary, so that a shell reads it as one word.
 fn quoted(word: &str) -> String {
     let is_plain = |character: char| character.is_alphanumeric() || "/._-+=:@%,~".contains(character);
     if !word.is_empty() && word.chars().all(is_plain) {

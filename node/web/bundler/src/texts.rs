@@ -1,4 +1,4 @@
-//! The texts of each language, joined from `locales/<language>/*.json` and compared with the first language.
+//! Merges each language's texts from `locales/<language>/*.json`, and checks them against the English texts.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -8,13 +8,14 @@ use std::{
 
 use crate::files::{Failed, listed};
 
-/// What every other language is held against.
+/// The reference language, against which all others are checked.
 const FIRST_LANGUAGE: &str = "en";
 
-/// Texts by their names.
+/// One language's texts, keyed by name.
 pub type Words = BTreeMap<String, String>;
 
-/// Reads the texts of each language in `root/locales`. Fails where their names or places differ from the English ones.
+/// Reads the texts of each language in `root/locales`. Fails if a text is empty, or if the texts' names or placeholders
+/// differ from the English ones.
 pub fn languages(root: &Path) -> Result<BTreeMap<String, Words>, Failed> {
     let mut all = BTreeMap::new();
     for entry in fs::read_dir(root.join("locales"))? {
@@ -49,7 +50,7 @@ pub fn languages(root: &Path) -> Result<BTreeMap<String, Words>, Failed> {
     Ok(all)
 }
 
-/// All areas of a language together.
+/// Merges all JSON files in one language's folder. Fails if a name appears in two files.
 fn words_of(folder: &Path) -> Result<Words, Failed> {
     let mut words = Words::new();
     for path in listed(folder, "json")? {
@@ -64,7 +65,7 @@ fn words_of(folder: &Path) -> Result<Words, Failed> {
     Ok(words)
 }
 
-/// The `{names}` in a text.
+/// Returns the names of the `{placeholders}` in `text`.
 fn places(text: &str) -> BTreeSet<&str> {
     let pieces = text.split('{').skip(1);
     pieces

@@ -140,12 +140,12 @@ impl LineArguments {
     }
 }
 
-/// Ends the program as clap does for any other wrong argument.
+/// Exits with a usage error, as clap does for any other invalid argument.
 fn wrong_usage(message: impl std::fmt::Display) -> ! {
     clap::Error::raw(clap::error::ErrorKind::InvalidValue, format!("{message}\n")).exit()
 }
 
-/// Says that no demonstration runs in `data`, if that is why `parikshactl` failed.
+/// Returns the advice to print after `parikshactl` has failed, if no demonstration is running in `data`.
 pub(crate) fn advice_for_ctl(data: &Path) -> Option<String> {
     let is_running = Plan::of_directory(data, PORT_BASE).control_socket().exists();
     (!is_running).then(|| control::none_runs(data))
@@ -153,7 +153,7 @@ pub(crate) fn advice_for_ctl(data: &Path) -> Option<String> {
 
 /// Starts the demonstration in `data`, or sends a command to the one that runs there.
 pub(crate) async fn run(data: &Path, verb: Verb, options: &Up) -> anyhow::Result<()> {
-    // A running system says itself on which ports it is.
+    // The default port base is only a placeholder here. A running system reports its own ports.
     let plan = Plan::of_directory(data, PORT_BASE);
     let command = match verb {
         Verb::Up => return up(plan.with(options.topology()), options).await,
@@ -234,7 +234,7 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     say("waiting for every exam server to be ready");
     system.wait_until_ready().await?;
     let sittings = system.ask(&["sitting", "list"]).await?;
-    // Strict mode refuses this, and the welcome then names no hall.
+    // Strict mode refuses this command, and the welcome message then names no hall.
     let sheets = system
         .ask(&["hall", "sheet", "--district", DISTRICTS[0].0, "--day", "today"])
         .await

@@ -1,5 +1,5 @@
-//! Commands to the running system, carried out one after the other: lines cut and healed, processes killed and started,
-//! a disk lost. They come from other terminals through [`crate::demo::control`].
+//! Executes commands on the running system, one at a time: cutting and healing lines, killing and starting processes,
+//! and wiping a disk. They arrive from other terminals through [`crate::demo::control`].
 
 use std::{collections::BTreeMap, fs, time::Duration};
 
@@ -17,7 +17,8 @@ use crate::{
     process::ProcessState,
 };
 
-/// Carries out commands until asked to stop; says at once when a child ended by itself.
+/// Executes commands until `stop` is cancelled. Once a second, it also reports any child process that has exited by
+/// itself.
 pub async fn serve(system: &mut System, stop: &CancellationToken) {
     let mut look = tokio::time::interval(Duration::from_secs(1));
     let mut reported = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! The conditions of one line, and the commands that change them. Pure.
+//! The simulated conditions of one network line, and the commands that change them. This code is pure.
 
 use std::{fmt, time::Duration};
 
@@ -11,27 +11,28 @@ pub(crate) const DELAY_MS_MAX: u16 = 10_000;
 /// The highest rate of a line, in kbit/s.
 const RATE_KBIT_MAX: u32 = 1_000_000;
 
-/// A change to a line. Loss, delay and rate combine, and each of them also ends a cut.
+/// A change to a line. Loss, delay and rate combine, and each of them also ends a cut. `LineName` defines which end of
+/// a line is its *home* end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Line {
-    /// It carries everything at once.
+    /// The line is healed: no loss, delay or rate limit.
     Whole,
-    /// It drops everything.
+    /// The line drops everything.
     Cut,
-    /// The home end hears nothing, and is heard.
+    /// The home end receives nothing, but can still send.
     Deaf,
-    /// The home end is not heard, and hears.
+    /// The home end cannot send, but still receives.
     Mute,
-    /// So many datagrams of a hundred are lost, each way.
+    /// This percentage of datagrams is lost in each direction.
     Loss(u8),
-    /// Every datagram is so many milliseconds late, each way.
+    /// Every datagram is delayed by this many milliseconds in each direction.
     Delay(u16),
-    /// It carries so many kbit/s each way; 0 for no limit.
+    /// The line is limited to this many kbit/s in each direction, or unlimited if it is 0.
     Rate(u32),
 }
 
-/// Which way a datagram goes.
+/// The direction of a datagram on a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Way {
     /// Away from the home end.
@@ -40,7 +41,8 @@ pub enum Way {
     ToHome,
 }
 
-/// How a line is. In JSON `"whole"`, `"cut"`, `"deaf"`, `"mute"`, or an object with some of `loss`, `delay` and `rate`.
+/// The current conditions of a line. In JSON it is `"whole"`, `"cut"`, `"deaf"`, `"mute"`, or an object with some of
+/// `loss`, `delay` and `rate`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(from = "Shown", into = "Shown")]
 pub struct Conditions {
@@ -58,7 +60,7 @@ enum Reach {
     Mute,
 }
 
-/// In the units of [`Line`].
+/// A line's loss in percent, delay in milliseconds, and rate in kbit/s.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 struct Quality {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -76,7 +78,7 @@ enum Shown {
     Quality(Quality),
 }
 
-/// Reads a rate as `tc` writes it, `64kbit` or `2mbit`, into kbit/s. A bare number is kbit/s.
+/// Parses a rate in the notation of `tc`, such as `64kbit` or `2mbit`, into kbit/s. A bare number is kbit/s.
 pub(crate) fn parse_rate(text: &str) -> anyhow::Result<u32> {
     let lower = text.to_lowercase();
     let (number, unit) = lower.split_at(lower.find(char::is_alphabetic).unwrap_or(lower.len()));
@@ -94,7 +96,7 @@ pub(crate) fn parse_rate(text: &str) -> anyhow::Result<u32> {
 // === impl Conditions ===
 
 impl Conditions {
-    /// The line after a change.
+    /// Returns the conditions after applying `change`.
     #[must_use]
     pub fn with(self, change: Line) -> Self {
         let (mut reach, mut quality) = (Reach::Whole, self.quality);
@@ -110,7 +112,7 @@ impl Conditions {
         Self { reach, quality }
     }
 
-    /// Whether a datagram gets onto the line. `dice` is below 100.
+    /// Returns whether a datagram going `way` survives cuts and random loss. `dice` is a random number below 100.
     pub(crate) fn carries(self, way: Way, dice: u8) -> bool {
         let is_open = match self.reach {
             Reach::Whole => true,
@@ -129,7 +131,7 @@ impl Conditions {
         self.quality.rate.is_some()
     }
 
-    /// How long so many bytes keep the line busy.
+    /// Returns the time to transmit `bytes` at the line's rate, which is zero without a rate limit.
     pub(crate) fn time_for(self, bytes: u64) -> Duration {
         let micros = (bytes * 8_000).checked_div(self.quality.rate.unwrap_or(0).into());
         Duration::from_micros(micros.unwrap_or(0))

@@ -1,5 +1,6 @@
-//! Commands from other terminals to the running system: one JSON line each way over a Unix socket in its data directory
-//! (whoever may write there may command it; the directory is the user's alone).
+//! The control socket, through which other terminals command the running system. Each request and reply is one line of
+//! JSON over a Unix socket in the data directory. File permissions are the only authentication, and the socket is
+//! private to its user.
 
 use std::{
     collections::BTreeMap,
@@ -28,40 +29,40 @@ use crate::{
     process::ProcessState,
 };
 
-/// The longest command or answer.
+/// The maximum length of a command or an answer.
 const LINE_BYTES_MAX: u64 = 64 * 1024;
 
-/// Commands that may wait to be carried out.
+/// The maximum number of queued commands.
 const WAITING_MAX: usize = 16;
 
-/// How long a terminal may take to say its command.
+/// The time that a client has to send its command after connecting.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What may be asked of a running system.
+/// A command to a running system.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Command {
-    /// Spoil or heal the WAN of a district, or of `all`.
+    /// Degrades or heals a district's WAN line.
     Wan {
         /// The district's name, or `all`.
         district: String,
-        /// How it shall be.
+        /// The change to apply.
         line: Line,
     },
-    /// The same for the link between the nodes of a district.
+    /// Degrades or heals the link between the nodes of a district.
     Peer {
-        /// The district's name, or `all`.
+        /// The district's name.
         district: String,
-        /// How it shall be.
+        /// The change to apply.
         line: Line,
     },
-    /// kill -9 of a node or coordinator.
+    /// Kills the named process with `kill -9`.
     Kill(String),
-    /// Start it again.
+    /// Restarts the named process.
     Start(String),
-    /// A coordinator loses its disk and joins again under a new id.
+    /// Deletes the named coordinator's data, and joins it again under a new id.
     Wipe(String),
-    /// How everything is.
+    /// Requests an [`Answer::Status`].
     Status,
 }
 
@@ -69,31 +70,31 @@ pub enum Command {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Answer {
-    /// Done; in words.
+    /// The command succeeded. The text describes what was done.
     Done(String),
-    /// Not done; why and what to do.
+    /// The command failed. The text explains why, and what to do.
     Failed(String),
-    /// How everything is.
+    /// The state of the system's processes and lines.
     Status {
         /// The state of each child process, by its name.
         processes: BTreeMap<String, ProcessState>,
-        /// Each district's line.
+        /// The conditions of each WAN line, by name.
         wan: BTreeMap<String, Conditions>,
-        /// What each district's line has carried since the start.
+        /// The traffic that each WAN line has carried since the start.
         #[serde(default)]
         carried: BTreeMap<String, Traffic>,
         /// The first of the system's ports.
         port_base: u16,
-        /// Which machines it has.
+        /// The machines that the system has.
         #[serde(default)]
         topology: Topology,
     },
 }
 
-/// A command with the way back for its answer.
+/// A command, with the channel for its answer.
 pub type Asked = (Command, oneshot::Sender<Answer>);
 
-/// Listens for commands. An old socket that nobody answers is replaced.
+/// Binds the control socket, replacing a stale one. Fails if a system is already running in this directory.
 pub async fn listen(
     plan: &Plan,
 ) -> anyhow::Result<(UnixListener, mpsc::Sender<Asked>, mpsc::Receiver<Asked>)> {
@@ -118,7 +119,7 @@ pub async fn listen(
     Ok((listener, sender, receiver))
 }
 
-/// What somebody reads who starts a system a second time: how to reach the one that runs.
+/// Builds the error message for starting a system twice, which explains how to reach the running one.
 fn runs_already(plan: &Plan) -> String {
     let mut sites = plan.nodes().into_iter().map(|node| node.plain.port());
     let site = sites.next().unwrap_or_default();
@@ -133,7 +134,7 @@ fn runs_already(plan: &Plan) -> String {
     )
 }
 
-/// Takes commands until the system stops.
+/// Accepts commands and forwards them to `asked`, until `stop` is cancelled.
 pub async fn serve(
     listener: UnixListener,
     asked: mpsc::Sender<Asked>,
@@ -144,7 +145,7 @@ pub async fn serve(
             () = stop.cancelled() => return Ok(()),
             accepted = listener.accept() => accepted.context("the control socket failed")?.0,
         };
-        // One at a time: commands change the system, and a person waits for each.
+        // Handle one at a time: commands change the system, and a person waits for each.
         if let Err(error) = answer_one(stream, &asked).await {
             tracing::warn!(%error, "a command was not answered");
         }
@@ -179,7 +180,7 @@ async fn answer_one(stream: UnixStream, asked: &mpsc::Sender<Asked>) -> anyhow::
     Ok(write.write_all(b"\n").await?)
 }
 
-/// What somebody is told who gives a command to a directory from which no system runs.
+/// Builds the error message for a command to a directory in which no system is running.
 pub(crate) fn none_runs(data: &Path) -> String {
     format!(
         "no system runs from {}; start it with `{}`, or name the directory of one that runs with --data",
@@ -188,7 +189,7 @@ pub(crate) fn none_runs(data: &Path) -> String {
     )
 }
 
-/// Sends one command to the system that runs from a directory.
+/// Sends one command to the control socket `socket`, and returns the answer.
 pub async fn send(socket: PathBuf, command: &Command) -> anyhow::Result<Answer> {
     let data = socket.parent().unwrap_or(&socket);
     let Ok(stream) = UnixStream::connect(&socket).await else {

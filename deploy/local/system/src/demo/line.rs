@@ -1,5 +1,6 @@
-//! How a line of the local system is: cut, one-way, lossy, late, slow. Set by commands, read by the relays for every
-//! datagram. There is one switch for each district's WAN and one for the link between its nodes.
+//! The state of the demonstration's simulated lines: cut, one-way, lossy, delayed or slow. Commands set it, and the
+//! relays read it for every datagram. There is one switch for each district's WAN, and one for the link between its
+//! nodes.
 
 use std::{
     collections::BTreeMap,
@@ -12,20 +13,21 @@ use tokio::time::Instant;
 pub use crate::demo::conditions::{Conditions, Line, Way};
 use crate::demo::plan::{LineName, Plan};
 
-/// What IPv4 and UDP add to each datagram; it takes its time on the line too.
+/// The IPv4 and UDP overhead of each datagram, which counts towards the line's rate.
 pub const HEADER_BYTES: u64 = 28;
 
-/// A slow line's router holds what the line carries in this time, or [`QUEUE_BYTES_MIN`] if that is more. The rest is dropped.
+/// A slow line queues what it can transmit in this time, or [`QUEUE_BYTES_MIN`] if that is more. Further datagrams are
+/// dropped.
 const QUEUE_TIME: Duration = Duration::from_secs(1);
 const QUEUE_BYTES_MIN: u64 = 16 * 1024;
 
-/// The switches of all lines. Clones are the same.
+/// The switches of all lines. Clones share them.
 #[derive(Debug, Clone)]
 pub struct Lines {
     lines: Arc<BTreeMap<LineName, Mutex<Switch>>>,
 }
 
-/// All relays of a line share it, and so its rate.
+/// The state of one line. All relays of the line share it, and so share its rate limit.
 #[derive(Debug, Default)]
 struct Switch {
     conditions: Conditions,
@@ -36,23 +38,23 @@ struct Switch {
 #[derive(Debug, Default)]
 struct Direction {
     carried: Carried,
-    /// When the last queued datagram will have left.
+    /// When the last queued datagram will have been transmitted.
     busy_until: Option<Instant>,
 }
 
-/// What a line has carried since the start, one way.
+/// The traffic that a line has carried in one direction since the start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize)]
 pub struct Carried {
     /// How many datagrams the line has passed on.
     pub datagrams: u64,
-    /// Bytes in them, without [`HEADER_BYTES`].
+    /// The total payload of those datagrams, without [`HEADER_BYTES`].
     pub bytes: u64,
-    /// Bytes that were sent into the line and dropped by its full queue.
+    /// The bytes that were dropped because the line's queue was full.
     #[serde(default)]
     pub dropped_bytes: u64,
 }
 
-/// What a line has carried since the start.
+/// The traffic that a line has carried in both directions since the start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize)]
 pub struct Traffic {
     /// Away from the home end.
@@ -64,7 +66,7 @@ pub struct Traffic {
 // === impl Lines ===
 
 impl Lines {
-    /// The lines of a plan's districts, all whole.
+    /// Creates the lines of `plan`, all without faults.
     pub fn of(plan: &Plan) -> Self {
         let relays = plan.all_relays().into_iter();
         Self {
@@ -72,7 +74,8 @@ impl Lines {
         }
     }
 
-    /// Changes a district's WAN and says how it is then. `None` when there is no such district.
+    /// Applies `change` to a district's WAN, and returns the new conditions. Returns `None` if there is no such
+    /// district.
     pub fn set_wan(&self, district: &str, change: Line) -> Option<Conditions> {
         self.set(
             |name| matches!(name, LineName::Wan(known) if *known == district),
@@ -80,7 +83,8 @@ impl Lines {
         )
     }
 
-    /// The same for the link between a district's nodes. `None` when there is no district of several nodes by that name.
+    /// Applies `change` to the link between a district's nodes, and returns the new conditions. Returns `None` unless a
+    /// district of that name has several nodes.
     pub fn set_peers(&self, district: &str, change: Line) -> Option<Conditions> {
         self.set(
             |name| matches!(name, LineName::Peers(known) if *known == district),
@@ -94,14 +98,15 @@ impl Lines {
         Some(switch.conditions)
     }
 
-    /// How a line is.
+    /// Returns a line's current conditions.
     pub fn get(&self, name: LineName) -> Conditions {
         self.switch(name)
             .map(|switch| switch.conditions)
             .unwrap_or_default()
     }
 
-    /// Puts a datagram on a line and says when it arrives; `None` when it never does. `dice` is below 100.
+    /// Simulates sending a datagram of `bytes`, and returns when it arrives, or `None` if it is lost. `dice` is a
+    /// random number below 100.
     pub(crate) fn carry(
         &self,
         name: LineName,
@@ -124,7 +129,6 @@ impl Lines {
         Some(direction.queue(conditions, bytes, now)? + conditions.delay())
     }
 
-    /// What a line has carried.
     pub fn traffic(&self, name: LineName) -> Traffic {
         self.switch(name)
             .map(|switch| Traffic {
@@ -143,7 +147,7 @@ impl Lines {
 // === impl Direction ===
 
 impl Direction {
-    /// When the datagram's last bit leaves; `None` when the queue is full.
+    /// Queues a datagram, and returns when its last bit is transmitted. Returns `None` if the queue is full.
     fn queue(&mut self, conditions: Conditions, bytes: u64, now: Instant) -> Option<Instant> {
         let begins = self
             .busy_until
@@ -173,7 +177,7 @@ mod tests {
         );
         lines.set_wan("pune", Line::Rate(80)).unwrap();
         lines.set_wan("pune", Line::Delay(300)).unwrap();
-        // 1,000 bytes on the line: a tenth of a second each.
+        // With headers, each datagram has 1,000 bytes and takes a tenth of a second.
         let arrival = |way| Some((lines.carry(pune, way, 972, 0, now)? - now).as_millis());
         let arrivals: Vec<u128> = (0..30).filter_map(|_| arrival(Way::FromHome)).collect();
         assert_eq!(arrivals, (1..=17).map(|n| 300 + 100 * n).collect::<Vec<_>>());

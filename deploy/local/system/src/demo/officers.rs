@@ -1,5 +1,5 @@
-//! The sample's two officers. They are ordinary accounts whose password and authenticator lie in the data directory, so that this program
-//! can sign them in and print a link for each.
+//! The sample's two officers. They are ordinary accounts whose passwords and authenticator secrets are stored in the
+//! data directory, so that this program can sign them in and print a link for each.
 
 use std::{
     fmt::Write,
@@ -44,7 +44,7 @@ pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Resul
     succeeded(&ctl(plan, name, &command, &format!("{typed}{code}\n")).await?)
 }
 
-/// Both officers give a command that takes two.
+/// Runs `command` as each of the two officers, for an action that needs both approvals.
 pub(crate) async fn both(plan: &Plan, command: &[&str]) -> Result<()> {
     for name in NAMES {
         session(plan, name).await?;
@@ -60,8 +60,9 @@ pub(crate) async fn both(plan: &Plan, command: &[&str]) -> Result<()> {
     Ok(())
 }
 
-/// Passes a refusal on, unless one of the listed `requests` is this officer's. An interrupted start leaves such a first approval, which
-/// is as good as a new one. Any other cause refuses the second officer too.
+/// Returns `refusal` as an error, unless `requests` already has a pending request by `officer`. An interrupted start
+/// can leave such a first approval behind, and it is as good as a new one. A refusal with any other cause will recur
+/// for the second officer.
 pub(crate) fn unless_asked(
     refusal: anyhow::Error,
     officer: &str,
@@ -75,7 +76,8 @@ pub(crate) fn unless_asked(
     }
 }
 
-/// Where the console is, and a link for each sample officer. Each has a coordinator of their own, so one browser can be both.
+/// Returns the console's address and a sign-in link for each sample officer. Each link uses a different coordinator, so
+/// one browser can be signed in as both.
 pub(crate) async fn links(plan: &Plan) -> Result<String> {
     let mut text = format!(
         "The board's console is at http://localhost:{}\n",
@@ -92,14 +94,14 @@ pub(crate) async fn links(plan: &Plan) -> Result<String> {
                 "\n  sign in as {name:<10}  http://localhost:{}/sign-in#session={token}",
                 coordinator.console.port()
             )?,
-            // Somebody may have tried out a reset.
+            // Somebody may have reset this account while trying out the system.
             Err(error) => write!(text, "\n  {name} cannot be signed in: {error}")?,
         }
     }
     Ok(text.trim_end().to_owned())
 }
 
-/// What the officers' apps would show. Closing an exam asks for it.
+/// Returns the one-time codes that the officers' authenticator apps would show. Closing an exam asks for them.
 pub(crate) fn codes(plan: &Plan) -> Result<String> {
     let mut text = String::new();
     for name in NAMES.into_iter().filter(|name| file(plan, name, "json").exists()) {
@@ -115,7 +117,7 @@ async fn session(plan: &Plan, name: &str) -> Result<String> {
     if !ctl(plan, name, &["whoami"], "").await?.status.success() {
         let Secrets { password, totp_uri } = serde_json::from_slice(&fs::read(file(plan, name, "json"))?)?;
         let app = Totp::from_url(&totp_uri)?;
-        // The current code may be the one of the activation.
+        // Use the next code, because the activation may have used up the current one.
         succeeded(
             &ctl(
                 plan,
@@ -142,7 +144,7 @@ fn succeeded(output: &Output) -> Result<()> {
     Ok(())
 }
 
-/// Runs `parikshactl` as this officer, with lines on its stdin.
+/// Runs `parikshactl` as the officer `name`, with `typed` on its stdin.
 async fn ctl(plan: &Plan, name: &str, command: &[&str], typed: &str) -> Result<Output> {
     let mut child = Command::new(std::env::current_exe()?)
         .args([Role::Ctl.argument(), "--json", "--context"])

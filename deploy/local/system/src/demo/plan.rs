@@ -1,14 +1,14 @@
-//! Who there is on this machine and where: names, directories, ports. Pure; every other part asks here.
+//! The demonstration's machines, with their names, directories and ports. All other modules look them up here.
 
 use std::{
     net::SocketAddr,
     path::{Path, PathBuf},
 };
 
-/// Coordinators of the local system.
+/// The number of coordinators in the full system.
 pub const COORDINATORS: u16 = 3;
 
-/// The districts with the names of their nodes. Mumbai has two, so that one may die.
+/// The districts, each with the names of its nodes. Mumbai has two nodes, so that one can be killed.
 pub const DISTRICTS: [(&str, &[&str]); 5] = [
     ("mumbai", &["mumbai-1", "mumbai-2"]),
     ("pune", &["pune-1"]),
@@ -28,10 +28,10 @@ pub const VENUE: VenuePlan = VenuePlan {
 /// The name of the portal's process.
 pub const PORTAL: &str = "portal";
 
-/// The first of the ports when none is given.
+/// The default first port.
 pub const PORT_BASE: u16 = 7400;
 
-/// How many ports the system takes from its base.
+/// The number of consecutive ports that a system uses.
 pub const PORTS: u16 = 90;
 
 /// The greatest first port that leaves room for the others.
@@ -40,33 +40,34 @@ pub const PORT_BASE_MAX: u16 = u16::MAX - PORTS + 1;
 /// The plan of one local system.
 #[derive(Debug, Clone)]
 pub struct Plan {
-    /// Where its data stays.
+    /// The system's data directory.
     pub data: PathBuf,
-    /// The first of its ports.
+    /// The first of the system's ports.
     pub port_base: u16,
-    /// Which of the machines it has.
+    /// The machines that the system has.
     pub topology: Topology,
 }
 
-/// Which machines a system has: by default all. Tests leave out what they do not need, and the others keep their names and ports.
+/// The machines that a system has, by default all. Tests leave out those that they do not need, and the rest keep their
+/// names and ports.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Topology {
-    /// How many coordinators, from 1 to [`COORDINATORS`].
+    /// The number of coordinators, from 1 to [`COORDINATORS`].
     pub coordinators: u16,
-    /// Names from [`DISTRICTS`].
+    /// The included districts, as names from [`DISTRICTS`].
     pub districts: Vec<String>,
 }
 
 /// A venue with its own nodes.
 #[derive(Debug, Clone, Copy)]
 pub struct VenuePlan {
-    /// A name from [`DISTRICTS`].
+    /// The venue's district, a name from [`DISTRICTS`].
     pub district: &'static str,
-    /// As the sample's list of venues has it.
+    /// The venue's name in the sample's list of venues.
     pub name: &'static str,
-    /// What `wan` and `peer` call its lines.
+    /// The name of the venue's lines in the commands `wan` and `peer`.
     pub line: &'static str,
-    /// Their indexes follow those of the districts' nodes.
+    /// The names of the venue's nodes. Their indexes follow those of the districts' nodes.
     pub nodes: [&'static str; 2],
 }
 
@@ -77,13 +78,12 @@ pub struct CoordinatorPlan {
     pub name: String,
     /// Its position among the coordinators, from 1; its ports derive from it.
     pub index: u16,
-    /// Its data directory.
     pub data: PathBuf,
     /// The address of its QUIC link.
     pub link: SocketAddr,
-    /// The ops API.
+    /// The address of its ops API.
     pub ops: SocketAddr,
-    /// The console, by plain HTTP.
+    /// The address of its console, over plain HTTP.
     pub console: SocketAddr,
 }
 
@@ -94,52 +94,50 @@ pub struct NodePlan {
     pub name: String,
     /// The name of the district that it serves.
     pub district: &'static str,
-    /// What its lines are called: its district's name, or [`VenuePlan::line`].
+    /// The name of its lines: its district's name, or [`VenuePlan::line`].
     pub line: &'static str,
     /// Its position among all nodes, from 1; its ports derive from it.
     pub index: u16,
-    /// Its data directory.
     pub data: PathBuf,
-    /// QUIC, for its peers.
+    /// The address of its QUIC link, for its peers.
     pub link: SocketAddr,
-    /// HTTPS for candidates.
+    /// The address of its HTTPS listener for candidates.
     pub https: SocketAddr,
-    /// Plain HTTP on loopback, where a browser counts it as a secure context.
+    /// The address of its plain HTTP listener. It is on loopback, which browsers treat as a secure context.
     pub plain: SocketAddr,
-    /// The operator port.
+    /// The address of its operator port.
     pub operator: SocketAddr,
 }
 
 /// The directory and ports of the sample's portal.
 #[derive(Debug, Clone)]
 pub struct PortalPlan {
-    /// Its data directory.
     pub data: PathBuf,
-    /// Plain HTTP, for candidates and the centre.
+    /// The address of its plain HTTP listener, for candidates and the centre.
     pub plain: SocketAddr,
-    /// Its `/metrics`.
+    /// The address that serves its `/metrics`.
     pub metrics: SocketAddr,
 }
 
 /// Names a line that can be cut or slowed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LineName {
-    /// A district's way to the centre; the home end is the district.
+    /// A district's connection to the centre. The home end is the district.
     Wan(&'static str),
     /// The link between a district's nodes; the home end is the district's first node.
     Peers(&'static str),
 }
 
-/// One relayed way: from a node to a coordinator, or from its peers to a node.
+/// One UDP relay: from a node to a coordinator, or from a node's peers to that node.
 #[derive(Debug, Clone)]
 pub struct RelayPlan {
-    /// Which line it is a part of.
+    /// The line whose conditions apply to the relay.
     pub line: LineName,
     /// Whether the line's home end is the one that dials.
     pub home_dials: bool,
-    /// Where is dialled.
+    /// The address on which the relay listens.
     pub listen: SocketAddr,
-    /// Where it leads.
+    /// The address to which the relay forwards.
     pub to: SocketAddr,
 }
 
@@ -153,7 +151,7 @@ impl Default for Topology {
 }
 
 impl PortalPlan {
-    /// The address under which it is invited.
+    /// Returns the URL with which the portal is invited.
     pub fn url(&self) -> String {
         format!("http://{}", self.plain)
     }
@@ -164,7 +162,7 @@ impl Plan {
         SocketAddr::from(([127, 0, 0, 1], self.port_base + offset))
     }
 
-    /// The coordinator with this index, from 1.
+    /// Returns the plan of the coordinator with this `index`, counted from 1.
     pub fn coordinator(&self, index: u16) -> CoordinatorPlan {
         let name = format!("coordinator-{index}");
         CoordinatorPlan {
@@ -177,14 +175,14 @@ impl Plan {
         }
     }
 
-    /// The plans of all coordinators, by index.
+    /// Returns the plans of all coordinators, in index order.
     pub fn coordinators(&self) -> Vec<CoordinatorPlan> {
         (1..=self.topology.coordinators)
             .map(|index| self.coordinator(index))
             .collect()
     }
 
-    /// The names of its districts, in the order of [`DISTRICTS`].
+    /// Returns the names of the system's districts, in the order of [`DISTRICTS`].
     pub fn districts(&self) -> Vec<&'static str> {
         let all = DISTRICTS.iter().map(|(name, _)| *name);
         all.filter(|name| self.has_district(name)).collect()
@@ -194,7 +192,7 @@ impl Plan {
         self.topology.districts.iter().any(|own| own == name)
     }
 
-    /// The plans of the nodes of all districts, by index.
+    /// Returns the plans of the districts' own nodes, in index order.
     pub fn nodes(&self) -> Vec<NodePlan> {
         let names = DISTRICTS
             .iter()
@@ -206,7 +204,8 @@ impl Plan {
             .collect()
     }
 
-    /// The plans of the nodes of [`VENUE`], whether or not the sample has invited them. Only the whole system has their ports.
+    /// Returns the plans of the nodes of [`VENUE`], whether or not the sample has invited them. The list is empty
+    /// unless the system has the full topology.
     pub fn venue_nodes(&self) -> Vec<NodePlan> {
         let first = DISTRICTS.iter().map(|(_, nodes)| nodes.len() as u16).sum::<u16>() + 1;
         let all = (first..)
@@ -216,7 +215,7 @@ impl Plan {
             .collect()
     }
 
-    /// The districts' nodes, and the venue's if the system has [`Self::venue_mark`].
+    /// Returns the districts' nodes, and also the venue's nodes if the file [`Self::venue_mark`] exists.
     pub fn all_nodes(&self) -> Vec<NodePlan> {
         let of_venue = self
             .venue_nodes()
@@ -225,7 +224,7 @@ impl Plan {
         self.nodes().into_iter().chain(of_venue).collect()
     }
 
-    /// What the lines of [`Self::all_nodes`] are called.
+    /// Returns the names of the lines of [`Self::all_nodes`].
     pub fn lines(&self) -> Vec<&'static str> {
         let mut lines: Vec<_> = self.all_nodes().iter().map(|node| node.line).collect();
         lines.dedup();
@@ -246,7 +245,7 @@ impl Plan {
         }
     }
 
-    /// Where the portal is, if the system has one.
+    /// Returns the portal's plan, whether or not the system has a portal.
     pub fn portal(&self) -> PortalPlan {
         PortalPlan {
             data: self.data.join(PORTAL),
@@ -255,10 +254,10 @@ impl Plan {
         }
     }
 
-    /// The relays on a node's ways to the coordinators.
+    /// Returns the relays from `node` to each coordinator.
     pub fn relays(&self, node: &NodePlan) -> Vec<RelayPlan> {
         let first = match 60 + (node.index - 1) * COORDINATORS {
-            // Mumbai's peer relays have 81 and 82.
+            // Skip the offsets 81 and 82, which belong to Mumbai's peer relays.
             81 => 83,
             other => other,
         };
@@ -273,20 +272,20 @@ impl Plan {
             .collect()
     }
 
-    /// The relay by which its peers reach a node; none where it has no peers.
+    /// Returns the relay through which its peers reach `node`, or `None` if it has no peers.
     pub fn peer_relay(&self, node: &NodePlan) -> Option<RelayPlan> {
         let mut all = DISTRICTS.into_iter().chain([(VENUE.line, &VENUE.nodes[..])]);
         let (line, nodes) = all.find(|(line, _)| *line == node.line)?;
         (nodes.len() > 1).then(|| RelayPlan {
             line: LineName::Peers(line),
-            // The home end is the first node: it dials the others.
+            // The home end is the first node, so it dials the relay of every node but itself.
             home_dials: nodes.first() != Some(&node.name.as_str()),
             listen: self.at(80 + node.index),
             to: node.link,
         })
     }
 
-    /// The relays of all nodes.
+    /// Returns the relays of all nodes.
     pub fn all_relays(&self) -> Vec<RelayPlan> {
         let of_node = |node: &NodePlan| self.relays(node).into_iter().chain(self.peer_relay(node));
         self.nodes()
@@ -296,47 +295,48 @@ impl Plan {
             .collect()
     }
 
-    /// The file by which `parikshactl` finds the cluster.
+    /// Returns the path of the context file, with which `parikshactl` finds the cluster.
     pub fn ops_context(&self) -> PathBuf {
         self.data.join(crate::role::CONTEXT_FILE)
     }
 
-    /// The socket of [`crate::demo::control`].
+    /// Returns the path of the socket of [`crate::demo::control`].
     pub fn control_socket(&self) -> PathBuf {
         self.data.join("control.sock")
     }
 
-    /// The cluster key's file.
     pub fn cluster_key(&self) -> PathBuf {
         self.data.join("cluster.key")
     }
 
-    /// The sign-ins of the sample's candidates who can sit today.
+    /// Returns the path of the file with the access codes of the sample candidates who can sit today.
     pub fn codes(&self) -> PathBuf {
         self.data.join("access-codes.csv")
     }
 
-    /// The sign-ins of the sample's closed exams. A system has a portal if it has this file.
+    /// Returns the path of the file with the access codes for the sample's closed exams. A system has a portal if this
+    /// file exists.
     pub fn portal_codes(&self) -> PathBuf {
         self.data.join("portal-codes.csv")
     }
 
-    /// An empty file. A system has the nodes of [`VENUE`] if it has this.
+    /// Returns the path of the marker file that means that the system has the nodes of [`VENUE`].
     pub fn venue_mark(&self) -> PathBuf {
         self.data.join("venue.sample")
     }
 
-    /// An empty file. A system that has it has the sample of exams. Without it, any sample is the older one by batch.
+    /// Returns the path of the marker file that means that the system's sample consists of exams. Without it, any
+    /// sample is the older one, with sittings by batch.
     pub fn exams_mark(&self) -> PathBuf {
         self.data.join("exams.sample")
     }
 
-    /// Where a process writes its log.
+    /// Returns the path of the log file of the process `name`.
     pub fn log_of(&self, name: &str) -> PathBuf {
         self.data.join(format!("{name}.log"))
     }
 
-    /// Every address that must be free, with what it is for: (address, is UDP, purpose).
+    /// Lists every address that must be free, each with its transport and a description of its purpose.
     pub fn addresses(&self) -> Vec<(SocketAddr, Transport, String)> {
         let mut all = Vec::new();
         for coordinator in self.coordinators() {
@@ -391,7 +391,7 @@ impl Plan {
         all
     }
 
-    /// Reads the plan of a system that runs, or once ran, in `data`.
+    /// Creates the plan for a system in `data`, with all machines. It reads nothing from the directory.
     pub fn of_directory(data: &Path, port_base: u16) -> Self {
         Self {
             data: data.to_owned(),
@@ -400,14 +400,14 @@ impl Plan {
         }
     }
 
-    /// The same plan with only these machines.
+    /// Returns this plan with only the machines of `topology`.
     #[must_use]
     pub fn with(self, topology: Topology) -> Self {
         Self { topology, ..self }
     }
 }
 
-/// What a port is bound for.
+/// The transport protocol of a port.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Transport {
     /// For QUIC links and their relays.

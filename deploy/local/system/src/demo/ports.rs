@@ -1,5 +1,6 @@
-//! Which ports the system takes, and whether they are free. Its programs know each other by their addresses, so a system
-//! keeps the ports with which it was made: they stand in its coordinators' settings and need not be said again.
+//! Chooses the system's ports, and checks that they are free. The programs know each other by address, so a system
+//! keeps the ports with which it was created. They are read back from its coordinators' settings, and need not be given
+//! again.
 
 use std::{
     io::ErrorKind,
@@ -16,17 +17,18 @@ use crate::{
     invocation::to_type,
 };
 
-/// A coordinator's settings, in its data directory.
+/// The name of a coordinator's settings file in its data directory.
 const CONFIG_FILE: &str = "coordinator.toml";
 
-/// How long programs of a system that was killed may take to end and leave their ports.
+/// How long to wait for the processes of a killed system to exit and release their ports.
 const LEAVING_MAX: Duration = Duration::from_secs(15);
 const LEAVING_PAUSE: Duration = Duration::from_millis(100);
 
-/// How far apart the ranges are of which a free one is proposed.
+/// The step between the port bases that are tried when suggesting a free range.
 const PROPOSED_STEP: usize = 1000;
 
-/// The first port of the system in `data`: its own where there is one, else the wanted one, else the usual one.
+/// Returns the first port for the system in `data`: the one that it already has, or else `wanted`, or else the default.
+/// Fails if `wanted` differs from the one that it has.
 pub(crate) fn first(data: &Path, wanted: Option<u16>) -> anyhow::Result<u16> {
     match (first_of_system(data), wanted) {
         (Some(own), Some(wanted)) if own != wanted => bail!(
@@ -39,19 +41,21 @@ pub(crate) fn first(data: &Path, wanted: Option<u16>) -> anyhow::Result<u16> {
     }
 }
 
-/// None where no coordinator has settings yet.
+/// Reads the first port of an existing system from a coordinator's settings. Returns `None` if no coordinator has
+/// settings yet.
 fn first_of_system(data: &Path) -> Option<u16> {
     let coordinators = Plan::of_directory(data, 0).coordinators();
     coordinators.iter().find_map(|coordinator| {
         let text = std::fs::read_to_string(coordinator.data.join(CONFIG_FILE)).ok()?;
         let settings: toml::Table = text.parse().ok()?;
         let link: SocketAddr = settings.get("link")?.get("address")?.as_str()?.parse().ok()?;
-        // In a plan that begins at 0, a port is its distance from the first.
+        // This plan has base 0, so its ports are offsets from the first port.
         link.port().checked_sub(coordinator.link.port())
     })
 }
 
-/// Fails when another program has one of the ports. Programs of this very system may still be ending: they are waited for.
+/// Fails if another program uses one of the ports. For an existing system it first waits a while, because the system's
+/// own processes may still be exiting.
 pub(crate) async fn await_free(plan: &Plan) -> anyhow::Result<()> {
     let mut waiting_since = None;
     while let Some(taken) = taken(plan) {
@@ -74,7 +78,7 @@ pub(crate) async fn await_free(plan: &Plan) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The first port that cannot be had, in words.
+/// Describes the first port that cannot be bound, or returns `None` if all are free.
 fn taken(plan: &Plan) -> Option<String> {
     plan.addresses()
         .into_iter()
@@ -91,7 +95,7 @@ fn taken(plan: &Plan) -> Option<String> {
         })
 }
 
-/// What to type for a system beside the one in `data`.
+/// Returns the command that starts a second system beside the one in `data`.
 pub(crate) fn another_system(data: &Path) -> String {
     let mut name = data.file_name().unwrap_or_default().to_owned();
     name.push("-2");
@@ -117,10 +121,11 @@ mod tests {
     use super::*;
     use crate::demo::plan::PORTS;
 
-    /// A directory as `init` leaves it for a coordinator.
+    /// Creates a data directory with a coordinator's settings as `init` writes them, for a system whose first port is
+    /// `first`.
     fn system_from(first: u16) -> tempfile::TempDir {
         let directory = tempfile::tempdir().unwrap();
-        // The first coordinator may have lost its disk.
+        // Use the second coordinator, because the first may have been wiped.
         let coordinator = Plan::of_directory(directory.path(), first).coordinator(2);
         fs::create_dir(&coordinator.data).unwrap();
         let settings = format!(
@@ -147,7 +152,8 @@ mod tests {
         assert_eq!(first(directory.path(), Some(20_000)).unwrap(), 20_000);
     }
 
-    /// The first port of a free range. Each test looks from a port of its own, below those of the system tests: looking takes the ports.
+    /// Returns the first port of a free range. Checking a range binds its ports, so each test searches from its own
+    /// `from`, below the ports of the system tests.
     fn free_range(from: u16) -> u16 {
         const RANGES: u32 = 20;
         let ranges = (0..RANGES).map(|tries| (std::process::id() + tries) % RANGES);

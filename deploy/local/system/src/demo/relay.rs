@@ -1,5 +1,6 @@
-//! The lines of the local system: a UDP relay on each way from a node to a coordinator and before each node that has
-//! peers. What the line's state says is done to every datagram, in silence, as a real line does: nobody is told.
+//! The UDP relays that simulate the demonstration's lines. There is one from each node to each coordinator, and one in
+//! front of each node that has peers. A relay applies its line's conditions to every datagram silently, as a real
+//! network does.
 
 use std::{collections::BTreeMap, net::SocketAddr};
 
@@ -11,13 +12,12 @@ use tokio::{net::UdpSocket, time::Instant};
 pub use crate::demo::line::{Line, Lines};
 use crate::demo::{line::Way, plan::RelayPlan};
 
-/// The greatest UDP datagram.
+/// The maximum size of a UDP datagram.
 const DATAGRAM_BYTES_MAX: usize = 65_535;
 
-/// Datagrams that a slow line holds; more are lost, as in any router.
+/// The maximum number of datagrams that a relay holds back. Further ones are dropped, as in any router.
 const HELD_MAX: usize = 4096;
 
-/// Starts a relay.
 pub async fn start(plan: RelayPlan, lines: &Lines, tasks: &Tasks) -> anyhow::Result<()> {
     let near = UdpSocket::bind(plan.listen)
         .await
@@ -39,14 +39,14 @@ pub async fn start(plan: RelayPlan, lines: &Lines, tasks: &Tasks) -> anyhow::Res
     Ok(())
 }
 
-/// The sockets' two sides.
+/// A side of the relay: `Near` faces the node that dials, and `Far` faces the target.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Side {
     Near,
     Far,
 }
 
-/// A datagram on a slow line.
+/// A datagram that is held back until it is due.
 struct Held {
     to: Side,
     datagram: Vec<u8>,
@@ -57,11 +57,12 @@ struct Relay {
     far: UdpSocket,
     lines: Lines,
     plan: RelayPlan,
-    /// One node dials here, from one socket: the answer goes to whoever spoke last.
+    /// The address that last sent to the near socket, and to which replies go. Only one node dials each relay, from one
+    /// socket.
     speaker: Option<SocketAddr>,
-    /// By when they are due, then by `taken`.
+    /// The held datagrams, ordered by when they are due and then by `taken`.
     held: BTreeMap<(Instant, u64), Held>,
-    /// Counts the datagrams that were held.
+    /// The number of datagrams held so far, which keeps the keys of `held` unique and in order.
     taken: u64,
 }
 
@@ -72,7 +73,7 @@ impl Relay {
         let (mut up, mut down) = (vec![0; DATAGRAM_BYTES_MAX], vec![0; DATAGRAM_BYTES_MAX]);
         loop {
             let due = self.held.first_key_value().map(|((due, _), _)| *due);
-            // Errors here are what ICMP told of a closed port: the line itself is whole, so go on.
+            // A receive error is only an ICMP report of a closed port. The line itself is intact, so carry on.
             tokio::select! {
                 () = stop.cancelled() => return Ok(()),
                 received = self.near.recv_from(&mut up) => if let Ok((length, from)) = received {
@@ -106,7 +107,7 @@ impl Relay {
                 let datagram = datagram.to_vec();
                 self.held.insert((due, self.taken), Held { to, datagram });
             }
-            // Lost.
+            // The line dropped the datagram, or too many are held.
             Some(_) | None => {}
         }
     }

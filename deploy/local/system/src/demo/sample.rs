@@ -1,5 +1,5 @@
-//! What an empty system is filled with so that it can be tried: candidates named after places of their
-//! district, and a paper of thirty items written for this purpose.
+//! The sample data with which an empty system can be tried out: candidates named after places in their district, and a
+//! paper of thirty items written for this purpose.
 
 pub(crate) mod essays;
 pub(crate) mod published;
@@ -16,7 +16,7 @@ use crate::demo::plan::DISTRICTS;
 /// The sample paper, in the columns that `parikshactl paper import` takes.
 pub const PAPER: &str = include_str!("../../../sample/paper.csv");
 
-/// The flags of `sitting create` for an exam that is sat at once.
+/// The flags of `sitting create` for a sitting that opens at once.
 pub(crate) const SITTING_NOW: [&str; 4] = [
     "--title=Main sitting",
     "--opens=now",
@@ -24,32 +24,34 @@ pub(crate) const SITTING_NOW: [&str; 4] = [
     "--duration=60m",
 ];
 
-/// The line that stands above [`applicants`].
+/// The CSV header for [`applicants`].
 pub(crate) const APPLICANTS_HEADER: &str =
     "number,application,name,district,venue,hall,seat,extra_minutes_per_hour,access_code\n";
 
 /// The first paper's title in the sample by batch.
 pub(crate) const PAPER_TITLE: &str = "Sample paper";
 
-/// Candidates of the sample by batch in each district when nobody asks for more.
+/// The default number of candidates per district in the sample by batch.
 pub(crate) const CANDIDATES_PER_DISTRICT: usize = 40;
 
-/// The batch of the sitting that is under way, and how many of each district are in other batches.
+/// The batch of the sitting that is under way. `IN_OTHER_BATCHES`, below, is the number of each district's candidates
+/// who are in other batches.
 pub(crate) const TODAY: &str = "today";
 pub(crate) const IN_OTHER_BATCHES: usize = 20;
 
 /// The batch of the finished sitting.
 pub(crate) const ESSAY: &str = "essay";
 
-/// Where each district's first candidates sit, among them the one whose sign-in is printed.
+/// The hall of each district's first candidates, including the candidate whose sign-in is printed.
 pub(crate) const FIRST_HALL: &str = "Hall 1";
 const ROWS: [char; 6] = ['A', 'B', 'C', 'D', 'E', 'F'];
 const SEATS_PER_ROW: usize = 10;
 
-/// Candidate numbers of a district begin at its place in the list times this, plus one.
+/// The size of each district's block of candidate numbers. See [`candidate_number`].
 const NUMBERS_PER_DISTRICT: usize = 100_000;
 
-/// Talukas and localities, by the order of [`DISTRICTS`]. "Resident of" is said in Marathi by the ending -kar.
+/// Talukas (sub-districts) and localities, in the order of [`DISTRICTS`]. Candidates' names are made from them with the
+/// Marathi suffix -kar, "resident of".
 const PLACES: [&[&str]; 5] = [
     &[
         "Andheri",
@@ -96,8 +98,8 @@ const PLACES: [&[&str]; 5] = [
     ],
 ];
 
-/// CSV lines for the running exam's applicants at these places in each district's list, with seats and new access codes.
-/// Every tenth has 20 minutes an hour of extra time.
+/// Returns CSV lines, with seats and new access codes, for the running exam's applicants at the positions `places` in
+/// each district. Every tenth applicant has 20 minutes an hour of extra time.
 pub(crate) fn applicants(places: RangeInclusive<usize>) -> String {
     let mut csv = String::new();
     for (place, (district, _)) in DISTRICTS.iter().enumerate() {
@@ -116,7 +118,7 @@ pub(crate) fn applicants(places: RangeInclusive<usize>) -> String {
     csv
 }
 
-/// Halls fill one after the other, row by row. `place` counts from 0.
+/// Returns the hall and seat for the position `place`, counted from 0. Halls fill one after the other, row by row.
 fn hall_and_seat(place: usize) -> (String, String) {
     let (row, number) = (place / SEATS_PER_ROW, place % SEATS_PER_ROW + 1);
     (
@@ -125,13 +127,14 @@ fn hall_and_seat(place: usize) -> (String, String) {
     )
 }
 
-/// A roster of `per_district` candidates in each district, as the CSV that `parikshactl roster import` takes.
+/// Returns a roster of `per_district` candidates in each district, as the CSV that `parikshactl roster import` accepts.
 /// Every tenth candidate has 20 minutes an hour of extra time.
 pub fn roster(per_district: usize) -> String {
     roster_of(1..=per_district, |_| "")
 }
 
-/// The batch of a district's candidate. No sitting of the sample is for `free`, so a newcomer can plan one for any time.
+/// Returns the batch of the candidate at `index` in a district. The sample has no sitting for the batch `free`, so a
+/// new user can plan one for any time.
 pub(crate) fn batch(index: usize) -> &'static str {
     match index {
         21..=30 => ESSAY,
@@ -141,7 +144,8 @@ pub(crate) fn batch(index: usize) -> &'static str {
     }
 }
 
-/// The same for some of the candidates of each district, by their places in its list.
+/// Like [`roster`], for the candidates at the positions `places` in each district. `batch` maps a position to its
+/// batch.
 pub(crate) fn roster_of(places: RangeInclusive<usize>, batch: fn(usize) -> &'static str) -> String {
     let mut csv = String::from("number,name,roll,district,batch,extra_minutes_per_hour\n");
     for (place, (district, _)) in DISTRICTS.iter().enumerate() {
@@ -160,7 +164,7 @@ pub(crate) fn roster_of(places: RangeInclusive<usize>, batch: fn(usize) -> &'sta
     csv
 }
 
-/// The roster of the sample by batch, with halls and seats.
+/// Returns the roster of the sample by batch, with halls and seats.
 pub(crate) fn seated_roster(places: RangeInclusive<usize>) -> String {
     let cells = std::iter::once("centre,hall,seat".to_owned()).chain(places.clone().map(seat).cycle());
     let roster = roster_of(places, batch);
@@ -171,7 +175,8 @@ pub(crate) fn seated_roster(places: RangeInclusive<usize>) -> String {
         .collect()
 }
 
-/// Today's batch fills one hall after the other. The other batches have a room of their own.
+/// Returns the CSV cells for venue, hall and seat of the candidate at `index`. Today's batch fills one hall after the
+/// other, and the other batches sit in the library.
 fn seat(index: usize) -> String {
     let is_first = index <= CANDIDATES_PER_DISTRICT - IN_OTHER_BATCHES;
     let place = index - 1 - if is_first { 0 } else { IN_OTHER_BATCHES };
@@ -180,18 +185,19 @@ fn seat(index: usize) -> String {
     format!("Model College,{hall},{seat}")
 }
 
-/// The number of a district's candidate, both counted from the plan's order; `index` from 1.
+/// Returns a candidate's number. `district` is an index into [`DISTRICTS`], and `index` is the candidate's position in
+/// the district, counted from 1.
 pub fn candidate_number(district: usize, index: usize) -> usize {
     (district + 1) * NUMBERS_PER_DISTRICT + index
 }
 
-/// The plan's name of the district that a sample candidate's number belongs to.
+/// Returns the name of the district that a sample candidate's number belongs to.
 pub(crate) fn district_of(candidate: CandidateId) -> Option<&'static str> {
     let place = (candidate.0 as usize / NUMBERS_PER_DISTRICT).checked_sub(1)?;
     Some(DISTRICTS.get(place)?.0)
 }
 
-/// How an item of the sample paper is answered, as its CSV says (`choice`, `choices`, `number`).
+/// Returns an item's kind in the sample paper's CSV: `choice`, `choices` or `number`.
 pub fn kind_of(item: ItemNo) -> Option<String> {
     let mut reader = csv::Reader::from_reader(PAPER.as_bytes());
     let column = |headers: &csv::StringRecord, name: &str| headers.iter().position(|header| header == name);
@@ -205,7 +211,7 @@ pub fn kind_of(item: ItemNo) -> Option<String> {
 pub(crate) fn name(district: usize, index: usize) -> String {
     let places = PLACES[district];
     let (first, round) = (places[(index - 1) % places.len()], (index - 1) / places.len());
-    // A second place keeps the names apart: 10 × 10 of them before a number is needed.
+    // A second place name makes 10 × 10 distinct names before a number is needed.
     let second = places[(index + round) % places.len()];
     let number = if round < places.len() {
         String::new()

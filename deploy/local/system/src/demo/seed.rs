@@ -1,7 +1,8 @@
-//! Brings the sample into an empty system, by the same commands that a person would use. A system that holds anything else is left as it is.
+//! Loads the sample into an empty system, with the same commands that a person would use. A system that contains
+//! anything else is left unchanged.
 //!
-//! The sample has an exam at each stage of its life: `upcoming` is being prepared, `running` can be sat now, and those of `published` are
-//! closed. `by_batch` is the sample of earlier versions.
+//! The sample has an exam at each stage of its life. The exam in `upcoming` is being prepared, the one in `running` can
+//! be sat now, and those in `published` are closed. `by_batch` is the sample of earlier versions.
 
 mod by_batch;
 pub(crate) mod published;
@@ -22,7 +23,7 @@ use crate::demo::{
 /// The board's name on admit cards and certificates.
 const BOARD: &str = "Sample Council of Examination";
 
-/// The flags of `board set` for the sample. Nobody has this telephone number or this address.
+/// The flags of `board set` for the sample. The telephone number and the email address are fictitious.
 const BOARD_DETAILS: [[&str; 2]; 7] = [
     ["--name", BOARD],
     ["--telephone", "020 0000 0000"],
@@ -48,13 +49,13 @@ const BOARD_DETAILS: [[&str; 2]; 7] = [
 /// Which sample an empty system gets. A system that has a sample keeps it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sample {
-    /// What a newcomer gets: exams only, a portal, and a venue with its own nodes.
+    /// The default sample: only exams, with a portal and a venue that has its own nodes.
     Exams,
     /// For tests: a roster and sittings by batch. Nothing is added in the background, so a test knows the numbers of its own papers and sittings.
     ByBatch,
 }
 
-/// What a centre has that decides whether the sample belongs there.
+/// What the centre already contains, which decides whether the sample may be loaded.
 struct Found {
     papers: Value,
     sittings: Value,
@@ -71,7 +72,8 @@ impl Found {
             .any(|officer| officer["removed"] != true)
     }
 
-    /// Whether nothing is here but what an interrupted start may have left of the sample; `has_begun`: with its roster.
+    /// Returns whether the centre is empty, apart from what an interrupted start may have left of the sample.
+    /// `has_begun` means that the import of the sample's roster has begun, so candidates may exist.
     fn lacks_the_sample(&self, has_begun: bool) -> bool {
         let is_own = |paper: &Value| paper["title"] == PAPER_TITLE;
         rows(&self.sittings).is_empty()
@@ -85,7 +87,7 @@ fn rows(list: &Value) -> &[Value] {
     list.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The greatest sum of some of the centre's counts of candidates in any district.
+/// Adds up the candidate counts named in `counts` for each district, and returns the greatest sum.
 async fn most_in_a_district(system: &mut System, counts: &[&str]) -> anyhow::Result<u64> {
     let status = system.ask(&["status"]).await?;
     let of = |district: &Value| -> u64 {
@@ -97,7 +99,8 @@ async fn most_in_a_district(system: &mut System, counts: &[&str]) -> anyhow::Res
     Ok(rows(&status["districts"]).iter().map(of).max().unwrap_or(0))
 }
 
-/// Fills an empty system, and says whether it opened a sitting. Goes on where an earlier start was interrupted. An exam that it opens has
+/// Loads the sample into an empty system, resuming if an earlier start was interrupted. In a system that has the
+/// sample, it opens a new sitting if the last has ended. Returns whether it opened a sitting. An exam that it opens has
 /// enough candidates for `teachers` simulated teachers.
 pub async fn with_sample(
     system: &mut System,
@@ -129,7 +132,7 @@ pub async fn with_sample(
         }
         fs::write(&unfinished, "")?;
     }
-    // An empty system of an earlier version has no accounts until then.
+    // An empty system created by an earlier version cannot have accounts until its upgrade is finished.
     if system.ask(&["upgrade", "show"]).await?["finished"] != true {
         system.ask(&["upgrade", "finish"]).await?;
     }
@@ -169,7 +172,7 @@ pub async fn with_candidates(system: &mut System, teachers: usize, say: &dyn Fn(
     }
 }
 
-/// Gives the exam's row, and creates the exam if it is new.
+/// Returns the exam's row in `exam list`, creating the exam first if necessary.
 async fn ensure_exam(system: &mut System, name: &str, title: &str) -> anyhow::Result<Value> {
     let exams = system.ask(&["exam", "list"]).await?;
     match rows(&exams).iter().find(|row| row["name"] == name) {
@@ -182,7 +185,8 @@ async fn ensure_exam(system: &mut System, name: &str, title: &str) -> anyhow::Re
     }
 }
 
-/// Gives the row of the paper with this title, and imports the sample's questions under that title if there is none.
+/// Returns the row of the paper with this `title`. If there is none, it first imports the sample's questions under that
+/// title.
 async fn ensure_paper(system: &mut System, title: &str) -> anyhow::Result<Value> {
     let papers = system.ask(&["paper", "list"]).await?;
     match rows(&papers).iter().find(|row| row["title"] == title) {
@@ -191,7 +195,7 @@ async fn ensure_paper(system: &mut System, title: &str) -> anyhow::Result<Value>
     }
 }
 
-/// Gives the paper's row.
+/// Imports `csv` as a paper with this `title`, and returns the paper's row.
 async fn import_paper(system: &mut System, (title, csv): (&str, &str)) -> anyhow::Result<Value> {
     let name = title.to_lowercase().replace(' ', "-");
     let file = system.plan.data.join(name).with_extension("csv");
@@ -201,7 +205,7 @@ async fn import_paper(system: &mut System, (title, csv): (&str, &str)) -> anyhow
         .await
 }
 
-/// By what `sitting show` gives.
+/// Returns whether all expected candidates have handed in. `sitting` is the output of `sitting show`.
 fn have_all_handed_in(sitting: &Value) -> bool {
     rows(&sitting["districts"])
         .iter()

@@ -1,5 +1,5 @@
-//! Makes an empty directory into a cluster, by the same commands that a person would use. Each step looks whether it was
-//! done: a second start goes on where the first ended.
+//! Turns an empty directory into a cluster, with the same commands that a person would use. Each step checks whether it
+//! was done, so a second start resumes where the first ended.
 
 use std::{ffi::OsString, fs, os::unix::fs::PermissionsExt, time::Duration};
 
@@ -16,14 +16,15 @@ use crate::{
     role::Role,
 };
 
-/// How long the centre may take to answer while it starts.
+/// The number of polls, a minute in total, to wait for the centre while it starts.
 const READY_POLLS_MAX: usize = 240;
 const READY_PAUSE: Duration = Duration::from_millis(250);
 
-/// A quarter of an hour. A newcomer needs minutes to fetch and merge the answers of a whole state.
+/// The number of polls, a quarter of an hour in total, to wait for a new coordinator to catch up. It needs minutes to
+/// fetch and merge the answers of a state-wide exam.
 const CATCH_UP_POLLS_MAX: usize = 3600;
 
-/// Brings up coordinators and nodes, making what does not exist yet.
+/// Starts the coordinators and nodes, first creating any that do not exist yet.
 pub async fn cluster(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     let coordinators = system.plan.coordinators();
     for coordinator in &coordinators {
@@ -70,7 +71,7 @@ async fn init(system: &mut System, first: &CoordinatorPlan) -> anyhow::Result<()
     system.start_coordinator(&first.name)
 }
 
-/// The first coordinator's context, naming the ops API of all.
+/// Writes the system's context file: that of the coordinator `first`, with the ops API URLs of all coordinators.
 fn write_context(system: &System, first: &CoordinatorPlan) -> anyhow::Result<()> {
     let text = fs::read(first.data.join("ops.json")).context("init did not write ops.json")?;
     let mut context: Value = serde_json::from_slice(&text).context("ops.json is not JSON")?;
@@ -87,8 +88,8 @@ fn write_context(system: &System, first: &CoordinatorPlan) -> anyhow::Result<()>
     fs::set_permissions(&path, fs::Permissions::from_mode(0o600)).context("ops.json cannot be made private")
 }
 
-/// Joins a coordinator that has no data, under a new id, and starts it. The one that the centre has known at its address is
-/// gone with its disk.
+/// Joins a coordinator that has no data under a new id, and starts it. It first removes any former member at the same
+/// address, whose disk is gone.
 pub async fn join_coordinator(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::Result<()> {
     forget(system, coordinator).await?;
     let token = text_of(&system.ask(&["coordinator", "token"]).await?, "token")?;
@@ -111,14 +112,15 @@ pub async fn join_coordinator(system: &mut System, coordinator: &CoordinatorPlan
     system.start_coordinator(&coordinator.name)
 }
 
-/// Takes out of the members what the centre knows at a coordinator's address.
+/// Removes every member that the centre has at the address of `coordinator`.
 async fn forget(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::Result<()> {
     let mut refused = None;
     for _ in 0..READY_POLLS_MAX {
         let Some(id) = ids_of(system, coordinator).await?.pop() else {
             return Ok(());
         };
-        // Refused while it is thought to lead: the others notice its end within seconds.
+        // The removal is refused while the others still think that it is the leader. They notice within seconds that it
+        // is gone.
         refused = system
             .ask(&["coordinator", "remove", &id.to_string()])
             .await
@@ -128,7 +130,7 @@ async fn forget(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::R
     Err(refused.unwrap_or_else(|| anyhow!("the main server does not forget {}", coordinator.name)))
 }
 
-/// A coordinator other than this one, to join from.
+/// Returns the link address of an initialised coordinator other than `but`, to join through. It need not be the leader.
 fn leader_link(system: &System, but: &CoordinatorPlan) -> anyhow::Result<String> {
     let others = system
         .plan
@@ -141,7 +143,7 @@ fn leader_link(system: &System, but: &CoordinatorPlan) -> anyhow::Result<String>
         .context("the main server has no other machine to join from")
 }
 
-/// The Raft id under which the centre knows a coordinator; waits until it is registered.
+/// Returns a coordinator's Raft id, waiting until the centre lists it.
 pub async fn coordinator_id(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::Result<u64> {
     for _ in 0..READY_POLLS_MAX {
         if let Some(id) = ids_of(system, coordinator).await?.pop() {
@@ -152,7 +154,8 @@ pub async fn coordinator_id(system: &mut System, coordinator: &CoordinatorPlan) 
     bail!("the main server has no machine at {}", coordinator.link)
 }
 
-/// Waits until a newcomer votes, and gives its id. Until then the centre cannot lose another coordinator.
+/// Waits until a rejoined coordinator is a Raft voter, and returns its new id. Until then the centre cannot afford to
+/// lose another coordinator.
 pub(crate) async fn wait_for_vote(
     system: &mut System,
     coordinator: &CoordinatorPlan,

@@ -1,5 +1,5 @@
-//! The sample candidates' sign-ins, from their list of applicants or their file of access codes. Read for the welcome, for simulated teachers, and
-//! to see how many there are.
+//! Reads the sample candidates' sign-ins from their list of applicants or their file of access codes. They are used for
+//! the welcome message, for simulated teachers, and to count the candidates.
 
 use std::path::Path;
 
@@ -8,7 +8,7 @@ use protocol::ids::CandidateId;
 
 use crate::demo::{plan::DISTRICTS, sample};
 
-/// With what one candidate signs in.
+/// One candidate's number and access code, with their name, district and batch.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Deserialize)]
 pub(crate) struct SignIn {
     #[serde(rename = "number")]
@@ -20,14 +20,15 @@ pub(crate) struct SignIn {
     pub(crate) access_code: String,
 }
 
-/// All of them, in the file's order; none where there is no file.
+/// Reads all sign-ins in the file's order. Returns an empty list if the file does not exist.
 pub(crate) fn read(codes: &Path) -> anyhow::Result<Vec<SignIn>> {
     if !codes.exists() {
         return Ok(Vec::new());
     }
     let rows = csv::Reader::from_path(codes).and_then(|reader| reader.into_deserialize().collect());
     let mut rows: Vec<SignIn> = rows.with_context(|| format!("{} cannot be read", codes.display()))?;
-    // The file has a renamed district's new name, which the plan does not know.
+    // The file may have a district's new name, which the plan does not know. Derive the planned name from the
+    // candidate's number.
     for row in &mut rows {
         if DISTRICTS.iter().all(|(name, _)| *name != row.district)
             && let Some(planned) = sample::district_of(row.candidate)
@@ -38,7 +39,7 @@ pub(crate) fn read(codes: &Path) -> anyhow::Result<Vec<SignIn>> {
     Ok(rows)
 }
 
-/// So many of each district.
+/// Returns the sign-ins of one district.
 pub(crate) fn of_district<'a>(all: &'a [SignIn], district: &'a str) -> impl Iterator<Item = &'a SignIn> {
     all.iter().filter(move |one| one.district == district)
 }

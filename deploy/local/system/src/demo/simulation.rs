@@ -1,4 +1,5 @@
-//! Simulated teachers who sit the sample exam at a human pace, so that something can be watched and cut while it runs.
+//! Simulated teachers who sit the sample exam at a human pace, so that the user has an exam to watch, and to disrupt by
+//! cutting lines.
 
 mod hall;
 pub(crate) mod scripted;
@@ -29,28 +30,29 @@ use crate::{
     teacher::{Client, Given, SittingView, Started, any_response, submission_id},
 };
 
-/// Twelve of the twenty in each district. The others are left to people.
+/// The number of teachers who sit in the background: twelve of the twenty candidates in each district. The other
+/// candidates are left for people.
 const BACKGROUND_TEACHERS: u32 = 60;
 
-/// The first teachers arrive within this time.
+/// The teachers arrive at random within this time.
 const ARRIVAL: Duration = Duration::from_secs(20);
 
 /// Seconds between two answers of one teacher.
 const THINK_SECONDS: std::ops::Range<f64> = 1.0..5.0;
 
-/// Well below the silence that the hall page shows.
+/// The interval between a teacher's heartbeats. It is well below the silence that the hall page flags.
 const HEARTBEAT: Duration = Duration::from_secs(10);
 
-/// How often somebody looks whether the exam can be started.
+/// The interval at which a waiting teacher checks whether the exam can be started.
 const LOOK_AGAIN: Duration = Duration::from_secs(2);
 
-/// Refused starts after which a teacher waits.
+/// The refusals of a start after which a teacher waits and tries again.
 const COMES_LATER: [&str; 3] = ["not-open", "not-released", "no-paper"];
 
-/// Refused starts of exams that somebody else has open.
+/// The refusals of a start that mean that the attempt is open at another device.
 const IS_ELSEWHERE: [&str; 2] = ["open-elsewhere", "unlock-needed"];
 
-/// How often a call is tried when nodes are busy or gone.
+/// The maximum number of retries of a call while nodes are busy or unreachable.
 const RETRY_LIMIT: usize = 600;
 
 #[derive(Debug, Default)]
@@ -61,18 +63,18 @@ struct Counts {
     without_exam: AtomicU64,
 }
 
-/// Lets `count` teachers sit the sample sitting.
+/// Starts `count` simulated teachers on the sample's sitting, and shows their progress.
 pub fn start(plan: &Plan, count: usize, tasks: &Tasks) {
     tasks.spawn_brief("simulation", run(plan.clone(), count, tasks.clone()));
 }
 
-/// Lets teachers sit a new sample's sitting in the background. They hand in after 3 to 47 minutes.
+/// Starts simulated teachers on a new sample's sitting in the background. They hand in after 3 to 47 minutes.
 pub(crate) fn start_background(plan: &Plan, tasks: &Tasks) -> anyhow::Result<()> {
     let hall = Hall::open(plan, sample::TODAY)?;
     for index in 0..BACKGROUND_TEACHERS {
         let (hall, stop) = (hall.clone(), tasks.child_token());
         tasks.spawn_brief("simulated-teacher", async move {
-            // One gives up when a newcomer cancels the sitting, or keeps its node off.
+            // Errors are ignored: a teacher gives up if the user cancels the sitting or leaves the node stopped.
             stop.run_until_cancelled(sit(hall, &Counts::default(), 2.0 + f64::from(index) / 2.0))
                 .await;
         });
@@ -80,7 +82,7 @@ pub(crate) fn start_background(plan: &Plan, tasks: &Tasks) -> anyhow::Result<()>
     Ok(())
 }
 
-/// Lets the essay batch of the sample by batch sit its paper at once.
+/// Has the essay batch of the sample by batch sit its paper, without any pauses.
 pub(crate) async fn write_essays(plan: &Plan) -> anyhow::Result<()> {
     let mut hall = Hall::open(plan, sample::ESSAY)?;
     let teachers = (0..)
@@ -155,7 +157,8 @@ async fn show_progress(total: u64, counts: &Counts, stop: &CancellationToken) {
     }
 }
 
-/// Signs in one candidate after the other until one has something to sit, and sits it.
+/// Signs in as one candidate after another until one has an exam to sit, and sits it. `slowness` multiplies the time
+/// between answers.
 async fn sit(mut hall: Hall, counts: &Counts, slowness: f64) -> anyhow::Result<()> {
     let mut random = StdRng::from_os_rng();
     tokio::time::sleep(ARRIVAL.mul_f64(random.random())).await;
@@ -176,14 +179,14 @@ async fn sit(mut hall: Hall, counts: &Counts, slowness: f64) -> anyhow::Result<(
     Ok(())
 }
 
-/// Starts the candidate's exam as soon as it can be; nothing when there is none for them any more.
+/// Starts the candidate's exam as soon as it opens. Returns `None` if the candidate has no exam left to sit.
 async fn start_when_possible(client: &mut Client) -> anyhow::Result<Option<Started>> {
     let mut sittings = client.sign_in_with_retry(RETRY_LIMIT).await.context("sign-in")?;
     loop {
         match next_step(&sittings) {
             Step::Start(sitting) => match client.start_with_retry(sitting, RETRY_LIMIT).await {
                 Err(refused) if COMES_LATER.contains(&refused.slug()) => {}
-                // In an earlier run, or in a browser.
+                // The attempt was started in an earlier run, or in a browser.
                 Err(refused) if IS_ELSEWHERE.contains(&refused.slug()) => return Ok(None),
                 started => return Ok(Some(started.context("start")?)),
             },
@@ -198,7 +201,7 @@ async fn start_when_possible(client: &mut Client) -> anyhow::Result<Option<Start
     }
 }
 
-/// What a teacher does who sees these sittings.
+/// What a simulated teacher does next, given their sittings.
 #[derive(Debug, PartialEq, Eq)]
 enum Step {
     Start(SittingId),
@@ -211,7 +214,7 @@ fn next_step(sittings: &[SittingView]) -> Step {
     let can_start = |sitting: &&SittingView| sitting.state == "open" && sitting.released;
     match sittings.iter().find(can_start) {
         Some(open) => Step::Start(open.id),
-        // Without any, the node may not have heard of it yet.
+        // An empty list may mean that the node has not received the sitting yet.
         None if sittings.is_empty() || sittings.iter().any(is_to_come) => Step::Wait,
         None => Step::Leave,
     }
@@ -258,15 +261,15 @@ async fn think(client: &Client, mut left: Duration) {
         tokio::time::sleep(HEARTBEAT).await;
         left -= HEARTBEAT;
         if client.heartbeat(0).await.is_err() {
-            // The save that follows finds the other node.
+            // Stop waiting: the save that follows will fail over to the other node.
             return;
         }
     }
     tokio::time::sleep(left).await;
 }
 
-/// How an item of the sample paper is answered. The clients here do not open the paper, as a page would, so they read
-/// the kinds from the sample itself.
+/// Returns the response kind of an item in the sample paper. Unlike the page, simulated teachers do not decrypt the
+/// paper, so they read the kinds from the sample's CSV.
 fn kind_of_sample(item: ItemNo, options: usize) -> ResponseKind {
     let options = u8::try_from(options).unwrap_or(u8::MAX);
     match sample::kind_of(item).as_deref() {

@@ -1,5 +1,5 @@
-//! The table of how everything is. The numbers come from the nodes' own operator ports and from the centre, never from what this
-//! program believes.
+//! The `status` command's tables. The numbers come from the nodes' operator ports and from the centre, not from this
+//! program's own records.
 
 use std::{fmt::Write as _, time::Duration};
 
@@ -18,10 +18,10 @@ use crate::{
     process::ProcessState,
 };
 
-/// How long a node may take to say how it is.
+/// The timeout for a node's status request.
 const ASK_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Shows how the running system is.
+/// Prints the status of the running system.
 pub async fn show(plan: &Plan, as_json: bool) -> anyhow::Result<()> {
     let (processes, wan, plan) = match control::send(plan.control_socket(), &Command::Status).await? {
         Answer::Status {
@@ -130,7 +130,7 @@ fn node_table(
     table
 }
 
-/// With the rate and the time that is left, while a backlog drains.
+/// Describes a node's WAN state, with the rate and the remaining time while a backlog drains.
 fn wan_words(node: &Value) -> String {
     let number = |name: &str| node["wan"]["backlog"][name].as_u64();
     let state = words(node.pointer("/wan/state"));

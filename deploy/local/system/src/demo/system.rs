@@ -1,5 +1,5 @@
-//! The running system: owns the children, the lines and the control socket, from the first bind to the last exit. What
-//! is done with it stands in [`crate::demo::setup`] and [`crate::demo::commands`].
+//! The running system. It owns the child processes, the lines and the control socket, from start to shutdown.
+//! [`crate::demo::setup`] and [`crate::demo::commands`] operate on it.
 
 use std::{ffi::OsString, fs, time::Duration};
 
@@ -20,11 +20,12 @@ use crate::{
     role::Role,
 };
 
-/// How long the centre may take to answer while it starts.
+/// The number of tries, about a minute in total, to reach the centre while it starts.
 const ASK_RETRY_LIMIT: usize = 240;
 const ASK_PAUSE: Duration = Duration::from_millis(250);
 
-/// How often a node is asked whether it is ready, and how long it may take to say so.
+/// The maximum number of times that a node is polled for readiness. `READY_TIMEOUT`, below, is the timeout of each
+/// poll.
 const READY_POLLS_MAX: usize = 480;
 const READY_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -33,19 +34,19 @@ const STOP_GRACE: Duration = Duration::from_secs(5);
 
 /// A running system.
 pub struct System {
-    /// Who there is.
     pub plan: Plan,
-    /// Speaks to the centre as `parikshactl`.
+    /// Runs `parikshactl` commands against the centre.
     ctl: Ctl,
     pub(crate) processes: Processes,
     pub(crate) lines: Lines,
-    /// Owns relays, control socket and simulation.
+    /// Owns the tasks of the relays, the control socket and the simulation.
     pub tasks: Tasks,
     pub(crate) asked: mpsc::Receiver<Asked>,
 }
 
 impl System {
-    /// Checks the ground and starts relays and the control socket; no process yet.
+    /// Checks the data directory, disk space and ports, and starts the relays and the control socket. It starts no
+    /// child process yet.
     pub async fn prepare(plan: Plan, stop: CancellationToken) -> anyhow::Result<Self> {
         preflight::make_private_directory(&plan.data)?;
         preflight::enough_space(&plan.data)?;
@@ -68,14 +69,15 @@ impl System {
         })
     }
 
-    /// Starts a coordinator that has its identity.
+    /// Starts a coordinator that has already been initialised or joined.
     pub fn start_coordinator(&mut self, name: &str) -> anyhow::Result<()> {
-        // Its settings name the key where the system was made; since then all of it may have been moved.
+        // Pass the key's path explicitly. The settings have its original path, and the directory may have been moved
+        // since.
         let key = ["--cluster-key".into(), self.plan.cluster_key().into()];
         self.start_role(name, Role::Coordinator, key.to_vec())
     }
 
-    /// Starts a node that has its identity.
+    /// Starts a node that has already joined.
     pub fn start_node(&mut self, name: &str) -> anyhow::Result<()> {
         self.start_role(name, Role::Node, Vec::new())
     }
@@ -110,8 +112,8 @@ impl System {
         })
     }
 
-    /// Runs a `parikshactl` command and gives its JSON. Waits for a centre that is not up yet, but not for one whose
-    /// processes ended.
+    /// Runs a `parikshactl` command and returns its JSON output. It retries while the centre is not up yet, but fails
+    /// if a child process has exited.
     pub async fn ask(&mut self, arguments: &[&str]) -> anyhow::Result<serde_json::Value> {
         for _ in 0..ASK_RETRY_LIMIT {
             if let Some(answer) = self.ctl.ask_once(arguments).await? {
@@ -126,7 +128,7 @@ impl System {
         )
     }
 
-    /// Waits until every node says that it is ready, and the portal if it runs.
+    /// Waits until every node reports that it is ready, and also the portal if it was started.
     pub async fn wait_until_ready(&mut self) -> anyhow::Result<()> {
         let http = reqwest::Client::builder()
             .tls_certs_only([])
@@ -158,7 +160,7 @@ impl System {
         Ok(())
     }
 
-    /// Fails with the last words of a child that ended by itself.
+    /// Fails if any child process has exited by itself, quoting the last line of its log.
     pub(crate) fn none_has_ended(&mut self) -> anyhow::Result<()> {
         for (name, life) in self.processes.lives() {
             if let ProcessState::Ended(how) = life {
@@ -172,12 +174,13 @@ impl System {
         Ok(())
     }
 
-    /// Stops children, then relays and control.
+    /// Stops the child processes, and then the relays and the control socket.
     pub async fn stop(mut self) {
-        // A command that waits for its turn would keep the control socket's task from ending.
+        // Drop the queue first, because a queued command would keep the control socket's task from ending.
         drop(self.asked);
         self.processes.stop_all().await;
-        // While it still listens: afterwards the socket may be the next system's. Gone already when the directory was removed.
+        // Remove the socket while it is still ours: later the path may belong to the next system. It may already be
+        // gone if the directory was deleted.
         let _ = fs::remove_file(self.plan.control_socket());
         let outcome = self.tasks.stop(STOP_GRACE).await;
         if !outcome.is_clean() {

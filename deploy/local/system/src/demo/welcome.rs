@@ -1,4 +1,5 @@
-//! What a person reads once the system runs: where to sit the exam, with what to sign in, and what to try next.
+//! The welcome message that is printed once the system runs: where to sit the exam, how to sign in, and what to try
+//! next.
 
 use std::fmt::Write;
 
@@ -25,7 +26,8 @@ const TO_TRY: [(&str, &str); 8] = [
     ("ctl --help", "all that the board can do on the command line"),
 ];
 
-/// The words after a start, with the sittings as the centre lists them.
+/// Builds the welcome message. `staff` is the section with the staff's sign-ins, and `sittings` is the output of
+/// `sitting list`.
 pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> anyhow::Result<String> {
     let mut text = format!("\nPariksha is running. {staff}\n\nCandidates sit the exam at\n\n");
     for node in plan.all_nodes() {
@@ -89,7 +91,8 @@ pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> 
     Ok(text)
 }
 
-/// Where the portal is, and a sign-in for each of its exams. Empty if the system has none.
+/// Builds the section with the portal's address and a sign-in for each of its exams. It is empty if the system has no
+/// portal.
 fn portal(plan: &Plan) -> anyhow::Result<String> {
     let (mut text, sign_ins) = (String::new(), sign_ins::read(&plan.portal_codes())?);
     if sign_ins.is_empty() {
@@ -127,7 +130,7 @@ fn portal(plan: &Plan) -> anyhow::Result<String> {
     Ok(text)
 }
 
-/// Where an invigilator signs in, from today's sheets of the first district.
+/// Builds the section on where an invigilator signs in, from today's hall `sheets` of the first district.
 pub(crate) fn hall(plan: &Plan, sheets: &Value) -> Option<String> {
     let sheets = sheets.as_array()?;
     let sheet = sheets
@@ -141,7 +144,8 @@ pub(crate) fn hall(plan: &Plan, sheets: &Value) -> Option<String> {
     ))
 }
 
-/// The paper of the first sitting, if that is by batch and has ended, and no other is open. An exam's paper cannot be planned again.
+/// Returns the paper to suggest for a new sitting: that of the first sitting, if it is by batch, has ended, and no
+/// sitting is open. An exam's paper cannot be planned again.
 fn paper_of_the_past(sittings: &Value, now_ms: i64) -> Option<&str> {
     let sittings = sittings.as_array()?;
     let is_past = |time: &Value| time.as_i64().is_some_and(|time| time <= now_ms);

@@ -11,10 +11,11 @@ pub(crate) const PAPER: &str = include_str!("../../../../sample/essay-paper.csv"
 /// The question that people mark.
 pub(crate) const ESSAY: ItemNo = ItemNo(11);
 
-/// The right option of each question. The paper's key for question 5 is wrong on purpose, for the item analysis to find.
+/// The correct option of each question. The paper's key for question 5 is wrong on purpose, for the item analysis to
+/// find.
 const RIGHT: [u8; 10] = [2, 1, 4, 3, 2, 2, 3, 1, 4, 2];
 
-/// A better teacher writes more of them.
+/// The sentences from which essays are made. A more skilled teacher writes more of them.
 const SENTENCES: [&str; 9] = [
     "I would give the pupil more attention.",
     "First I would sit with the child alone, to find out which letters and sounds she already knows.",
@@ -27,7 +28,7 @@ const SENTENCES: [&str; 9] = [
     "Each Friday I would note how many words she reads in a minute, and change the plan if that does not grow.",
 ];
 
-/// All answers of one teacher, the same at every start.
+/// Returns all answers of one simulated teacher, determined by `seed`.
 pub(crate) fn answers(seed: u32) -> Vec<(ItemNo, Response)> {
     let mut random = StdRng::seed_from_u64(seed.into());
     let skill: f64 = random.random_range(0.1..1.0);
@@ -36,7 +37,7 @@ pub(crate) fn answers(seed: u32) -> Vec<(ItemNo, Response)> {
         .chain(SENTENCES[1..].iter().filter(|_| random.random_bool(skill)))
         .copied()
         .collect();
-    // Who does not know takes the option before the right one.
+    // A teacher who does not know the answer chooses the option before the correct one.
     let choices = RIGHT.map(|right| {
         Response::Choice(OptionId(if random.random_bool(skill) {
             right
@@ -48,7 +49,7 @@ pub(crate) fn answers(seed: u32) -> Vec<(ItemNo, Response)> {
     (1..).map(ItemNo).zip(responses).collect()
 }
 
-/// What a simulated marker thinks an essay is worth: a mark for each sentence, which makes 1 to 9 of the 10 marks.
+/// Returns the marks that a simulated marker gives an essay: one for each sentence, so 1 to 9 out of 10.
 pub(crate) fn worth(essay: &str) -> usize {
     SENTENCES
         .iter()

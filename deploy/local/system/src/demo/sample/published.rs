@@ -1,4 +1,5 @@
-//! The sample's closed exams: who sat them, and what they answered. One waits for its marks, and the portal shows the other two.
+//! The sample's closed exams, with their candidates and answers. One is waiting to be marked, and the portal shows the
+//! other two.
 //!
 //! They have different candidates, because the centre lets nobody sit two exams within the same hours.
 
@@ -13,21 +14,21 @@ use protocol::{
 use super::essays;
 use crate::demo::plan::{DISTRICTS, Plan};
 
-/// One of those exams.
+/// One of the sample's closed exams.
 pub(crate) struct Exam {
     pub(crate) name: &'static str,
     pub(crate) title: &'static str,
-    /// Gives its paper as CSV.
+    /// Returns the exam's paper as CSV.
     pub(crate) paper: fn() -> String,
-    /// Gives the answers of each candidate, in the order of their numbers.
+    /// Returns the answers of each candidate, in the order of their numbers.
     pub(crate) answers: fn() -> Vec<Vec<(ItemNo, Response)>>,
-    /// The paper's languages, which the candidates take in turn.
+    /// The paper's languages, which are assigned to the candidates in turn.
     mediums: &'static [&'static str],
-    /// Its candidates have the numbers that follow.
+    /// The exam's candidate numbers start just after this number.
     numbers_after: u32,
 }
 
-/// The first has its final result, and the second its provisional key.
+/// The two exams on the portal. The first has its final result, and the second its provisional key.
 pub(crate) const EXAMS: [Exam; 2] = [
     Exam {
         name: "spring",
@@ -47,7 +48,8 @@ pub(crate) const EXAMS: [Exam; 2] = [
     },
 ];
 
-/// The exam that is left to the newcomer to mark and publish. The item analysis needs this many candidates to find its wrong key.
+/// The exam that is left for the user to mark and publish. It has 50 candidates, because the item analysis needs that
+/// many to find its wrong key.
 pub(crate) const ESSAY: Exam = Exam {
     name: "essay",
     title: "Head Teachers' Essay Exam",
@@ -57,20 +59,21 @@ pub(crate) const ESSAY: Exam = Exam {
     numbers_after: 830_000,
 };
 
-/// This makes 18 of the sample paper's 30 marks.
+/// The exams' rules. The pass mark is 18 of the sample paper's 30 marks.
 pub(crate) const RULES: &str = "pass = \"60%\"\nrounding = \"exact\"\n";
 
-/// Its key is wrong on purpose: it names the Krishna, and the Godavari is right.
+/// The question whose key is wrong on purpose: the key names the Krishna, but the Godavari is correct.
 pub(crate) const DISPUTED: ItemNo = ItemNo(8);
 pub(crate) const RIGHT_OPTION: (&str, OptionId) = ("B", OptionId(2));
 
-/// How many questions each candidate knows, from the paper's first on. The first candidate passes only once the key is corrected.
+/// The number of questions, from the paper's first, that each candidate answers correctly. The first candidate passes
+/// only once the key is corrected.
 const KNOWN: [u16; 12] = [19, 27, 12, 22, 16, 30, 21, 9, 25, 19, 14, 23];
 
-/// Places in [`DISTRICTS`]. Mumbai is left out, because newcomers cut its line.
+/// The exams' districts, as indexes into [`DISTRICTS`]. Mumbai is left out, because new users cut its line.
 const PLACES: [usize; 2] = [1, 2];
 
-/// The candidates of both exams in a district that has any.
+/// The number of candidates of both [`EXAMS`] together in each of their districts.
 pub(crate) const PER_DISTRICT: usize = EXAMS.len() * KNOWN.len() / PLACES.len();
 
 #[derive(serde::Deserialize)]
@@ -83,7 +86,7 @@ struct Row {
 // === impl Exam ===
 
 impl Exam {
-    /// The one whose sign-in is printed.
+    /// Returns the candidate whose sign-in is printed.
     pub(crate) fn first_candidate(&self) -> CandidateId {
         CandidateId(self.numbers_after + 1)
     }
@@ -95,7 +98,8 @@ impl Exam {
     }
 }
 
-/// The closed exams of this system. The sample by batch has a sitting for its essays instead of an exam.
+/// Returns the closed exams of this system. The sample by batch has no essay exam, because its essays are in a sitting
+/// by batch.
 pub(crate) fn closed_exams(plan: &Plan) -> Vec<&'static Exam> {
     EXAMS
         .iter()
@@ -103,18 +107,18 @@ pub(crate) fn closed_exams(plan: &Plan) -> Vec<&'static Exam> {
         .collect()
 }
 
-/// The file that is there until both exams are on the portal.
+/// Returns the path of the marker file that exists until both exams are on the portal.
 pub(crate) fn unfinished(plan: &Plan) -> PathBuf {
     plan.data.join("publications.unfinished")
 }
 
-/// The sample paper with the wrong key.
+/// Returns the sample paper, with the wrong key for [`DISPUTED`].
 fn paper() -> String {
     let row = |key| format!("\n{DISPUTED},Aptitude,choice,1,0.25,{key},");
     super::PAPER.replacen(&row(RIGHT_OPTION.0), &row("A"), 1)
 }
 
-/// The list for `roster import`, with new access codes.
+/// Returns the applicants of `exams` as CSV for `roster import`, with new access codes.
 pub(crate) fn applicants(exams: &[&Exam]) -> String {
     let mut csv = String::from("number,application,name,district,exam,medium,category,access_code\n");
     let all = exams
@@ -137,7 +141,8 @@ pub(crate) fn applicants(exams: &[&Exam]) -> String {
     csv
 }
 
-/// Right answers to the first `known` questions. Of the rest, every other one is wrong and the others are left out.
+/// Returns correct answers to the first `known` questions. Of the rest, the odd-numbered questions are answered wrongly
+/// and the others are left blank.
 fn answers(known: u16) -> Vec<(ItemNo, Response)> {
     let rows = csv::Reader::from_reader(super::PAPER.as_bytes()).into_deserialize::<Row>();
     let answered = rows

@@ -1,5 +1,6 @@
-//! The sample of versions up to 0.5.0: a roster with three sittings by batch, and two exams with drawn seats. A data directory that has
-//! it continues with it, and the tests of sittings by batch ask for it. Those tests know the numbers of its papers and sittings.
+//! The sample of versions up to 0.5.0: a roster with three sittings by batch, and two exams with drawn seats. A data
+//! directory that has this sample keeps it, and the tests of sittings by batch request it. Those tests rely on the
+//! numbers of its papers and sittings.
 
 use std::{fs, path::PathBuf, time::Duration};
 
@@ -30,7 +31,8 @@ const PAPERS: [(&str, &str); 6] = [
     ("Paper II", sample::PAPER),
 ];
 
-/// Each is for a batch of its own, and none lasts long, so that they stand in nobody's way.
+/// The sittings' titles and flags. Each has its own batch and is short, so that it does not clash with sittings that a
+/// user plans.
 const SITTINGS: [(&str, &str); 3] = [
     (
         "Sample sitting",
@@ -63,7 +65,7 @@ const EXAMS: [Planned; 2] = [
     },
 ];
 
-/// Whether a start has begun to import this sample's roster.
+/// Returns whether an earlier start has begun to import this sample's roster.
 pub(super) fn has_begun(system: &System) -> bool {
     system.plan.codes().exists() || new_codes(system).exists()
 }
@@ -118,7 +120,8 @@ async fn plan_sitting(system: &mut System, (title, flags): (&str, &str)) -> anyh
     Ok(())
 }
 
-/// Opens the sample's first sitting once more when it has closed. The centre refuses that while its candidates have any other.
+/// Plans the sample's first sitting again if it has closed, and returns whether it did. The centre refuses this while
+/// the sitting's candidates have another sitting.
 pub(super) async fn reopen(system: &mut System, found: &Found) -> bool {
     let last = rows(&found.sittings)
         .iter()
@@ -127,7 +130,8 @@ pub(super) async fn reopen(system: &mut System, found: &Found) -> bool {
         && plan_on_a_copy(system, found).await.is_ok()
 }
 
-/// A further sitting of a released paper would be an incident. A copy that an earlier start could not plan is taken again.
+/// Plans the first sitting on a new copy of its paper, because another sitting of a released paper would count as an
+/// incident. It reuses a copy that an earlier start imported but could not plan.
 async fn plan_on_a_copy(system: &mut System, found: &Found) -> anyhow::Result<()> {
     let is_unused = |row: &&Value| row["title"] == PAPER_TITLE && row["released"] == false;
     let row = match rows(&found.papers).iter().find(is_unused) {
@@ -139,7 +143,8 @@ async fn plan_on_a_copy(system: &mut System, found: &Found) -> anyhow::Result<()
     officers::both(&system.plan, &["paper", "release", paper]).await
 }
 
-/// Waits a little for the hand-ins. After an interrupted start some never come.
+/// Scores the essay sitting, after waiting a limited time for the hand-ins. After an interrupted start, some never
+/// arrive.
 async fn score_essay_sitting(system: &mut System) -> anyhow::Result<()> {
     for _ in 0..HAND_IN_POLLS_MAX {
         if have_all_handed_in(&system.ask(&["sitting", "show", "2"]).await?) {
@@ -150,8 +155,8 @@ async fn score_essay_sitting(system: &mut System) -> anyhow::Result<()> {
     system.ask(&["result", "score", "2"]).await.map(drop)
 }
 
-/// Registers more sample candidates where fewer than `teachers` are left who have not sat yet. Where others were registered
-/// too, it lets be: a number of the sample may be one of theirs.
+/// Registers more sample candidates if fewer than `teachers` have yet to sit. It does nothing if the user has
+/// registered other candidates, because their numbers might clash with the sample's.
 pub(super) async fn with_candidates(
     system: &mut System,
     teachers: usize,
@@ -161,7 +166,7 @@ pub(super) async fn with_candidates(
     let in_each = DISTRICTS.map(|(district, _)| sign_ins::of_district(&all, district).count());
     let there = in_each.into_iter().min().unwrap_or(0);
     let sat = most_in_a_district(system, &["open", "submitted"]).await?;
-    // The first of each district is left to people.
+    // The first candidate of each district is reserved for a person.
     let needed = 1 + sample::IN_OTHER_BATCHES + sat as usize + teachers.div_ceil(DISTRICTS.len());
     let applicants = if upcoming::codes(system).exists() {
         upcoming::PER_DISTRICT
@@ -169,7 +174,7 @@ pub(super) async fn with_candidates(
         0
     };
     let registered = most_in_a_district(system, &["registered"]).await? as usize;
-    // Those of the published exams are registered in the background, so they may be yet to come.
+    // The published exams' candidates are registered in the background, so they may or may not be counted yet.
     let published = usize::from(system.plan.portal_codes().exists()) * sample::published::PER_DISTRICT;
     let are_alone = [0, published]
         .iter()
@@ -181,17 +186,19 @@ pub(super) async fn with_candidates(
     Ok(())
 }
 
-/// Where an import writes sign-ins, before anybody is registered with them, until they stand with the others.
+/// Returns the path of the temporary file to which an import writes access codes before registering anybody. It exists
+/// until they are merged into the main file.
 fn new_codes(system: &System) -> PathBuf {
     system.plan.codes().with_extension("new")
 }
 
-/// Registers the sample candidates of each district from one place in its list to another, and adds their sign-ins to the others.
+/// Registers each district's sample candidates at the positions `from` to `to`, and appends their access codes to the
+/// main file.
 async fn register(system: &mut System, from: usize, to: usize) -> anyhow::Result<()> {
     let (roster, codes) = (system.plan.data.join("sample-roster.csv"), system.plan.codes());
     let new_codes = new_codes(system);
     let before = fs::read_to_string(&codes).unwrap_or_default();
-    // An older sample has no halls, and new sign-ins must have the columns of its file.
+    // An older sample has no halls, and the new rows must have the same columns as its existing file.
     let csv = if before
         .lines()
         .next()
@@ -202,7 +209,7 @@ async fn register(system: &mut System, from: usize, to: usize) -> anyhow::Result
         sample::roster_of(from..=to, sample::batch)
     };
     fs::write(&roster, csv).context("the sample roster cannot be written")?;
-    // Left by a start that was interrupted: nobody has seen these codes.
+    // An interrupted start may have left this file. Nobody has seen its codes.
     let _ = fs::remove_file(&new_codes);
     let (roster, to) = (roster.to_string_lossy(), new_codes.to_string_lossy());
     system
@@ -215,7 +222,7 @@ async fn register(system: &mut System, from: usize, to: usize) -> anyhow::Result
     } else {
         before + rows_only
     };
-    // One step brings the sign-ins and takes away the file by which a later start knows of an unfinished import.
+    // One atomic rename both publishes the access codes and removes the file that marks the import as unfinished.
     fs::write(&new_codes, all)
         .and_then(|()| fs::rename(&new_codes, &codes))
         .context("the sign-ins cannot be written")

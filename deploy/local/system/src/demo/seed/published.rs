@@ -1,5 +1,6 @@
-//! Takes the sample's closed exams from their lists to their marks or publications, while the system is already in use. Each step first asks the
-//! centre whether it was done, so the next start goes on where one was interrupted.
+//! Takes the sample's closed exams from registration to marking or publication, in the background while the system is
+//! already in use. Each step first asks the centre whether it was done, so an interrupted run resumes at the next
+//! start.
 
 mod marking;
 
@@ -26,14 +27,15 @@ use crate::{
     teacher::Client,
 };
 
-/// The officers who close and publish. The other two would need a fresh code for each act, and an app shows one in 30 seconds.
+/// The officers who close and publish, using secret files. The sample's other two officers would need a fresh one-time
+/// code for each action, and an authenticator produces one only every 30 seconds.
 const DEPUTIES: [&str; 2] = ["Deputy controller", "Deputy secretary"];
 
-/// Two minutes, for a node to deliver what was handed in.
+/// The number of polls, two minutes in total, to wait for the nodes to deliver all hand-ins.
 const DELIVERY_POLLS_MAX: usize = 480;
 const DELIVERY_PAUSE: Duration = Duration::from_millis(250);
 
-/// How long a provisional key takes objections.
+/// How long a provisional key is open to objections.
 const OBJECTIONS_UNTIL: &str = "+30d";
 
 const OBJECTION: &str = "The Godavari rises near Trimbakeshwar. The Krishna rises at Mahabaleshwar.";
@@ -47,14 +49,15 @@ const NOTICE: [&str; 6] = [
     "वसंत परीक्षा का परिणाम घोषित हो गया है। शरद परीक्षा की उत्तर कुंजी पर आपत्ति दर्ज की जा सकती है।",
 ];
 
-/// The sample's board at work.
+/// Acts as the sample's examination board.
 struct Board {
     plan: Plan,
     ctl: Ctl,
     sign_ins: Vec<SignIn>,
 }
 
-/// Gives the system a portal, and writes the list with its sign-ins, so that the welcome can print them.
+/// Writes the closed exams' list of applicants with their access codes, so that the welcome message can print them.
+/// That file also marks the system as having a portal.
 pub(super) fn prepare(plan: &Plan) -> Result<()> {
     fs::write(published::unfinished(plan), "")?;
     fs::write(
@@ -64,7 +67,7 @@ pub(super) fn prepare(plan: &Plan) -> Result<()> {
     .context("the portal's sign-ins cannot be written")
 }
 
-/// Does what is left in the background, and says when that is over.
+/// Runs the remaining steps in the background, and prints a line when they have finished or failed.
 pub(crate) fn start(plan: &Plan, tasks: &Tasks) {
     if !published::unfinished(plan).exists() {
         return;
@@ -73,7 +76,7 @@ pub(crate) fn start(plan: &Plan, tasks: &Tasks) {
     tasks.spawn_brief("sample-publications", async move {
         let words = match stop.run_until_cancelled(Box::pin(run(plan))).await {
             Some(Ok(())) => "The sample's exams are published: the portal's sign-ins work now.".to_owned(),
-            // Ctrl-C also ends the command that was running.
+            // Do not report an error after Ctrl-C, which also kills the command that was running.
             Some(Err(error)) if !stop.is_cancelled() => {
                 format!("The sample is not complete, and the next start tries again: {error:#}")
             }
@@ -117,7 +120,7 @@ impl Board {
         self.ctl.ask_now(command).await
     }
 
-    /// The row of `SUBJECT list` that has this value.
+    /// Returns the row in the output of `SUBJECT list` whose `field` equals `value`.
     async fn find(&self, subject: &str, field: &str, value: &str) -> Result<Option<Value>> {
         let list = self.ask(&[subject, "list"]).await?;
         Ok(rows(&list).iter().find(|row| row[field] == value).cloned())
@@ -187,9 +190,9 @@ impl Board {
         Ok(())
     }
 
-    /// The row of the exam's paper.
+    /// Returns the row of the exam's paper, importing the paper first if necessary.
     async fn paper(&self, exam: &Exam) -> Result<Value> {
-        // An earlier version may have begun the exam under another title, which its paper then has too.
+        // An earlier version may have created the exam under another title, which its paper then has too.
         let known = self.find("exam", "name", exam.name).await?.unwrap_or_default();
         let title = known["title"].as_str().unwrap_or(exam.title);
         if let Some(row) = self.find("paper", "title", title).await? {
@@ -199,7 +202,7 @@ impl Board {
         self.ask(&["paper", "import", &file, "--title", title]).await
     }
 
-    /// Takes an exam from its paper to its closing, and gives its sitting.
+    /// Runs an exam from importing its paper to its closing, and returns its sitting.
     async fn hold(&self, exam: &Exam) -> Result<SittingId> {
         let paper = self.paper(exam).await?;
         let name = paper["paper"].as_str().context("a paper has no name")?;
@@ -243,7 +246,7 @@ impl Board {
         bail!("not all simulated teachers have handed in sitting {sitting}")
     }
 
-    /// Makes the publication with this number, and puts it on the portal.
+    /// Creates the exam's publication with this `number`, and schedules it on the portal.
     async fn publish(&self, exam: &Exam, number: usize, stage: &str, timing: &[&str]) -> Result<()> {
         let schedule = self.ask(&["portal", "schedule", exam.name]).await?;
         let known = rows(&schedule).get(number - 1);
@@ -258,7 +261,7 @@ impl Board {
         Ok(())
     }
 
-    /// The first candidate objects on the portal, and the board corrects the key.
+    /// Has the first candidate object on the portal, and then has the board correct the key.
     async fn uphold_an_objection(&self, exam: &Exam) -> Result<()> {
         let paper = self.paper(exam).await?;
         if paper["key_version"] != 1 {

@@ -1,7 +1,7 @@
-//! The exam that a newcomer can sit and invigilate now. Each step first asks the centre whether it was done.
+//! The exam that a new user can sit and invigilate now. Each step first asks the centre whether it was done.
 //!
-//! A candidate sits an exam only once. So a start after its end holds another **round**: a new exam for the same people, with the same
-//! sign-ins and a copy of the paper.
+//! A candidate sits an exam only once. So if the system starts after the exam has ended, it opens another **round**: a
+//! new exam for the same people, with the same access codes and a copy of the paper.
 
 use std::fs;
 
@@ -16,10 +16,10 @@ use crate::demo::{
     system::System,
 };
 
-/// Candidates in each district when nobody asks for more simulated teachers.
+/// The number of candidates per district, unless more simulated teachers are requested.
 const PER_DISTRICT_MIN: usize = 20;
 
-/// The name and the title of a round's exam. Rounds count from 1.
+/// Returns the name and the title of a round's exam. Rounds count from 1.
 fn names(round: usize) -> (String, String) {
     let (name, title) = ("aptitude", "Teaching Aptitude Test");
     match round {
@@ -28,7 +28,7 @@ fn names(round: usize) -> (String, String) {
     }
 }
 
-/// The number of the last round, and its row in `exam list`.
+/// Returns the number of the latest round, and its row in `exams`, the output of `exam list`.
 fn last_round(exams: &Value) -> Option<(usize, &Value)> {
     let row = |round| {
         Some((
@@ -39,7 +39,7 @@ fn last_round(exams: &Value) -> Option<(usize, &Value)> {
     (1..=rows(exams).len()).map_while(row).last()
 }
 
-/// Whether nobody can sit this exam any more. An exam is back at the step `plan` when its sitting was cancelled.
+/// Returns whether nobody can sit `exam` any more. An exam whose sitting was cancelled returns to the step `plan`.
 fn has_ended(exam: &Value) -> bool {
     !rows(&exam["sittings"]).is_empty()
         && matches!(
@@ -56,8 +56,8 @@ pub(super) async fn add(system: &mut System, teachers: usize) -> Result<()> {
     Ok(())
 }
 
-/// Opens another round if the last has ended, and says whether it did. The centre may refuse that after the newcomer's own changes,
-/// which must not keep the system from starting.
+/// Opens another round if the latest has ended, and returns whether it did. The user's own changes may make the centre
+/// refuse, so an error is only printed and does not stop the system from starting.
 pub(super) async fn reopen(system: &mut System, teachers: usize) -> bool {
     open_next_round(system, teachers).await.unwrap_or_else(|error| {
         daemon::telemetry::say(format_args!(
@@ -77,7 +77,8 @@ async fn open_next_round(system: &mut System, teachers: usize) -> Result<bool> {
     Ok(true)
 }
 
-/// Gives the round's paper, unless that is released already.
+/// Creates a round's exam, paper and sitting where they are missing. Returns the paper's name if it still has to be
+/// released.
 async fn plan_round(system: &mut System, round: usize, teachers: usize) -> Result<Option<String>> {
     let (name, title) = names(round);
     let exam = ensure_exam(system, &name, &title).await?;
@@ -91,7 +92,8 @@ async fn plan_round(system: &mut System, round: usize, teachers: usize) -> Resul
     Ok((row["released"] != true).then(|| paper.to_owned()))
 }
 
-/// Adds candidates to the running round if fewer than `teachers` have not begun. Its closing then lists them as changes during the exam.
+/// Adds candidates to the running round if fewer than `teachers` have yet to begin. The exam's closing will list them
+/// as changes made during the exam.
 pub(super) async fn with_candidates(system: &mut System, teachers: usize, say: &dyn Fn(&str)) -> Result<()> {
     let exams = system.ask(&["exam", "list"]).await?;
     let Some((round, exam)) = last_round(&exams).filter(|(_, exam)| exam["step"] == "running") else {
@@ -112,7 +114,8 @@ pub(super) async fn with_candidates(system: &mut System, teachers: usize, say: &
     Ok(())
 }
 
-/// How many candidates a district needs in which `begun` have begun. Its first candidate is left to people.
+/// Returns the number of candidates that a district needs if `begun` of them have already begun. Its first candidate is
+/// reserved for a person.
 fn per_district(teachers: usize, begun: usize) -> usize {
     PER_DISTRICT_MIN.max(1 + begun + teachers.div_ceil(DISTRICTS.len()))
 }
@@ -120,7 +123,7 @@ fn per_district(teachers: usize, begun: usize) -> usize {
 async fn register(system: &mut System, exam: &str, per_district: usize) -> Result<()> {
     extend_list(&system.plan, per_district).context("the sample's list of applicants cannot be written")?;
     let list = system.plan.codes();
-    // `--partial` leaves out a number that the newcomer has given to somebody else.
+    // `--partial` skips a number that the user has given to somebody else.
     system
         .ask(&[
             "roster",
@@ -134,7 +137,8 @@ async fn register(system: &mut System, exam: &str, per_district: usize) -> Resul
         .map(drop)
 }
 
-/// The list of applicants is also the file of sign-ins. It only grows, so a sign-in that was printed stays valid.
+/// Extends the list of applicants to `per_district` candidates in each district. The list is also the file of access
+/// codes. It only grows, so a code that was printed stays valid.
 fn extend_list(plan: &Plan, per_district: usize) -> Result<()> {
     let (list, unfinished) = (plan.codes(), plan.codes().with_extension("unfinished"));
     let listed = sign_ins::read(&list)?.len() / DISTRICTS.len();

@@ -3,7 +3,7 @@
 use super::rows;
 use crate::demo::{officers, plan::DISTRICTS, system::System};
 
-/// The officers come last: from then on, everything takes two of them.
+/// Creates the sample's accounts. The officers are activated last, because from then on every change needs two of them.
 pub(super) async fn add(system: &mut System) -> anyhow::Result<()> {
     let mut people = vec![("Duty engineer".to_owned(), vec!["engineer"])];
     for (district, _) in DISTRICTS {

@@ -9,10 +9,11 @@ use protocol::{hall::Day, time::Instant};
 use super::{ensure_exam, ensure_paper, rows};
 use crate::demo::{plan::DISTRICTS, sample, system::System};
 
-/// Applicants in each district.
+/// The number of applicants in each district.
 pub(super) const PER_DISTRICT: usize = 12;
 
-/// Above the numbers of today's candidates, whose list grows with the simulated teachers.
+/// The first applicant's number. It is above the numbers of today's candidates, whose list grows with the number of
+/// simulated teachers.
 const FIRST_NUMBER: usize = 800_001;
 
 /// An exam whose only sitting is a week away.
@@ -25,7 +26,7 @@ pub(super) struct Planned {
     pub(super) opens_minute: i64,
 }
 
-/// The exam whose seats, admit cards and release are left to the newcomer.
+/// The exam whose seats, admit cards and release are left for the user to do.
 pub(super) const WINTER: Planned = Planned {
     name: "winter",
     title: "Teacher Eligibility Test, winter",
@@ -38,7 +39,7 @@ pub(super) fn codes(system: &System) -> PathBuf {
     system.plan.data.join("exam-codes.csv")
 }
 
-/// The applicants take the values of the column `exam` in turn.
+/// Returns the applicants as CSV. Their column `exam` cycles through `choices`.
 fn applicants(choices: &[&str]) -> String {
     let mut csv = String::from("number,application,name,district,exam,medium,category,disability\n");
     for (place, (district, _)) in DISTRICTS.iter().enumerate() {
@@ -72,7 +73,7 @@ fn venues() -> String {
     "district,venue,address,hall,seats,accessible\n".to_owned() + &halls.concat()
 }
 
-/// Brings one or two exams to the point where their seats can be drawn.
+/// Prepares one or two exams up to the point where their seats can be drawn.
 pub(super) async fn add(system: &mut System, exams: &[Planned]) -> anyhow::Result<()> {
     let mut known = Vec::new();
     for exam in exams {
@@ -93,7 +94,7 @@ pub(super) async fn add(system: &mut System, exams: &[Planned]) -> anyhow::Resul
     Ok(())
 }
 
-/// With two exams, a third applies for both and a third for each alone.
+/// Registers the applicants. With two exams, a third of them apply for both, and a third for each exam alone.
 async fn register(system: &mut System, exams: &[Planned]) -> anyhow::Result<()> {
     let mut choices: Vec<&str> = exams.iter().map(|exam| exam.name).collect();
     let both = format!("Both={}", choices.join(","));

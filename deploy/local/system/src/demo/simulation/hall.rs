@@ -1,4 +1,4 @@
-//! Who may still come to sit the exam: simulated teachers take one sign-in after the other from here.
+//! The pool of candidates from which simulated teachers take one sign-in after another.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -10,7 +10,7 @@ use crate::{
     teacher::Client,
 };
 
-/// Who may still come, of all districts alike. Clones share the list.
+/// The candidates that no simulated teacher has taken yet, spread evenly over the districts. Clones share the list.
 #[derive(Clone)]
 pub(super) struct Hall {
     plan: Plan,
@@ -32,7 +32,7 @@ impl Hall {
         })
     }
 
-    /// The next one, at the nodes of their district.
+    /// Returns a client for the next candidate, which knows the nodes of that candidate's district.
     pub(super) fn next_client(&mut self) -> Option<Client> {
         let mut candidates = self.candidates.lock().unwrap_or_else(PoisonError::into_inner);
         let next = candidates.next()?;
@@ -46,7 +46,8 @@ impl Hall {
     }
 }
 
-/// The candidates of all districts, one of each after the other. The first of each is left to people: the welcome prints their sign-ins.
+/// Interleaves the candidates of all districts. It omits each district's first candidate, whose sign-in the welcome
+/// message prints for a person to use.
 fn in_turn(all: &[SignIn]) -> Vec<SignIn> {
     let mut of_districts = DISTRICTS.map(|(name, _)| sign_ins::of_district(all, name).skip(1));
     let mut order = Vec::with_capacity(all.len());
@@ -59,7 +60,7 @@ fn in_turn(all: &[SignIn]) -> Vec<SignIn> {
     }
 }
 
-/// The nodes of a district, each teacher beginning at another.
+/// Returns the URLs of a district's nodes, rotated by `index` so that teachers start at different nodes.
 pub(super) fn urls(plan: &Plan, district: &str, index: usize) -> Vec<String> {
     let nodes: Vec<NodePlan> = plan
         .nodes()

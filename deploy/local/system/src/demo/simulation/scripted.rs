@@ -17,11 +17,12 @@ use crate::{
     teacher::{Client, Given, Started, submission_id},
 };
 
-/// The pauses double from the first to the last, because a node takes only ten sign-ins a minute from a candidate.
+/// The first pause between tries. Pauses double up to [`PAUSE_LAST`], because a node accepts only ten sign-ins a minute
+/// from a candidate.
 const PAUSE_FIRST: Duration = Duration::from_millis(250);
 const PAUSE_LAST: Duration = Duration::from_mins(1);
 
-/// Sits the exam and hands it in, unless that is done or the sitting is over.
+/// Sits the exam and hands it in, unless it was already handed in or the sitting is over.
 pub(crate) async fn sit(
     plan: &Plan,
     who: &SignIn,
@@ -31,7 +32,7 @@ pub(crate) async fn sit(
     let nodes = hall::urls(plan, &who.district, 0);
     let mut client = Client::new(Client::http(None)?, nodes, who.candidate, &who.access_code);
     let mut pause = PAUSE_FIRST;
-    // The registration, the sitting and the paper's key each reach the node by themselves.
+    // Retry, because the registration, the sitting and the paper's key each reach the node separately.
     let started = loop {
         match start(plan, who, &mut client, sitting).await {
             Ok(Some(started)) => break started,
@@ -56,7 +57,7 @@ pub(crate) async fn sit(
     Ok(())
 }
 
-/// Gives the answers the next sequence numbers of the attempt.
+/// Numbers `answers` with the attempt's next sequence numbers.
 pub(super) fn numbered(answers: Vec<(ItemNo, Response)>, started: &Started) -> Vec<Given> {
     let given = |(seq, (item, response))| Given {
         item,
@@ -90,7 +91,7 @@ async fn start(
     }
 }
 
-/// As an invigilator does when a computer has died.
+/// Unlocks the candidate's attempt for another device, as an invigilator does when a computer has died.
 async fn unlock(plan: &Plan, who: &SignIn) -> anyhow::Result<()> {
     let node = plan
         .nodes()

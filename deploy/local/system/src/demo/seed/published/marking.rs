@@ -1,4 +1,5 @@
-//! Two simulated markers mark nearly all essays, so that a newcomer can finish the marking and publish the result within minutes.
+//! Two simulated markers mark nearly all essays, so that a new user can finish the marking and publish the result
+//! within minutes.
 
 use std::{ffi::OsString, fs, path::Path};
 
@@ -11,14 +12,14 @@ use crate::{
     role::Role,
 };
 
-/// By how many marks two markers may differ without a moderator.
+/// The number of marks by which two markers may differ without needing a moderator.
 const TOLERANCE: &str = "3";
 
 struct Marker {
     name: &'static str,
-    /// The marks that they give beyond [`essays::worth`].
+    /// The marks that this marker adds to [`essays::worth`].
     leniency: usize,
-    /// How many essays they leave to the newcomer.
+    /// The number of essays that this marker leaves for the user to mark.
     left: usize,
 }
 
@@ -66,7 +67,7 @@ pub(super) async fn mark_most(plan: &Plan, sitting: SittingId) -> Result<()> {
     Ok(())
 }
 
-/// Rewrites a marker's file with only the lines that get a mark now, and counts them.
+/// Rewrites a marker's file so that it has only the newly marked rows, and returns their number.
 fn fill_in(file: &Path, marker: &Marker) -> Result<usize> {
     let mut reader = csv::Reader::from_path(file)?;
     let header = reader.headers()?.clone();

@@ -255,7 +255,7 @@ impl Feed {
             // The centre has reused the key of a document that it had lost. The new document replaces the old one,
             // whatever its revision.
             drop(disk);
-            return self.set_right(entries, &[]);
+            return self.reconcile(entries, &[]);
         }
         let mut fresh: Vec<Stored> = entries.into_iter().map(Stored::from).collect();
         fresh.retain(|entry| keep_newer(&mut disk.documents, entry.clone()));
@@ -284,7 +284,7 @@ impl Feed {
     /// Reconciles the feed with the centre's, after the centre was restored from a backup or this node missed some
     /// changes. The documents in `instead` replace the stored ones whatever their revisions, and those in `gone` are
     /// dropped or marked as lapsed. Blocks on the disk.
-    pub(crate) fn set_right(&self, instead: Vec<FeedEntry>, gone: &[DocumentKey]) -> Result<(), FeedError> {
+    pub(crate) fn reconcile(&self, instead: Vec<FeedEntry>, gone: &[DocumentKey]) -> Result<(), FeedError> {
         let mut disk = self.disk();
         // Skip documents that have already lapsed. This node lists a lost edition at each connection, so the centre
         // reports it as gone each time.

@@ -25,7 +25,7 @@ use self::carrier_choice::CarrierChoice;
 use crate::uplink::coordinators::Coordinators;
 
 /// How long a connection must last to count as a success, which resets the backoff.
-const HELD: Duration = Duration::from_secs(5);
+const STABLE_AFTER: Duration = Duration::from_secs(5);
 
 /// The maximum backoff between two dials. Together with the dial's timeout, it bounds how late a restored WAN is
 /// noticed.
@@ -287,7 +287,7 @@ impl Dialler {
     }
 
     /// Publishes `connection` until it ends, switching the carrier if it is slow. Returns whether it lasted at least
-    /// [`HELD`].
+    /// [`STABLE_AFTER`].
     async fn hold(&self, address: &str, mut connection: Connection, choice: &mut CarrierChoice) -> bool {
         let began = Instant::now();
         let stalls = self.stalls.subscribe();
@@ -313,7 +313,7 @@ impl Dialler {
             sleep(AFTER_DISMISSAL).await;
         }
         tracing::warn!(coordinator = %connection.peer(), %reason, "the link to the centre ended");
-        began.elapsed() >= HELD
+        began.elapsed() >= STABLE_AFTER
     }
 
     /// Waits until `present` is so slow that the other carrier is worth a try, and returns a connection to the same

@@ -71,7 +71,7 @@ impl RotationFacts {
     fn is_time(&self) -> bool {
         self.is_measured
             && day::is_of_an_earlier_day(self.begun, self.now)
-            && day::is_the_nodes_hour(self.now, self.node)
+            && day::is_rotation_window(self.now, self.node)
             && !self.is_any_open
     }
 }
@@ -110,12 +110,12 @@ impl<'a> LogLifecycle<'a> {
         };
         ends.files.watch(tasks);
         if settings.new_log_at_night {
-            self.watch_the_night(ends.new_day.clone(), tasks);
+            self.start_nightly_rotation(ends.new_day.clone(), tasks);
         }
         (retention::start(settings.clone(), deps, tasks), ends)
     }
 
-    fn watch_the_night(&self, new_day: NewDay, tasks: &Tasks) {
+    fn start_nightly_rotation(&self, new_day: NewDay, tasks: &Tasks) {
         let (node, time, attempts) = (self.own.node.0, self.time.clone(), self.attempts.clone());
         let (reader, shutdown) = (attempts.log().reader(), tasks.shutdown_token());
         tasks.spawn("night-watch", async move {
@@ -131,7 +131,7 @@ impl<'a> LogLifecycle<'a> {
                     is_measured: time.is_measured(),
                     node,
                     // `is_any_open` is expensive, so it is evaluated only in this node's rotation hour.
-                    is_any_open: day::is_the_nodes_hour(now, node) && attempts.table().is_any_open(now),
+                    is_any_open: day::is_rotation_window(now, node) && attempts.table().is_any_open(now),
                 };
                 if night.is_time() {
                     tracing::info!(log = %reader.id(), "it is night and nobody sits: the node starts anew to begin the new day's log");

@@ -161,7 +161,7 @@ impl Attempts {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
         // Check the unlock while the turn is held, so that only one of two concurrent devices can use it.
-        let request = self.within_leave(&slot, request, when.at);
+        let request = self.require_unlock(&slot, request, when.at);
         let mut events = slot
             .read(|state| decide_start(state, request, when.at))
             .map_err(Failure::Refused)?;
@@ -320,7 +320,7 @@ impl Attempts {
                 return Ok(None);
             };
             let Some((place, checkpoint)) = place else {
-                self.note_here(key, Event::Submitted(submitted.submission))
+                self.append_to_own_log(key, Event::Submitted(submitted.submission))
                     .await?;
                 continue;
             };
@@ -357,7 +357,7 @@ impl Attempts {
         self.append_all(key, when, events, turn).await
     }
 
-    async fn note_here(&self, key: AttemptKey, event: Event) -> Result<(), AppendError> {
+    async fn append_to_own_log(&self, key: AttemptKey, event: Event) -> Result<(), AppendError> {
         let (_, turn) = self.turn_of(key).await;
         self.append(key, self.when(), vec![event], turn).await.map(drop)
     }

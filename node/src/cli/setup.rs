@@ -168,7 +168,7 @@ fn checked(flags: &Setup) -> Result<Join> {
         &[https_address, usual.operator.address],
         &[usual.link.address],
     ));
-    findings.0.iter_mut().for_each(keep_the_coordinator);
+    findings.0.iter_mut().for_each(advise_another_port);
     findings.add(way_to_the_centre(&invitation)?);
     if !flags.accepts(&mut findings) {
         stdout::line(findings.shown(false))?;
@@ -198,7 +198,7 @@ fn checked(flags: &Setup) -> Result<Join> {
 
 /// Rewrites the finding about a port that the coordinator on this machine uses. The usual remedy stops the port's
 /// owner, but the node needs the coordinator, so it must use another port.
-fn keep_the_coordinator(finding: &mut Finding) {
+fn advise_another_port(finding: &mut Finding) {
     if finding.subject == "ports" && finding.said.contains(Package::COORDINATOR.name) {
         let said = "The main server runs on this machine too, and has that port. Give the exam page another.";
         *finding = Finding::fault("ports", said, "sudo pariksha-node setup --port 8443");

@@ -197,7 +197,7 @@ impl TimeCore {
     /// the stored floor.
     pub fn confirm(&mut self, monotonic_ms: u64, wall_ms: i64) -> Result<(), ClockIsBehind> {
         let word = estimate(monotonic_ms, Instant(wall_ms), WATCH_ERROR_MS);
-        if !self.may_be_so_early(&word, monotonic_ms) {
+        if !self.is_not_below_floor(&word, monotonic_ms) {
             let certain = self.now(monotonic_ms);
             return Err(ClockIsBehind { certain });
         }
@@ -221,7 +221,7 @@ impl TimeCore {
         };
         self.peers.record(node, word);
         let is_believed = self.confirmed.is_none()
-            && self.may_be_so_early(&word, heard_ms)
+            && self.is_not_below_floor(&word, heard_ms)
             && self.peers.contradicting(&word, heard_ms).is_empty();
         is_believed.then(|| self.set(word, heard_ms, By::District))
     }
@@ -294,7 +294,7 @@ impl TimeCore {
     }
 
     /// Returns whether `word` is not earlier than the stored floor, within the tolerance.
-    fn may_be_so_early(&self, word: &ClockEstimate, now_ms: u64) -> bool {
+    fn is_not_below_floor(&self, word: &ClockEstimate, now_ms: u64) -> bool {
         match &self.start {
             Start::Stored { floor, .. } => {
                 word.agrees_with(floor, now_ms) || word.ahead_of_ms(floor, now_ms) > 0
@@ -320,7 +320,7 @@ impl TimeCore {
                 std::cmp::Ordering::Equal => {
                     let is_earlier = word.ahead_of_ms(&self.estimate, now_ms) < 0;
                     let has_second = word.agrees_with(&wall, now_ms);
-                    self.may_be_so_early(word, now_ms) && (wall_went_back || is_earlier || has_second)
+                    self.is_not_below_floor(word, now_ms) && (wall_went_back || is_earlier || has_second)
                 }
             },
         }

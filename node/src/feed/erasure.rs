@@ -55,7 +55,7 @@ mod tests {
         let open = || Feed::open(directory.path()).unwrap();
         let erase = || open().erase_former_candidates(|_, _| false, |_| Ok(())).unwrap();
         open().store(vec![page(9, vec![candidate(1, "Asha")])]).unwrap();
-        open().set_right(vec![page(5, Vec::new())], &[]).unwrap();
+        open().reconcile(vec![page(5, Vec::new())], &[]).unwrap();
         assert_eq!(erase(), 0);
         open().store(vec![page(6, vec![candidate(1, "Asha")])]).unwrap();
         open().store(vec![page(7, Vec::new())]).unwrap();

@@ -115,7 +115,7 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
         .copied()
         .map(DocumentKey::Sitting)
         .collect();
-    show_lost(feed, connection, &lapsed).await?;
+    send_lost_sittings(feed, connection, &lapsed).await?;
     let ended = receive(feed, connection, &mut stream, &mut batch, (sends_gates, had_left)).await;
     if batch.instead.is_empty() {
         // Store what arrived before the stream ended, so that it need not be sent again.
@@ -148,7 +148,7 @@ async fn receive(
                 false
             }
             Some(FeedMessage::Gone(documents)) => {
-                show_lost(feed, connection, &documents).await?;
+                send_lost_sittings(feed, connection, &documents).await?;
                 batch.gone = documents;
                 false
             }
@@ -165,21 +165,25 @@ async fn receive(
         if is_caught_up || batch.newer.len() >= BATCH_MAX {
             store(feed, batch, as_of.take()).await?;
             if is_caught_up && sends_gates {
-                mark(feed).await?;
+                mark_gates_known(feed).await?;
             }
             let world = Some(feed.catalogue().world);
-            if is_caught_up && shown != world && show_lost_changes(feed, connection).await? {
+            if is_caught_up && shown != world && send_lost_changes(feed, connection).await? {
                 shown = world;
             }
             if is_caught_up && had_left {
-                stay(feed).await?;
+                clear_removal(feed).await?;
             }
         }
     }
 }
 
 /// Sends the centre the sittings among `gone`, which it lost in a restore, so that it does not reuse their numbers.
-async fn show_lost(feed: &Feed, connection: &Connection, gone: &[DocumentKey]) -> Result<(), StreamError> {
+async fn send_lost_sittings(
+    feed: &Feed,
+    connection: &Connection,
+    gone: &[DocumentKey],
+) -> Result<(), StreamError> {
     if connection.protocol_version() < FORMER_KEYS_SINCE {
         return Ok(());
     }
@@ -195,7 +199,7 @@ async fn show_lost(feed: &Feed, connection: &Connection, gone: &[DocumentKey]) -
 
 /// Sends a restored centre the amendments and replacement sittings that it lacks. Returns whether it has acknowledged
 /// all of them.
-async fn show_lost_changes(feed: &Feed, connection: &Connection) -> Result<bool, FollowError> {
+async fn send_lost_changes(feed: &Feed, connection: &Connection) -> Result<bool, FollowError> {
     if connection.protocol_version() < AMENDMENTS_SINCE {
         return Ok(true);
     }
@@ -212,7 +216,7 @@ async fn show_lost_changes(feed: &Feed, connection: &Connection) -> Result<bool,
     Ok(are_all_noted)
 }
 
-async fn stay(feed: &Feed) -> Result<(), FeedError> {
+async fn clear_removal(feed: &Feed) -> Result<(), FeedError> {
     if !feed.catalogue().has_left {
         return Ok(());
     }
@@ -226,7 +230,7 @@ async fn stay(feed: &Feed) -> Result<(), FeedError> {
     .await
 }
 
-async fn mark(feed: &Feed) -> Result<(), FeedError> {
+async fn mark_gates_known(feed: &Feed) -> Result<(), FeedError> {
     let feed = feed.clone();
     disk_work(move || {
         feed.caught_up_with_gates().map_err(|source| FeedError::File {
@@ -287,7 +291,7 @@ async fn store(feed: &Feed, batch: &mut Batch, as_of: Option<Instant>) -> Result
             return Err(FollowError::Overtaken);
         }
         if !instead.is_empty() || !gone.is_empty() {
-            feed.set_right(instead, &gone)?;
+            feed.reconcile(instead, &gone)?;
         }
         feed.store(newer)?;
         if let Some(at) = as_of {

@@ -179,7 +179,7 @@ mod tests {
         let feed = after_an_exam(&directory);
         feed.store(vec![retired(9)]).unwrap();
         feed.forget_retired(|_| false).unwrap();
-        feed.set_right(
+        feed.reconcile(
             vec![announce(2, &SEALED), at(3, sitting(1))],
             &[DocumentKey::Retired],
         )

@@ -308,7 +308,7 @@ fn a_document_that_arrives_after_a_newer_one_changes_the_cache_key() {
         revision: Revision(4),
         document: Document::ExamTitle(protocol::exam::ExamId(1), "TET".into()),
     };
-    feed.set_right(vec![late], &[]).unwrap();
+    feed.reconcile(vec![late], &[]).unwrap();
     assert_eq!(feed.catalogue().revision, before.revision);
     assert_ne!(feed.catalogue().cache_key(), before.cache_key());
 }

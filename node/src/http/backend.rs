@@ -247,7 +247,7 @@ pub(super) fn sitting_of<'a>(
         .as_ref()
         .is_some_and(|attempt| attempt.sitting == id)
     {
-        return sitting_sat(catalogue, id);
+        return sitting_of_attempt(catalogue, id);
     }
     let sitting = catalogue.sittings.get(&id);
     let theirs = sitting
@@ -257,7 +257,7 @@ pub(super) fn sitting_of<'a>(
 
 /// Returns the sitting of an attempt. The attempt's token proves that the sitting exists, so if it is missing, the
 /// problem says that this node has not received it yet.
-pub(super) fn sitting_sat(catalogue: &Catalogue, id: SittingId) -> Result<&Sitting, Problem> {
+pub(super) fn sitting_of_attempt(catalogue: &Catalogue, id: SittingId) -> Result<&Sitting, Problem> {
     let sitting = catalogue.sittings.get(&id);
     sitting.ok_or_else(|| Problem::no_sitting_yet(id))
 }
@@ -274,7 +274,7 @@ pub(super) fn candidate<'a>(
 
 /// Refuses a token from another district, unless this node's lists contain its candidate. Answers saved here would
 /// never reach the other district's nodes.
-pub(super) fn of_this_district(catalogue: &Catalogue, claims: &Claims) -> Result<(), Problem> {
+pub(super) fn check_district(catalogue: &Catalogue, claims: &Claims) -> Result<(), Problem> {
     let is_ours = district(catalogue)?.id == claims.district;
     if is_ours || catalogue.knows(claims.candidate) {
         Ok(())

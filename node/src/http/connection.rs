@@ -38,10 +38,10 @@ const WAKING_BYTES: usize = 4096;
 
 /// A handshake may occupy its slot for the handshake timeout divided by this. So a client that queues behind stalled
 /// handshakes still gets a slot before its own timeout.
-const PLACE_PART: u32 = 3;
+const HANDSHAKE_SLOT_DIVISOR: u32 = 3;
 
 /// The timeout for shutting a connection down, or for taking its stream back from hyper.
-const GOODBYE: Duration = Duration::from_secs(1);
+const SHUTDOWN_MAX: Duration = Duration::from_secs(1);
 
 /// Idle checks are aligned to multiples of this interval, so that one wake-up of the runtime serves many connections.
 const CHECK_TICK_MS: u64 = 250;
@@ -170,7 +170,7 @@ impl ConnectionContext {
             let _counted = self.backend.metrics().handshake();
             // Box this future too, so that clients waiting for a slot do not hold its memory.
             let accepted = Box::pin(acceptor.accept(stream));
-            tokio::time::timeout(limit / PLACE_PART, accepted)
+            tokio::time::timeout(limit / HANDSHAKE_SLOT_DIVISOR, accepted)
                 .await?
                 .map(|stream| Some(Box::new(stream)))
         };
@@ -264,7 +264,7 @@ impl ConnectionContext {
         }
         // No request is in progress and nothing is being written, so hyper shuts down at once and returns the stream.
         Pin::new(&mut connection).graceful_shutdown();
-        let parts = tokio::time::timeout(GOODBYE, connection.without_shutdown())
+        let parts = tokio::time::timeout(SHUTDOWN_MAX, connection.without_shutdown())
             .await
             .ok()?
             .ok()?;
@@ -298,7 +298,7 @@ impl ConnectionContext {
             () = self.shutdown.cancelled() => Bytes::new(),
         };
         if read.is_empty() {
-            let _ = tokio::time::timeout(GOODBYE, parked.stream.shutdown()).await;
+            let _ = tokio::time::timeout(SHUTDOWN_MAX, parked.stream.shutdown()).await;
             return None;
         }
         Some(Parked { read, ..parked })

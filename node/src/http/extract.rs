@@ -19,7 +19,7 @@ use protocol::{
 use serde::de::DeserializeOwned;
 
 use super::{
-    backend::{Backend, of_this_district, token_keys},
+    backend::{Backend, check_district, token_keys},
     problem::{Problem, TOKEN_EXPIRED},
 };
 use crate::{attempts::tokens::WRITE_GRACE_MS, feed::Catalogue};
@@ -77,7 +77,7 @@ impl OnAttempt {
     ) -> Result<Self, Problem> {
         let claims = claims_of(catalogue, headers, backend, now)?;
         let attempt = claims.attempt.ok_or_else(Problem::needs_attempt_token)?;
-        of_this_district(catalogue, &claims)?;
+        check_district(catalogue, &claims)?;
         Ok(Self { claims, attempt })
     }
 
@@ -127,7 +127,7 @@ where
     B: HttpBody<Data = Bytes> + Unpin,
 {
     let bytes_max = backend.settings().body_bytes_max;
-    let mut reading = pin!(whole(body, bytes_max));
+    let mut reading = pin!(read_body(body, bytes_max));
     let bytes = match futures::poll!(reading.as_mut()) {
         // Most bodies arrive together with the head, and need no timer.
         Poll::Ready(read) => read?,
@@ -143,7 +143,7 @@ where
 }
 
 /// Reads a body of at most `bytes_max` bytes. Most bodies arrive in one chunk, which is not copied.
-async fn whole<B>(mut body: B, bytes_max: usize) -> Result<Bytes, Problem>
+async fn read_body<B>(mut body: B, bytes_max: usize) -> Result<Bytes, Problem>
 where
     B: HttpBody<Data = Bytes> + Unpin,
 {

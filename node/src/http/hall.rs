@@ -33,7 +33,7 @@ use super::{
     backend::Backend,
     cors,
     extract::{Anyone, JsonBody},
-    limiter::neighbourhood,
+    limiter::rate_limit_address,
     problem::Problem,
 };
 use crate::service::{
@@ -71,7 +71,7 @@ pub(super) fn router(backend: &Backend, service: Service) -> Router<Backend> {
     let door = service.clone();
     let sign_in =
         async move |Anyone(from), Query(query): Query<Parameters>, JsonBody(form): JsonBody<SignInForm>| {
-            door.sign_in(neighbourhood(from), &form, query.request())
+            door.sign_in(rate_limit_address(from), &form, query.request())
                 .await
                 .map(|token| Json(json!({ "token": token })))
         };

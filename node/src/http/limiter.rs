@@ -146,12 +146,12 @@ impl Limiter {
 
     /// Counts a sign-in with the right code against the address's limit.
     pub fn sign_in_from(&self, address: IpAddr) -> Result<(), TooMany> {
-        self.sign_in_addresses.take(&neighbourhood(address))
+        self.sign_in_addresses.take(&rate_limit_address(address))
     }
 
     /// Counts a wrong code against the limits of the address and of the candidate number, which need not exist.
     pub fn wrong_code(&self, address: IpAddr, number: CandidateId) -> Result<(), TooMany> {
-        self.wrong_code_addresses.take(&neighbourhood(address))?;
+        self.wrong_code_addresses.take(&rate_limit_address(address))?;
         self.wrong_code_numbers.take(&number)
     }
 
@@ -182,7 +182,7 @@ impl Limiter {
 
     /// Counts a receipt check, which needs no sign-in, against the address's limit.
     pub fn check_from(&self, address: IpAddr) -> Result<(), TooMany> {
-        self.checks.take(&neighbourhood(address))
+        self.checks.take(&rate_limit_address(address))
     }
 
     /// Evicts the buckets that have refilled completely.
@@ -218,7 +218,7 @@ fn session(claims: &Claims) -> Session {
 
 /// Returns the address to rate-limit by: an IPv4 address itself, or the /64 of an IPv6 address, because one subscriber
 /// has a whole /64.
-pub(super) fn neighbourhood(address: IpAddr) -> IpAddr {
+pub(super) fn rate_limit_address(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V4(address) => IpAddr::V4(address),
         IpAddr::V6(address) => {
@@ -253,8 +253,8 @@ mod tests {
     fn addresses_of_one_ipv6_network_share_a_bucket() {
         let one: IpAddr = "2001:db8::1".parse().unwrap();
         let other: IpAddr = "2001:db8::ffff:2".parse().unwrap();
-        assert_eq!(neighbourhood(one), neighbourhood(other));
+        assert_eq!(rate_limit_address(one), rate_limit_address(other));
         let mapped: IpAddr = "::ffff:10.0.0.1".parse().unwrap();
-        assert_eq!(neighbourhood(mapped), IpAddr::from([10, 0, 0, 1]));
+        assert_eq!(rate_limit_address(mapped), IpAddr::from([10, 0, 0, 1]));
     }
 }

@@ -85,10 +85,10 @@ impl<S> Watched<S> {
         if polled.is_ready() {
             self.activity.has_written.store(true, Ordering::Relaxed);
         }
-        self.stands(polled)
+        self.note_blocked(polled)
     }
 
-    fn stands<T>(&self, polled: Poll<T>) -> Poll<T> {
+    fn note_blocked<T>(&self, polled: Poll<T>) -> Poll<T> {
         self.activity
             .is_blocked
             .store(polled.is_pending(), Ordering::Relaxed);
@@ -132,12 +132,12 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Watched<S> {
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         let polled = Pin::new(&mut self.stream).poll_flush(cx);
-        self.stands(polled)
+        self.note_blocked(polled)
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         let polled = Pin::new(&mut self.stream).poll_shutdown(cx);
-        self.stands(polled)
+        self.note_blocked(polled)
     }
 }
 

@@ -24,7 +24,7 @@ pub(crate) fn is_of_an_earlier_day(begun: Option<Instant>, now: Instant) -> bool
 }
 
 /// Returns whether `now` is within this node's part of the nightly rotation window.
-pub(crate) fn is_the_nodes_hour(now: Instant, node: u32) -> bool {
+pub(crate) fn is_rotation_window(now: Instant, node: u32) -> bool {
     let of_day = now.0.saturating_add(india::OFFSET_MS).rem_euclid(DAY_MS);
     let begins = NIGHT_BEGINS_MS + i64::from(node) % PLACES * APART_MS;
     (begins..NIGHT_ENDS_MS).contains(&of_day)
@@ -57,14 +57,17 @@ mod tests {
     #[test]
     fn two_nodes_of_a_district_do_not_restart_at_the_same_moment_and_none_by_day() {
         let at = |hour: i64, minute: i64| MIDNIGHT.plus_ms((hour * 60 + minute) * MINUTE_MS);
-        assert!(!is_the_nodes_hour(at(1, 59), 0) && is_the_nodes_hour(at(2, 0), 0));
-        assert!(!is_the_nodes_hour(at(2, 9), 1) && is_the_nodes_hour(at(2, 10), 13));
+        assert!(!is_rotation_window(at(1, 59), 0) && is_rotation_window(at(2, 0), 0));
+        assert!(!is_rotation_window(at(2, 9), 1) && is_rotation_window(at(2, 10), 13));
         for node in 0..40 {
             for hour in (0..2).chain(5..24) {
-                assert!(!is_the_nodes_hour(at(hour, 30), node), "node {node} at {hour}:30");
+                assert!(
+                    !is_rotation_window(at(hour, 30), node),
+                    "node {node} at {hour}:30"
+                );
             }
             assert!(
-                is_the_nodes_hour(at(4, 59), node),
+                is_rotation_window(at(4, 59), node),
                 "each has its hour: node {node}"
             );
         }

@@ -28,7 +28,7 @@ const LINGER_MAX_MS: u64 = 500;
 pub const HOLD_MAX_MS: u64 = 1_500;
 
 /// The number of unsent records from which a batch is sent without lingering.
-const COMPANY: u64 = 512;
+const RECORDS_ENOUGH: u64 = 512;
 
 /// How long the centre may receive nothing of a connected peer's log before this node ships its copy, in milliseconds.
 /// The largest frame needs a minute when two nodes share 16 kbit/s.
@@ -70,7 +70,7 @@ impl Tracked {
     fn next(&self, now_ms: u64) -> Option<Sequence> {
         let from = self.cursor.next(self.head, now_ms)?;
         let has_waited = self.due_ms().is_some_and(|due| now_ms >= due);
-        (has_waited || self.cursor.unsent(self.head) >= COMPANY).then_some(from)
+        (has_waited || self.cursor.unsent(self.head) >= RECORDS_ENOUGH).then_some(from)
     }
 
     /// Returns the time at which the unsent records must be sent, or `None` if there are none.
@@ -317,7 +317,7 @@ mod tests {
         deliveries.sent(OWN, Sequence(2));
         deliveries.head(OWN, Sequence(3), LINGER_MS);
         assert_eq!(deliveries.next(LINGER_MS + 1), None, "the next batch waits anew");
-        deliveries.head(OWN, Sequence(3 + COMPANY), LINGER_MS + 1);
+        deliveries.head(OWN, Sequence(3 + RECORDS_ENOUGH), LINGER_MS + 1);
         assert_eq!(deliveries.next(LINGER_MS + 1), Some((OWN, Sequence(3))));
         deliveries.sent(OWN, Sequence(4));
         deliveries.reconnected();

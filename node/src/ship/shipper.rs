@@ -188,7 +188,7 @@ impl Shipper {
                     if !session.is_report_unanswered {
                         self.report(&mut session, connection.protocol_version()).await?;
                         if takes_reasons {
-                            self.send_report(&mut session, connection.protocol_version()).await?;
+                            self.send_readiness(&mut session, connection.protocol_version()).await?;
                         }
                     }
                 }
@@ -268,7 +268,7 @@ impl Shipper {
 
     /// Sends the node's readiness, health, preparation and checkup, if any of them has changed. They get no reply, but
     /// the report before them does.
-    async fn send_report(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
+    async fn send_readiness(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
         let due = self.not_ready.has_changed().unwrap_or(false);
         let reasons = due.then(|| self.not_ready.borrow_and_update().clone()).flatten();
         match reasons {

@@ -118,7 +118,7 @@ impl Attempts {
 
     /// Changes a request to move the attempt into [`Elsewhere::Locked`] if it needs an unlock and has none. The device
     /// is then noted as waiting, if another device holds the attempt.
-    pub(super) fn within_leave<'a>(
+    pub(super) fn require_unlock<'a>(
         &self,
         slot: &Slot,
         mut request: StartRequest<'a>,

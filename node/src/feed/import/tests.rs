@@ -63,7 +63,7 @@ impl Node {
     /// The line brings these, takes those away, and says that this is all.
     fn follows(&self, minute: i64, entries: &[FeedEntry], gone: &[DocumentKey]) {
         let feed = self.feed();
-        feed.set_right(entries.to_vec(), gone).unwrap();
+        feed.reconcile(entries.to_vec(), gone).unwrap();
         feed.note_as_of(&mut feed.disk(), Instant(minute * MINUTE));
     }
 

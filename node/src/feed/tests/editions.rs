@@ -63,7 +63,7 @@ fn a_closing_that_the_centre_lost_is_kept_and_named_until_it_is_taken_back() {
         (Revision(0), Revision(30))
     );
     let before = feed.catalogue().cache_key();
-    feed.set_right(Vec::new(), &[key]).unwrap();
+    feed.reconcile(Vec::new(), &[key]).unwrap();
     assert_eq!(feed.catalogue().cache_key(), before, "that is no second restore");
 
     feed.store(vec![closing(33)]).unwrap();
@@ -76,7 +76,7 @@ fn another_sitting_under_a_closed_ones_number_is_open() {
     let directory = tempfile::tempdir().unwrap();
     let feed = closed(directory.path());
     let another = entry(31, Document::Sitting(sitting(Hash([1; 32]))));
-    feed.set_right(vec![another], &[closing(41).document.key()])
+    feed.reconcile(vec![another], &[closing(41).document.key()])
         .unwrap();
     assert!(!feed.catalogue().is_closed(SITTING));
 }

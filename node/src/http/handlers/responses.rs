@@ -20,7 +20,7 @@ use crate::{
         state::RecordPosition,
     },
     http::{
-        backend::{Backend, notice, sitting_sat},
+        backend::{Backend, notice, sitting_of_attempt},
         extract::{OnAttempt, WriteAccess, json_of},
         forms::{
             AcknowledgedForm, AcknowledgedState, RESPONSES_MAX, RefusedForm, ResponsesForm, ResponsesReply,
@@ -59,7 +59,7 @@ where
         let detail = format!("a request carries 1 to {RESPONSES_MAX} responses");
         return Err(Problem::bad_request(detail));
     }
-    let sitting = sitting_sat(&catalogue, token.attempt.sitting)?;
+    let sitting = sitting_of_attempt(&catalogue, token.attempt.sitting)?;
     let outline = &notice(&catalogue, sitting)?.outline;
     let given: Vec<Option<Instant>> = form.responses.iter().map(|response| response.given).collect();
     let requests: Vec<AnswerRequest> = form

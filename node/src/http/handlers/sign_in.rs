@@ -51,7 +51,7 @@ pub async fn sign_in(
 ) -> Result<Json<SignInReply>, Problem> {
     let catalogue = backend.feed().catalogue();
     let district = district(&catalogue)?;
-    let candidate = whose(&backend, &catalogue, district, address, &form).await?;
+    let candidate = authenticate(&backend, &catalogue, district, address, &form).await?;
     // Draw a new tag for each sign-in. An id that the page stores could have been cloned to other computers with the
     // disk.
     let device = DeviceTag(rand::random());
@@ -84,7 +84,7 @@ pub async fn sign_in(
 /// Authenticates a candidate by number and access code. The code is checked before any rate limit, so that other
 /// people's wrong codes cannot lock a candidate out. An unknown number is treated like a wrong code, so that valid
 /// numbers cannot be enumerated.
-async fn whose<'a>(
+async fn authenticate<'a>(
     backend: &Backend,
     catalogue: &'a Catalogue,
     district: &District,

@@ -98,7 +98,7 @@ async fn a_restored_centres_older_key_signs_nobody_out() {
         revision: Revision(1),
         document: Document::District(district()),
     };
-    node.feed.set_right(vec![older], &[]).unwrap();
+    node.feed.reconcile(vec![older], &[]).unwrap();
     assert_eq!(node.feed.catalogue().district, Some(district()));
     assert_delivers(&node, &started).await;
     node.stop().await;

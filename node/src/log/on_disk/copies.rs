@@ -324,7 +324,7 @@ impl Copies {
             let head = gone.head.sequence;
             return Err(CopyError::Removed { log, head });
         }
-        if self.count() >= self.places_for(log) {
+        if self.count() >= self.copies_max_for(log) {
             self.shared.room_wanted.notify_one();
             return Err(CopyError::TooMany(log));
         }
@@ -339,7 +339,7 @@ impl Copies {
 
     /// Returns the limit on copies that applies to a new copy of `log`. A node that has [`COPIES_MAX`] copies and may
     /// delete none of them copies only the logs that its peers are still writing.
-    fn places_for(&self, log: LogId) -> usize {
+    fn copies_max_for(&self, log: LogId) -> usize {
         if self.shared.peer_watermarks.written_by(log.node) == Some(log) {
             COPIES_MAX + WRITTEN_MAX
         } else {

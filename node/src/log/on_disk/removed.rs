@@ -134,10 +134,10 @@ impl Removed {
             path: incarnation.directory.clone(),
             source,
         };
-        take_away(&incarnation.directory).map_err(failed)?;
+        rename_and_delete(&incarnation.directory).map_err(failed)?;
         incarnation.remove_marks().map_err(failed)?;
         let copy = self.shared.copies.join(log.to_string());
-        take_away(&copy).map_err(|source| RemovedError { path: copy, source })
+        rename_and_delete(&copy).map_err(|source| RemovedError { path: copy, source })
     }
 
     /// Returns the disk space that `log` uses, as an own incarnation and as a copy together.
@@ -157,7 +157,7 @@ impl Removed {
 }
 
 /// Deletes `directory`, after renaming it durably so that a half-deleted directory is never opened as a log.
-fn take_away(directory: &Path) -> io::Result<()> {
+fn rename_and_delete(directory: &Path) -> io::Result<()> {
     let mut aside = directory.as_os_str().to_owned();
     aside.push(REMOVING);
     match fs::rename(directory, &aside) {

@@ -73,7 +73,7 @@ pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Peers {
         deps,
         peers: peers.clone(),
     });
-    tasks.spawn_endless("peers", dialler.keep_up(tasks.clone()));
+    tasks.spawn_endless("peers", dialler.follow_directory_loop(tasks.clone()));
     peers
 }
 
@@ -124,7 +124,7 @@ impl Drop for Confirming<'_> {
 
 impl Dialler {
     /// Follows the directory, and keeps one task running for each peer in it.
-    async fn keep_up(self: Arc<Self>, tasks: Tasks) {
+    async fn follow_directory_loop(self: Arc<Self>, tasks: Tasks) {
         let mut held: BTreeMap<NodeId, PeerTasks> = BTreeMap::new();
         let mut changes = self.deps.feed.changes();
         loop {

@@ -59,7 +59,7 @@ impl Service {
 
     /// Returns whether the code for `hall` and `day`, and its sessions, are valid now. They are valid on that day, and
     /// after midnight while one of that day's sittings is still running in the hall.
-    pub(super) fn holds(&self, catalogue: &Catalogue, hall: HallId, day: Day) -> bool {
+    pub(super) fn is_code_valid(&self, catalogue: &Catalogue, hall: HallId, day: Day) -> bool {
         let (now, next) = (self.deps.time.now(), Day(day.0 + 1));
         let morning = next.begins().plus_ms(NIGHT_MS);
         let goes_on = |sitting: &Sitting| {

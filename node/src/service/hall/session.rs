@@ -122,7 +122,7 @@ impl Service {
             .sitting
             .and_then(|sitting| self.deps.attempts.table().get(hall_key(sitting)));
         let has_ended = entries.is_some_and(|slot| slot.read(|state| state.has_entry(session.id.ending())));
-        if has_ended || !(self.deps.time.is_in_question() || self.holds(&catalogue, hall, day)) {
+        if has_ended || !(self.deps.time.is_in_question() || self.is_code_valid(&catalogue, hall, day)) {
             return Err(Error::SignedOut);
         }
         if session.generation < self.generation(&catalogue, hall, day) {
@@ -181,7 +181,7 @@ impl Service {
                 .map(move |generation| (hall, day, generation))
         });
         all.find(|(hall, day, generation)| hashed(&hall.code_of_generation(key, *day, *generation)) == typed)
-            .filter(|(hall, day, _)| is_in_question || self.holds(catalogue, *hall, *day))
+            .filter(|(hall, day, _)| is_in_question || self.is_code_valid(catalogue, *hall, *day))
     }
 
     async fn note_session(&self, who: &Invigilator, deed: Deed) -> Result<(), Error> {

@@ -351,7 +351,7 @@ impl Feed {
 
     /// Clears the removal marker, because the centre is serving this node again. The centre may have been restored from
     /// a backup that is older than the removal. Blocks on the disk.
-    fn is_served(&self) -> io::Result<()> {
+    fn clear_removal_marker(&self) -> io::Result<()> {
         let mut disk = self.disk();
         if disk.has_left {
             std::fs::remove_file(&self.shared.left)?;

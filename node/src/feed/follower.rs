@@ -222,7 +222,7 @@ async fn clear_removal(feed: &Feed) -> Result<(), FeedError> {
     }
     let feed = feed.clone();
     disk_work(move || {
-        feed.is_served().map_err(|source| FeedError::File {
+        feed.clear_removal_marker().map_err(|source| FeedError::File {
             path: feed.shared.left.clone(),
             source,
         })

@@ -68,7 +68,7 @@ pub(super) fn run(flags: &Export) -> Result<(), Failure> {
     // Give the file its final name only after it has been verified, and delete it otherwise. People rely on the name of
     // a file on a USB drive.
     let checked = match made {
-        Ok(()) => whole(&part).map_err(Failure::from),
+        Ok(()) => read_back(&part).map_err(Failure::from),
         Err(failure) => Err(failure),
     };
     let done = checked.and_then(|logs| {
@@ -241,8 +241,8 @@ fn write(
     Ok(file.write_all(&writer.frame(frame)?)?)
 }
 
-/// Reads the written file back to verify that it is complete, and returns a summary of each log in it.
-fn whole(path: &Path) -> anyhow::Result<Vec<ExportedLog>> {
+/// Reads the written file back to verify that it is complete, and returns a summary of each log that it contains.
+fn read_back(path: &Path) -> anyhow::Result<Vec<ExportedLog>> {
     let (mut file, _) = Exported::open(path)?;
     let mut logs = Vec::new();
     let mut current: Option<(LogId, Sequence)> = None;

@@ -1,6 +1,6 @@
-//! The fonts that cards are set in: those that were named, then the first of each script that this machine has. None is
-//! part of the program. Whatever a card needs is looked up in them before it is set: a name with an empty box in it must
-//! not be printed forty thousand times.
+//! The fonts in which cards are typeset: those that the user named, followed by the best installed font for each
+//! script. No font is embedded in the program. Every character of a card is checked against them before typesetting, so
+//! that missing glyphs are not printed as empty boxes on forty thousand cards.
 
 mod find;
 
@@ -17,38 +17,31 @@ use typst::{
     utils::LazyHash,
 };
 
-/// The greatest font file that is read.
+/// The maximum size of a font file.
 const FONT_BYTES_MAX: u64 = 32 * 1024 * 1024;
 
-/// Font files that can be named.
+/// The maximum number of font files that the user can name.
 pub const FONTS_NAMED_MAX: usize = 16;
 
-/// Characters that an error names.
+/// The maximum number of missing characters that an error lists.
 const CHARACTERS_NAMED_MAX: usize = 12;
 
-/// Why there are no fonts to set the cards in.
+/// The reason why the fonts cannot be loaded, or cannot show a card's text.
 #[derive(Debug, thiserror::Error)]
 pub enum FontError {
-    /// A file that was named cannot be read.
+    /// A font file that the user named cannot be read.
     #[error("the font {} cannot be read: {error}", .path.display())]
-    File {
-        /// The font file as it was named.
-        path: PathBuf,
-        /// What the operating system answered.
-        error: io::Error,
-    },
-    /// A file that was named is no font.
+    File { path: PathBuf, error: io::Error },
+    /// A file that the user named is not a usable font.
     #[error("{} is not a font that can be used; name a .ttf or .otf file", .0.display())]
     NotAFont(PathBuf),
-    /// Too many files were named.
     #[error("at most {FONTS_NAMED_MAX} fonts can be named")]
     TooMany,
-    /// No font at all.
     #[error(
         "no font was found on this machine; install one (on Debian: apt-get install fonts-noto-core) or name a file with --font"
     )]
     None,
-    /// Characters that no font has.
+    /// Some characters of a card are in none of the fonts.
     #[error(
         "no font here has the {script} characters {characters} (first needed {place}); install one (on Debian: apt-get install {package}) or name a file with --font"
     )]
@@ -57,27 +50,27 @@ pub enum FontError {
         script: &'static str,
         /// The characters that no loaded font can show.
         characters: String,
-        /// Where they were first needed, in words for the message.
+        /// A description of where the first missing character is used.
         place: String,
-        /// What has them.
+        /// The Debian package that provides these characters.
         package: &'static str,
     },
 }
 
-/// The loaded fonts that cards are set in.
+/// The loaded fonts in which cards are typeset.
 pub struct Fonts {
     fonts: Vec<Font>,
     book: LazyHash<FontBook>,
 }
 
-/// Devanagari and what joins it, as the typesetter writes a class of characters.
+/// A regular expression class for Typst that matches Devanagari, its joiners and the dotted circle.
 pub(crate) const DEVANAGARI_CLASS: &str =
     "[\\u{900}-\\u{97f}\\u{a8e0}-\\u{a8ff}\\u{1cd0}-\\u{1cff}\\u{200c}\\u{200d}\\u{25cc}]";
 
 /// A letter that every font for Devanagari has.
 const DEVANAGARI_LETTER: char = 'क';
 
-/// Where a script's characters are.
+/// A writing system, with the Debian package of its font and a test for its characters.
 struct Script {
     name: &'static str,
     package: &'static str,
@@ -97,7 +90,7 @@ const OTHER: Script = Script {
 };
 
 impl Fonts {
-    /// Reads the fonts that were named, then those that this machine has.
+    /// Loads the fonts in `named`, followed by suitable fonts that are installed on this machine.
     pub fn load(named: &[PathBuf]) -> Result<Self, FontError> {
         if named.len() > FONTS_NAMED_MAX {
             return Err(FontError::TooMany);
@@ -114,7 +107,7 @@ impl Fonts {
                 return Err(FontError::NotAFont(path.clone()));
             }
         }
-        // A font of the system that cannot be read is as good as none.
+        // Skip an installed font that cannot be read.
         let found = find::of_this_machine();
         let found = found.iter().filter_map(|path| read(path).ok());
         fonts.extend(found.flat_map(|bytes| Font::iter(Bytes::new(bytes))));
@@ -129,7 +122,7 @@ impl Fonts {
         Ok(Self { fonts, book })
     }
 
-    /// Their families, in the order in which a character is looked up.
+    /// Returns the font families, in the order in which a character is looked up.
     pub(crate) fn families(&self) -> Vec<&str> {
         let mut families: Vec<&str> = Vec::new();
         for font in &self.fonts {
@@ -141,7 +134,7 @@ impl Fonts {
         families
     }
 
-    /// Whether a family is made for Devanagari.
+    /// Whether a font family covers Devanagari.
     pub(crate) fn is_devanagari(&self, family: &str) -> bool {
         let mut of_it = self.fonts.iter().filter(|font| font.info().family == family);
         of_it.any(|font| font.info().coverage.contains(u32::from(DEVANAGARI_LETTER)))
@@ -155,7 +148,7 @@ impl Fonts {
         self.fonts.get(index).cloned()
     }
 
-    /// Whether every character of the texts can be set. Each text comes with where it stands.
+    /// Checks that the fonts have every character of `texts`. Each text comes with its location, for the error message.
     pub(crate) fn check<'a>(&self, texts: impl Iterator<Item = (&'a str, TextUse)>) -> Result<(), FontError> {
         let mut known = BTreeMap::new();
         let mut missing: Vec<(char, TextUse)> = Vec::new();
@@ -187,7 +180,7 @@ impl Fonts {
     }
 
     fn has(&self, c: char) -> bool {
-        // What only joins or parts letters, and blanks, is never drawn.
+        // Whitespace and zero-width characters are never drawn, so they need no glyph.
         let is_drawn = !c.is_whitespace() && !matches!(c, '\u{200b}'..='\u{200d}' | '\u{2060}' | '\u{feff}');
         !is_drawn
             || self
@@ -197,12 +190,12 @@ impl Fonts {
     }
 }
 
-/// Where a text stands, for an error.
+/// The location of a text, for an error message.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum TextUse {
-    /// On every card.
+    /// The text is on every card.
     Everywhere,
-    /// On this candidate's.
+    /// The text is on the card of the candidate with this number.
     Candidate(u32),
 }
 

@@ -1,11 +1,13 @@
-//! Admit cards as PDF: a page for each person with their name, number and access code, where and when they sit each exam, what to
-//! do, and a QR code with the address where they sign in. The program `pariksha-cards` reads cards from its input with a
-//! [`card_format::CardReader`] and writes files; `parikshactl roster cards` runs it. It is a program of its own so that servers do not
-//! carry a typesetter, and so that building them does not wait for one.
+//! Makes admit cards as PDF. Each person gets a page with their name, number and access code, the place and time of
+//! each exam, instructions, and a QR code of the address where they sign in.
 //!
-//! The way of a card: [`making::Making`] reads it, every character of it is looked up in the [`fonts::Fonts`], [`press::Press`] makes a
-//! document of one or a few hundred cards, and [`output::Output`] writes it. Access codes stand in memory and in the files, which only
-//! their owner may read, and nowhere else.
+//! The program `pariksha-cards` reads cards from its standard input with a [`card_format::CardReader`] and writes
+//! files; `parikshactl roster cards` runs it. It is a separate program so that the servers neither contain a typesetter
+//! nor wait for one to compile.
+//!
+//! [`making::Making`] reads each card, and checks every character against the [`fonts::Fonts`]. [`press::Press`]
+//! typesets a document of one to a few hundred cards, and [`output::Output`] writes it. Access codes exist only in
+//! memory and in the output files, which only their owner may read.
 
 pub mod fonts;
 pub mod making;

@@ -1,5 +1,6 @@
-//! `pariksha-cards`: reads admit cards from its input, writes PDF files, and says on its output which. It is run by
-//! `parikshactl roster cards`; it asks nobody and reads no files but fonts and photos.
+//! `pariksha-cards` reads admit cards from standard input, writes PDF files, and reports them as JSON on standard
+//! output. `parikshactl roster cards` runs it. It makes no network requests, and reads no files other than fonts and
+//! photos.
 
 use std::{io, path::PathBuf, process::ExitCode};
 

@@ -1,5 +1,5 @@
-//! From a stream of cards to files. One thread reads and fills batches, and the others typeset them. Only the batches in work are in
-//! memory, however long the stream is.
+//! Turns a stream of cards into files. One thread reads the cards into batches, and the other threads typeset them.
+//! Only the batches in progress are in memory, however long the stream is.
 
 use std::{
     io::BufRead,
@@ -22,29 +22,32 @@ use crate::{
     press::{Photos, Press, PressError},
 };
 
-/// Files of many cards that are made at the same time, where there are as many processors: each takes a megabyte a card.
+/// The maximum number of threads that typeset files of many cards, because each needs a megabyte per card.
 const THREADS_MAX: usize = 4;
 
-/// Cards that a folder may lack before the whole run fails: then the cause is not in those cards.
+/// The maximum number of refused cards in a folder. Beyond it the whole run fails, because the cause is then unlikely
+/// to be in the individual cards.
 const REFUSED_MAX: usize = 1_000;
 
 /// The report of one run, for the program that started it.
 #[derive(Debug, Default, Serialize)]
 pub struct Made {
-    /// How many cards are in the files.
+    /// The number of cards in the files.
     pub cards: usize,
-    /// Empty where each card has its own: that list would grow with the cards.
+    /// The files that were written. It is empty if each card has its own file, because the list would be as long as the
+    /// input.
     pub files: Vec<PathBuf>,
-    /// The candidates whose card a folder lacks, each with the reason. A series of files is made whole or not at all.
+    /// The candidates whose card was left out of a folder, each with the reason. A series of files never omits a card:
+    /// the run fails instead.
     pub refused: Vec<(u32, String)>,
     /// The candidates whose photo cannot be used, each with the reason. Their cards have an empty frame.
     pub unusable_photos: Vec<(u32, String)>,
 }
 
-/// Why nothing was made.
+/// The reason why a run failed and left no files.
 #[derive(Debug, thiserror::Error)]
 pub enum MakingError {
-    /// The stream is not one, or broke off.
+    /// The input is not a valid stream of cards, or is truncated.
     #[error(transparent)]
     Stream(#[from] JobError),
     /// A card cannot be typeset.
@@ -65,21 +68,20 @@ struct Batch {
 pub struct Making<'a> {
     /// The typesetter, which all threads of the run share.
     pub press: &'a Press,
-    /// Where the files go.
     pub output: Output,
-    /// Cards in a file, unless each has its own.
+    /// The maximum number of cards in a file. It is ignored if each card has its own file.
     pub per_file: usize,
     /// The folder of photos, if the cards have any.
     pub photos: Option<&'a Path>,
 }
 
 impl Making<'_> {
-    /// Makes all files, or leaves none.
+    /// Writes all files. If it fails, it leaves none behind.
     pub fn run(self, mut reader: CardReader<impl BufRead>) -> Result<Made, MakingError> {
         let heading = reader.heading().clone();
         self.press.check_heading(&heading)?;
         let processors = thread::available_parallelism().map_or(1, NonZero::get);
-        // Small files spend part of their time waiting for the disk.
+        // Use one extra thread for single-card files, which spend part of their time waiting for the disk.
         let threads = if heading.filing == Filing::Each {
             processors + 1
         } else {
@@ -88,7 +90,8 @@ impl Making<'_> {
         let (batches, queue) = sync_channel(0);
         let (queue, has_failed) = (Arc::new(Mutex::new(queue)), AtomicBool::new(false));
         let made = thread::scope(|scope| {
-            // The last worker to end drops the queue, so the reader never waits for nobody.
+            // Only the workers own the receiver, so it is dropped when the last one ends and the reader cannot block
+            // for ever.
             let workers: Vec<_> = std::iter::repeat_n(queue, threads)
                 .map(|queue| {
                     let (making, heading, has_failed) = (&self, &heading, &has_failed);
@@ -118,7 +121,8 @@ impl Making<'_> {
         Ok(made)
     }
 
-    /// Fills the batches. It stops early if a worker has failed, whose error then counts.
+    /// Reads the cards into batches and sends them to the workers. It stops early if a worker has failed; the caller
+    /// then returns that worker's error.
     fn deal(
         &self,
         reader: &mut CardReader<impl BufRead>,
@@ -154,7 +158,8 @@ impl Making<'_> {
         Ok(made)
     }
 
-    /// The next card that can be set. One name in a script without a font must not undo an hour's work on a folder.
+    /// Returns the next card that can be typeset. When writing a folder, it records unusable cards in `made` and skips
+    /// them, so that one name without a font does not undo an hour's work.
     fn next(
         &self,
         reader: &mut CardReader<impl BufRead>,
@@ -172,7 +177,7 @@ impl Making<'_> {
         Ok(None)
     }
 
-    /// Typesets batches until there is none left. Gives the photos that it could not use.
+    /// Typesets batches until none is left. Returns the candidates whose photo was unusable, each with the reason.
     fn work(
         &self,
         heading: &Heading,

@@ -1,5 +1,5 @@
-//! The files that cards are written to: readable by their owner alone, because they hold access codes; never over a file
-//! that exists, which may be in use; and none of them stays when the job fails.
+//! The output files. Only their owner can read them, because they contain access codes. An existing file is never
+//! overwritten, because it may be in use. If the job fails, all its files are removed.
 
 use std::{
     fs::{self, DirBuilder, OpenOptions},
@@ -14,37 +14,31 @@ use card_format::Filing;
 const OWNER_ALONE: u32 = 0o600;
 const FOLDER_OWNER_ALONE: u32 = 0o700;
 
-/// Why a file cannot be written.
+/// The reason why an output file cannot be written.
 #[derive(Debug, thiserror::Error)]
 pub enum OutputError {
-    /// It is there already.
     #[error("{} exists and is not overwritten: give another name with --out, or remove it", .0.display())]
     Exists(PathBuf),
-    /// It cannot be written.
     #[error("{}: {error}", .path.display())]
-    File {
-        /// The file that was to be written.
-        path: PathBuf,
-        /// What the operating system answered.
-        error: io::Error,
-    },
-    /// The name is no file's.
+    File { path: PathBuf, error: io::Error },
+    /// The name cannot be used for a file.
     #[error("{} is not the name of a file; write e.g. --out cards.pdf", .0.display())]
     Name(PathBuf),
 }
 
-/// The files of one job. Those that were written are removed unless it is kept.
+/// The output files of one job. They are removed on drop, unless [`Self::keep`] was called.
 #[derive(Debug)]
 pub struct Output {
     out: PathBuf,
-    /// Whether `out` is a folder that this job has made, and so removes as a whole.
+    /// Whether `out` is a folder that this job created, and therefore removes as a whole on failure.
     is_folder: bool,
-    /// The files of a series that were begun.
+    /// The files of a series that were created so far.
     written: Mutex<Vec<PathBuf>>,
 }
 
 impl Output {
-    /// `out` names the file of a series, or else a folder that must not exist yet.
+    /// Prepares the output. For a series, `out` is the file name. Otherwise it is a folder, which is created here and
+    /// must not exist yet.
     pub fn new(out: &Path, filing: Filing) -> Result<Self, OutputError> {
         let is_folder = filing != Filing::Series;
         if is_folder {
@@ -60,7 +54,8 @@ impl Output {
         })
     }
 
-    /// Names a file: `cards.pdf` or `cards-001.pdf` in a series, and `name.pdf` or `name_001.pdf` in a folder. It must not exist.
+    /// Returns the path of a new file: `cards.pdf` or `cards-001.pdf` in a series, and `name.pdf` or `name_001.pdf` in
+    /// a folder. Fails if the file exists.
     pub fn path(&self, name: &str, part: Option<usize>) -> Result<PathBuf, OutputError> {
         let path = if self.is_folder {
             self.in_folder(name, part)
@@ -94,7 +89,7 @@ impl Output {
         Ok(self.out.with_file_name(format!("{stem}{part}.{ending}")))
     }
 
-    /// Writes a file that [`Self::path`] has named, whole, to the disk.
+    /// Creates the file at a path from [`Self::path`], writes `bytes` and fsyncs it.
     pub fn write(&self, path: &Path, bytes: &[u8]) -> Result<(), OutputError> {
         let failed = |error| refused(path, error);
         if let Some(parent) = path
@@ -114,7 +109,8 @@ impl Output {
             .open(path)
             .map_err(failed)?;
         if !self.is_folder {
-            // From here on it is ours, and removed when the job fails.
+            // Record the file only now that this job has created it, so that a failure never removes somebody else's
+            // file.
             self.written().push(path.to_owned());
         }
         file.write_all(bytes)
@@ -122,7 +118,7 @@ impl Output {
             .map_err(failed)
     }
 
-    /// The job is done: the files stay.
+    /// Marks the job as successful, so that its files are not removed.
     pub fn keep(mut self) {
         self.written().clear();
         self.is_folder = false;
@@ -135,7 +131,7 @@ impl Output {
 
 impl Drop for Output {
     fn drop(&mut self) {
-        // What cannot be removed is told by the error that ended the job.
+        // Ignore errors here: the error that ended the job is reported instead.
         if self.is_folder {
             let _ = fs::remove_dir_all(&self.out);
         }

@@ -16,11 +16,11 @@ use image::{
 use typst::foundations::Bytes;
 
 const FILE_MEGABYTES_MAX: u64 = 20;
-/// The 50 megapixels of a good phone fit.
+/// The maximum size of a decoded photo. It allows for the 50 megapixels of a good phone.
 const DECODED_BYTES_MAX: u64 = 160 << 20;
-/// Photos that take more than this are decoded one at a time, however many threads typeset.
+/// Photos that need more memory than this are decoded one at a time, however many threads typeset.
 const SMALL_BYTES_MAX: u64 = 16 << 20;
-/// The frame of 30 by 38 mm at 250 dots an inch.
+/// The size in pixels of the card's photo frame: 30 by 38 mm at 250 dots per inch.
 const FRAME: (u32, u32) = (300, 380);
 const JPEG_QUALITY: u8 = 80;
 
@@ -30,19 +30,19 @@ static LARGE_DECODING: Mutex<()> = Mutex::new(());
 #[derive(Debug, Clone)]
 pub struct Photo(pub(crate) Bytes);
 
-/// Why a file gives no photo. Each message follows the file's name.
+/// The reason why a file cannot be used as a photo. Each message is worded to follow the file's name.
 #[derive(Debug, thiserror::Error)]
 pub enum PhotoError {
     /// Opening or reading the file failed.
     #[error("cannot be read: {0}")]
     File(#[from] io::Error),
-    /// The file or its picture is beyond the bounds.
+    /// The file or the decoded picture exceeds the size limits.
     #[error("has more than {FILE_MEGABYTES_MAX} MB or too many pixels; make it smaller")]
     TooLarge,
-    /// The file is something else, such as HEIC or PDF, whatever its name says.
+    /// The file has another format, such as HEIC or PDF, whatever its extension.
     #[error("is no JPEG, PNG or WebP picture; save it as JPEG")]
     Format,
-    /// The picture cannot be decoded to its end.
+    /// The picture is corrupt or truncated.
     #[error("is damaged or cut short; get it again")]
     Damaged,
 }
@@ -58,7 +58,7 @@ impl From<ImageError> for PhotoError {
 }
 
 impl Photo {
-    /// Reads a file that may be anything.
+    /// Reads an untrusted file, and converts it to a photo for a card.
     pub fn read(path: &Path) -> Result<Self, PhotoError> {
         // Opening a named pipe would wait for ever.
         if !fs::metadata(path)?.is_file() {
@@ -87,7 +87,8 @@ impl Photo {
     }
 }
 
-/// Turns the picture upright only once it is small, because turning copies it.
+/// Decodes a picture, scales it down to fit the frame and turns it upright. It rotates last, because rotating copies
+/// the picture.
 fn shrink(mut decoder: impl ImageDecoder) -> Result<DynamicImage, PhotoError> {
     use Orientation::{NoTransforms, Rotate90, Rotate90FlipH, Rotate270, Rotate270FlipH};
     if decoder.total_bytes() > DECODED_BYTES_MAX {
@@ -106,8 +107,8 @@ fn shrink(mut decoder: impl ImageDecoder) -> Result<DynamicImage, PhotoError> {
     Ok(picture)
 }
 
-/// The decoder fills the rest of a broken-off upload with grey, without an error. The segments before the scan are skipped, because a
-/// thumbnail in them has an end marker of its own.
+/// Whether a JPEG has its end marker. Without this check, the decoder would silently fill the rest of a truncated
+/// upload with grey. The segments before the scan are skipped, because a thumbnail in them has its own end marker.
 fn has_jpeg_end(bytes: &[u8]) -> bool {
     let mut rest = bytes.get(2..).unwrap_or_default();
     while let [0xff, 0xc0..=0xcf | 0xdb..=0xfe, high, low, ..] = rest {
@@ -124,7 +125,7 @@ mod tests {
 
     use super::*;
 
-    /// An Exif segment that says "turn clockwise", and ends as a thumbnail does.
+    /// An Exif segment with the orientation "rotate clockwise". It ends with a JPEG end marker, as a thumbnail does.
     const EXIF: &[u8] =
         b"\xff\xe1\0\x24Exif\0\0MM\0\x2a\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0\x06\0\0\0\0\0\0\xff\xd9";
 

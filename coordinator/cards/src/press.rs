@@ -1,5 +1,5 @@
-//! Cards become a document: data in, PDF out, by the typesetter. It sees the form of a card, the data and the photos, all in
-//! memory; it can open no file, and fetches nothing.
+//! Typesets cards into a PDF with Typst. The typesetter sees only the card's template, the data and the photos, all in
+//! memory. It cannot open files or use the network.
 
 mod data;
 mod world;
@@ -16,7 +16,7 @@ use typst::{
 };
 use typst_pdf::PdfOptions;
 
-use self::world::Desk;
+use self::world::BatchWorld;
 use crate::{
     fonts::{FontError, Fonts, TextUse},
     photo::Photo,
@@ -25,37 +25,37 @@ use crate::{
 /// The photos of one document, by candidate number.
 pub type Photos = BTreeMap<u32, Photo>;
 
-/// Cards of one document.
+/// The maximum number of cards in one document.
 pub const CARDS_PER_DOCUMENT_MAX: usize = 1_000;
 
-/// Instructions that a job can bring, and characters of each: as many as leave room on the page.
+/// The maximum number of instructions in a job. With [`INSTRUCTION_CHARS_MAX`], it keeps them within the page.
 pub const INSTRUCTIONS_MAX: usize = 10;
-/// Characters of one instruction.
+/// The maximum number of characters in one instruction.
 pub const INSTRUCTION_CHARS_MAX: usize = 250;
 
-/// Cards after which the typesetter forgets what it has not used since the time before. What all cards share then stays.
+/// The number of cards after which Typst's cache is evicted. For small documents, only entries that were unused since
+/// the previous eviction go, so what all cards share stays cached.
 const CARDS_REMEMBERED: usize = 16;
 
-/// Why cards cannot be made.
+/// The reason why cards cannot be typeset.
 #[derive(Debug, thiserror::Error)]
 pub enum PressError {
-    /// Characters without a font.
+    /// Some characters are in none of the fonts.
     #[error(transparent)]
     Font(#[from] FontError),
-    /// An address that no code holds.
+    /// The candidate's sign-in address is missing, or too long for a QR code.
     #[error(
         "the address of candidate {0} is empty or too long for a QR code; give a shorter one with --address"
     )]
     Address(u32),
-    /// A moment that no calendar has.
+    /// A sitting's time is outside the range of the calendar.
     #[error("the sitting's times are not moments of any calendar; list the sittings and correct them")]
     When,
-    /// Too many or too long instructions.
     #[error(
         "instructions are at most {INSTRUCTIONS_MAX} lines of at most {INSTRUCTION_CHARS_MAX} characters; shorten them"
     )]
     Instructions,
-    /// A text that does not fit its page.
+    /// The candidate's card does not fit its page, even when shrunk.
     #[error(
         "the card of candidate {0} does not fit its page: shorten its longest texts, the titles or the instructions"
     )]
@@ -65,25 +65,25 @@ pub enum PressError {
     Typeset(String),
 }
 
-/// What makes documents of cards.
+/// The typesetter, which turns cards into PDF documents.
 pub struct Press {
     fonts: Fonts,
     library: LazyHash<Library>,
     form: Source,
-    /// The cards so far in documents of fewer than [`CARDS_REMEMBERED`].
+    /// The number of cards typeset so far in documents of fewer than [`CARDS_REMEMBERED`] cards.
     small_cards: AtomicUsize,
 }
 
-/// What becomes of a card that is longer than its page.
+/// How a card that is longer than its page is handled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Fit {
-    /// It runs over. Few do, and measuring every card would double the work.
+    /// The card overflows onto another page. This is tried first, because few cards overflow and measuring each would
+    /// double the work.
     Natural,
     Shrunk,
 }
 
 impl Press {
-    /// A press with these fonts.
     pub fn new(fonts: Fonts) -> Self {
         Self {
             fonts,
@@ -93,7 +93,7 @@ impl Press {
         }
     }
 
-    /// Whether what stands on every card can be set.
+    /// Checks that the texts which appear on every card can be typeset.
     pub fn check_heading(&self, heading: &Heading) -> Result<(), PressError> {
         let too_long = |line: &String| line.chars().count() > INSTRUCTION_CHARS_MAX;
         if heading.instructions.len() > INSTRUCTIONS_MAX || heading.instructions.iter().any(too_long) {
@@ -109,7 +109,7 @@ impl Press {
         Ok(self.fonts.check(own.chain(given))?)
     }
 
-    /// Whether a card can be set, without setting it.
+    /// Checks that a card can be typeset, without typesetting it.
     pub fn check(&self, heading: &Heading, card: &AdmitCard) -> Result<(), PressError> {
         let mut text = CardText::of(card, heading.language).ok_or(PressError::When)?;
         if text.sign_ins.is_empty()
@@ -127,7 +127,7 @@ impl Press {
             .check([(all.as_str(), TextUse::Candidate(card.number))].into_iter())?)
     }
 
-    /// The cards as one PDF, a page each. With `photos`, every card has a frame for one.
+    /// Typesets the cards as one PDF, with a page each. If `photos` is given, every card has a photo frame.
     pub fn pdf(
         &self,
         heading: &Heading,
@@ -142,7 +142,8 @@ impl Press {
         if document.pages.len() != cards.len() {
             return Err(self.overflow(heading, cards, photos)?);
         }
-        // Somebody's own card may be read by a screen reader. In a file for the printer, tags would be most of the bytes.
+        // Tag only a single card, which its candidate may open with a screen reader. In a file for printing, tags would
+        // be most of the bytes.
         let options = PdfOptions {
             tagged: cards.len() == 1,
             ..PdfOptions::default()
@@ -166,11 +167,11 @@ impl Press {
         fit: Fit,
     ) -> Result<PagedDocument, PressError> {
         let batch = data::batch(heading, cards, photos, &self.fonts, fit)?;
-        let desk = Desk::new(self, Bytes::new(batch), photos);
+        let desk = BatchWorld::new(self, Bytes::new(batch), photos);
         typst::compile(&desk).output.map_err(|errors| refused(&errors))
     }
 
-    /// Whose card it is that takes more than a page: the half that takes too many is halved until one is left.
+    /// Finds by bisection a card that takes more than one page, and returns the error that names it.
     fn overflow(
         &self,
         heading: &Heading,
@@ -186,7 +187,7 @@ impl Press {
     }
 }
 
-/// The first of its reasons; they are about the form, never about what stands on a card.
+/// Converts Typst's first diagnostic to an error. Diagnostics concern the template, and never a card's contents.
 fn refused(errors: &EcoVec<SourceDiagnostic>) -> PressError {
     let first = errors.first().map(|error| error.message.to_string());
     PressError::Typeset(first.unwrap_or_default())

@@ -1,5 +1,5 @@
-//! Where this machine keeps its fonts. The first set of each script that is there is used, by the names of its files:
-//! opening all of a machine's fonts to see what is in them would take seconds.
+//! Finds the installed fonts. For each script it takes the first known set of files that is present. It goes by file
+//! name, because opening all of a machine's fonts would take seconds.
 
 use std::{
     collections::HashMap,
@@ -7,22 +7,23 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Folders that hold fonts on Linux and macOS.
+/// The system's font folders on Linux and macOS.
 const FOLDERS: [&str; 4] = [
     "/usr/share/fonts",
     "/usr/local/share/fonts",
     "/Library/Fonts",
     "/System/Library/Fonts",
 ];
-/// The same, below the home folder.
+/// The user's font folders, relative to the home folder.
 const FOLDERS_AT_HOME: [&str; 3] = [".local/share/fonts", ".fonts", "Library/Fonts"];
 
-/// Folders within one another.
+/// The maximum depth of nested folders that is searched.
 const DEPTH_MAX: usize = 6;
-/// Entries of folders that are looked at.
+/// The maximum total number of folder entries that are examined.
 const ENTRIES_MAX: usize = 20_000;
 
-/// Sets of files, the best first; Devanagari before Latin, whose fonts have some of its signs too.
+/// The known sets of font files, best first. Devanagari is loaded before Latin, because Latin fonts contain some
+/// Devanagari signs too.
 const DEVANAGARI: [&[&str]; 5] = [
     &["NotoSansDevanagari-Regular.ttf", "NotoSansDevanagari-Bold.ttf"],
     &["Lohit-Devanagari.ttf"],
@@ -36,13 +37,13 @@ const LATIN: [&[&str]; 4] = [
     &["LiberationSans-Regular.ttf", "LiberationSans-Bold.ttf"],
     &["Arial.ttf", "Arial Bold.ttf"],
 ];
-/// For names and notices in Urdu. Nastaliq would be too tall for the lines of a card.
+/// The fonts for names and notices in Urdu. Nastaliq fonts would be too tall for a card's lines.
 const ARABIC: [&[&str]; 2] = [
     &["NotoNaskhArabic-Regular.ttf", "NotoNaskhArabic-Bold.ttf"],
     &["NotoSansArabic-Regular.ttf", "NotoSansArabic-Bold.ttf"],
 ];
 
-/// The files to be used.
+/// Returns the installed font files to use.
 pub(super) fn of_this_machine() -> Vec<PathBuf> {
     let home = env::var_os("HOME").map(PathBuf::from);
     let at_home = home
@@ -52,7 +53,7 @@ pub(super) fn of_this_machine() -> Vec<PathBuf> {
     chosen(&files(&folders))
 }
 
-/// Of the files that there are, by name, those that are used.
+/// Selects the best available set for each script from `files`, which maps file names to paths.
 fn chosen(files: &HashMap<String, PathBuf>) -> Vec<PathBuf> {
     let best = |sets: &[&[&str]]| -> Vec<PathBuf> {
         let there = sets.iter().find(|set| files.contains_key(set[0]));
@@ -62,7 +63,7 @@ fn chosen(files: &HashMap<String, PathBuf>) -> Vec<PathBuf> {
     [best(&DEVANAGARI), best(&LATIN), best(&ARABIC)].concat()
 }
 
-/// Everything below the folders, by its name.
+/// Lists the files below `folders` recursively, by file name.
 fn files(folders: &[PathBuf]) -> HashMap<String, PathBuf> {
     let mut files = HashMap::new();
     let mut left = ENTRIES_MAX;
@@ -73,7 +74,7 @@ fn files(folders: &[PathBuf]) -> HashMap<String, PathBuf> {
 }
 
 fn walk(folder: &Path, depth: usize, left: &mut usize, files: &mut HashMap<String, PathBuf>) {
-    // A folder that is not there or not readable has no fonts.
+    // Skip a folder that is missing or unreadable.
     let Ok(entries) = fs::read_dir(folder) else { return };
     for entry in entries.flatten() {
         if *left == 0 {

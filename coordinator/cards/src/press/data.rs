@@ -1,4 +1,4 @@
-//! A batch as the form reads it.
+//! Converts a batch of cards to the JSON that the Typst template reads.
 
 use card_format::{
     AdmitCard, CardText, Heading, qr,
@@ -9,13 +9,14 @@ use serde::Serialize;
 use super::{Fit, Photos, PressError};
 use crate::{
     fonts::{self, Fonts},
-    soft_break::broken,
+    soft_break::with_soft_breaks,
 };
 
-/// Letters of a word on a line of the page's width, and on one of a quarter of it.
+/// The maximum number of letters in a word without a break: on a full-width line, and (below) on a quarter-width line.
 const WIDE_LETTERS_MAX: usize = 20;
 const NARROW_LETTERS_MAX: usize = 14;
-/// The same of an address, which should be copied whole where it can be.
+/// The maximum number of letters in an address without a break. It is higher, so that most addresses can be copied
+/// whole.
 const ADDRESS_LETTERS_MAX: usize = 44;
 
 #[derive(Serialize)]
@@ -31,18 +32,18 @@ struct Batch<'a> {
     cards: Vec<Face>,
 }
 
-/// A family of fonts; with `covers` only for characters of that class.
+/// A font family. If `covers` is set, the family is used only for that class of characters.
 #[derive(Serialize)]
 struct Family<'a> {
     name: &'a str,
     covers: Option<&'static str>,
 }
 
-/// A card as it is set.
+/// One card's texts and QR codes, ready for typesetting.
 #[derive(Serialize)]
 struct Face {
     text: CardText,
-    /// One for each of the text's `sign_ins`.
+    /// One QR code for each of `text.sign_ins`.
     codes: Vec<QrCode>,
 }
 
@@ -52,7 +53,7 @@ struct QrCode {
     qr: String,
 }
 
-/// The batch as JSON.
+/// Encodes the batch as JSON for the template.
 pub(super) fn batch(
     heading: &Heading,
     cards: &[AdmitCard],
@@ -65,7 +66,9 @@ pub(super) fn batch(
         words.instructions.map(str::to_owned).to_vec()
     } else {
         let lines = heading.instructions.iter();
-        lines.map(|line| broken(line, WIDE_LETTERS_MAX)).collect()
+        lines
+            .map(|line| with_soft_breaks(line, WIDE_LETTERS_MAX))
+            .collect()
     };
     let faces = cards.iter().map(|card| face(card, heading));
     let batch = Batch {
@@ -81,8 +84,8 @@ pub(super) fn batch(
     serde_json::to_vec(&batch).map_err(|error| PressError::Typeset(error.to_string()))
 }
 
-/// Devanagari is set in its own font before any other sees it, because half a conjunct in another font is no conjunct. All
-/// else is set in fonts that were made for it, then in any.
+/// Orders the font families for Typst. Devanagari characters go to a Devanagari font first, because a conjunct breaks
+/// if its parts come from different fonts. Other characters use the other fonts first, and then any font.
 fn families(fonts: &Fonts) -> Vec<Family<'_>> {
     let (devanagari, other): (Vec<&str>, Vec<&str>) = fonts
         .families()
@@ -109,13 +112,13 @@ fn face(card: &AdmitCard, heading: &Heading) -> Result<Face, PressError> {
     });
     let codes = codes.collect::<Result<Vec<_>, PressError>>()?;
     for fact in text.exams.iter_mut().flat_map(|exam| &mut exam.details) {
-        fact.value = broken(&fact.value, NARROW_LETTERS_MAX);
+        fact.value = with_soft_breaks(&fact.value, NARROW_LETTERS_MAX);
     }
     let mut contact = std::mem::take(&mut text.contact);
     for fact in &mut contact {
-        fact.value = broken(&fact.value, ADDRESS_LETTERS_MAX);
+        fact.value = with_soft_breaks(&fact.value, ADDRESS_LETTERS_MAX);
     }
-    text.edit(|text| *text = broken(text, WIDE_LETTERS_MAX));
+    text.edit(|text| *text = with_soft_breaks(text, WIDE_LETTERS_MAX));
     text.contact = contact;
     let letters_max = if codes.len() == 1 {
         ADDRESS_LETTERS_MAX
@@ -123,7 +126,7 @@ fn face(card: &AdmitCard, heading: &Heading) -> Result<Face, PressError> {
         WIDE_LETTERS_MAX
     };
     for (fact, code) in text.sign_ins.iter_mut().zip(&codes) {
-        fact.value = broken(&code.url, letters_max);
+        fact.value = with_soft_breaks(&code.url, letters_max);
     }
     Ok(Face { text, codes })
 }

@@ -1,4 +1,5 @@
-//! What the typesetter can see: the form, the data and photos of one batch, and our fonts.
+//! The Typst `World`, which is everything that the typesetter can access: the template, one batch's data and photos,
+//! and the fonts.
 
 use typst::{
     Library, World,
@@ -15,14 +16,14 @@ const FORM: &str = include_str!("../card.typ");
 const FORM_PATH: &str = "card.typ";
 const DATA_PATH: &str = "batch.json";
 
-/// One batch on the press.
-pub(super) struct Desk<'a> {
+/// The Typst environment for one batch of cards.
+pub(super) struct BatchWorld<'a> {
     press: &'a Press,
     data: Bytes,
     photos: Option<&'a Photos>,
 }
 
-/// The form of a card.
+/// Returns the card's Typst template.
 pub(super) fn form() -> Source {
     Source::new(id(FORM_PATH), FORM.to_owned())
 }
@@ -31,19 +32,19 @@ fn id(path: &str) -> FileId {
     FileId::new(None, VirtualPath::new(path))
 }
 
-impl<'a> Desk<'a> {
+impl<'a> BatchWorld<'a> {
     pub(super) fn new(press: &'a Press, data: Bytes, photos: Option<&'a Photos>) -> Self {
         Self { press, data, photos }
     }
 
-    /// The form asks for a photo by the candidate's number.
+    /// Returns a photo, which the template requests with the candidate's number as the file name.
     fn photo(&self, wanted: FileId) -> Option<Bytes> {
         let number = wanted.vpath().as_rootless_path().to_str()?.parse().ok()?;
         Some(self.photos?.get(&number)?.0.clone())
     }
 }
 
-impl World for Desk<'_> {
+impl World for BatchWorld<'_> {
     fn library(&self) -> &LazyHash<Library> {
         &self.press.library
     }

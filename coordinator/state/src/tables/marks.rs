@@ -100,7 +100,7 @@ impl ScriptMarks {
         }
     }
 
-    fn is_news(&self, new: &GivenMark) -> bool {
+    fn is_changed_by(&self, new: &GivenMark) -> bool {
         self.by(&new.marker, new.role)
             .is_none_or(|held| held.marks != new.marks)
     }
@@ -188,7 +188,7 @@ impl ManualMarks {
                 return Err(Rejection::ScriptTwice(mark.script));
             }
             let mut row = self.scripts.get(&(of, mark.script)).cloned().unwrap_or_default();
-            if row.is_news(&given) {
+            if row.is_changed_by(&given) {
                 row.admits(mark.script, marker, role)?;
                 row.given.push(given);
                 taken.push((mark.script, row));

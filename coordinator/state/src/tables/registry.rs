@@ -59,7 +59,7 @@ pub(crate) use self::{
     consent::Consent,
     gates::{Clashes, Gates, named},
     hosts::{HostsRow, PrivateAddresses},
-    joins::Shown,
+    joins::JoinDetails,
     left::{LeftRow, Moved},
     moves::MoveRow,
     papers::NewPaper,

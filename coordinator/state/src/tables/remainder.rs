@@ -1,11 +1,11 @@
-//! An attempt without its items. Its maps have an entry or two each, but their leaves take 3.5 kB. So it is kept encoded once it is
-//! handed in, in about 0.5 kB.
+//! The part of an attempt other than its items. Its maps have only one or two entries each, yet their B-tree leaves
+//! take 3.5 kB. Once the attempt is handed in, it is therefore kept encoded, in about 0.5 kB.
 
 use std::borrow::Cow;
 
 use protocol::{codec, merge::MergedAttempt};
 
-/// Everything of an attempt but its answers.
+/// An attempt without its answers, stored either decoded or encoded.
 #[derive(Debug, Clone)]
 pub struct Remainder(Form);
 
@@ -30,7 +30,8 @@ impl PartialEq for Remainder {
 impl Eq for Remainder {}
 
 impl Remainder {
-    /// Decodes an attempt that is handed in. A scan should use [`crate::Milestones`] where they are enough.
+    /// Returns the attempt, decoding it if it is stored encoded. A scan over many attempts should use
+    /// [`crate::Milestones`] where they are enough.
     pub fn get(&self) -> Cow<'_, MergedAttempt> {
         match &self.0 {
             Form::Decoded(attempt) => Cow::Borrowed(attempt),
@@ -38,7 +39,7 @@ impl Remainder {
         }
     }
 
-    /// Leaves it decoded, because further changes may follow.
+    /// Applies `change`, and leaves the attempt decoded because further changes may follow.
     pub(super) fn change(&mut self, change: impl FnOnce(&mut MergedAttempt)) {
         if let Form::Decoded(attempt) = &mut self.0 {
             return change(attempt);
@@ -48,9 +49,10 @@ impl Remainder {
         self.0 = Form::Decoded(attempt);
     }
 
-    /// Encodes an attempt that is handed in.
+    /// Encodes the attempt if it is handed in and small enough.
     pub(super) fn shrink(&mut self) {
-        // A larger one would gain little, and each further record would pay for all the earlier ones.
+        // Encoding a larger attempt would save little, and each further record would have to decode and encode all the
+        // earlier ones.
         const BYTES_MAX: usize = 4096;
         const INCIDENTS_MAX: usize = 32;
         if let Form::Decoded(attempt) = &self.0

@@ -1,5 +1,5 @@
-//! Candidates who were taken off the roster. The centre keeps what it had of them, so that their attempts are scored, their results have a
-//! name, and a mistaken removal can be undone.
+//! Candidates who were removed from the roster. The centre keeps their data, so that their attempts can be scored,
+//! their results have a name, and a mistaken removal can be undone.
 
 use protocol::{
     ids::{CandidateId, DistrictId},
@@ -18,28 +18,26 @@ use crate::{
     storage::table::{Table, Tag},
 };
 
-/// A period in which a number was off the roster.
+/// A period during which a candidate number was off the roster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Removal {
-    /// As they were last registered.
+    /// The candidate's last roster entry.
     pub candidate: Candidate,
-    /// What they were granted beside extra time.
+    /// The candidate's accessibility needs, other than extra time.
     pub needs: Needs,
-    /// A change of district that was waiting.
+    /// The district to which the candidate was waiting to move, if any.
     pub(crate) moves_to: Option<DistrictId>,
-    /// When the candidate was removed.
     pub at: Instant,
-    /// Who removed them, as the audit log names callers.
+    /// Who removed the candidate, in the form that the audit log uses.
     pub by: String,
-    /// In that caller's words.
     pub reason: String,
-    /// When the number was registered again.
+    /// When the number was registered again, or `None` while it is still removed.
     pub(crate) until: Option<Instant>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Removals {
-    /// The oldest period comes first. Only the last can lack an end, and then the roster lacks the number.
+    /// Each number's removals, oldest first. Only the last can lack an end, and the number is then not on the roster.
     pub(crate) numbers: Table<CandidateId, Vec<Removal>>,
 }
 
@@ -70,7 +68,7 @@ impl Removals {
         Ok(())
     }
 
-    /// Does nothing for a number that is not removed.
+    /// Ends a number's current removal. Does nothing if the number is not removed.
     pub(crate) fn end(&mut self, id: CandidateId, at: Instant, changes: &mut Changes) {
         let mut periods = self.numbers.get(&id).cloned().unwrap_or_default();
         if let Some(last) = periods.last_mut().filter(|last| last.until.is_none()) {

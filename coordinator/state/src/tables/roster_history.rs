@@ -1,9 +1,9 @@
-//! The roster as it was for sittings that are past, so that a result keeps the person whom it was made for when a later roster gives the
-//! number to somebody else.
+//! The roster as it was for past sittings, so that a result stays with its person when a later roster gives the number
+//! to somebody else.
 //!
-//! Copy on write: the first roster change after a sitting has closed or was scored gives that sitting the next [`Generation`]. From then
-//! on, each candidate's registration is saved before it is overwritten, once a generation. A sitting without a generation reads the
-//! current roster.
+//! It is copy-on-write. The first roster change after a sitting has closed or was scored assigns the next
+//! [`Generation`] to that sitting. From then on, each candidate's entry is saved before it is overwritten, at most once
+//! per generation. A sitting without a generation reads the current roster.
 
 use protocol::{
     ids::{CandidateId, DistrictId, SittingId},
@@ -29,19 +29,18 @@ use crate::{
     tables::cohorts::{Cohorts, Group},
 };
 
-/// Numbers the snapshots of the roster from 1.
+/// The number of a snapshot of the roster, starting at 1.
 type Generation = u32;
 
-/// Who has a candidate number for one sitting.
+/// The person who has a candidate number in one sitting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Person<'a> {
-    /// The name as it is shown.
     pub name: &'a str,
-    /// The roll number as it is shown; may be empty.
+    /// The roll number, which may be empty.
     pub roll: &'a str,
-    /// The district in which they were registered.
+    /// The district in which the person was registered.
     pub district: DistrictId,
-    /// Their batch, or their exam and sitting.
+    /// The person's batch, or their exam and sitting.
     pub group: Group<&'a str>,
 }
 
@@ -54,25 +53,25 @@ pub(crate) struct RosterEntry {
     batch: String,
 }
 
-/// What is saved of one candidate number.
+/// The saved history of one candidate number.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(crate) struct NumberHistory {
-    /// The newest snapshot that does not have the number; 0 if all have it.
+    /// The newest snapshot that lacks this number, or 0 if all snapshots have it.
     enrolled_after: Generation,
-    /// Overwritten registrations, oldest first, each with the newest snapshot that has it.
+    /// The overwritten roster entries, oldest first, each with the newest snapshot that contains it.
     former: Vec<(Generation, RosterEntry)>,
 }
 
-/// A roster entry that a command changes, with what it held before; `None` for a new number.
+/// A candidate whose roster entry a command changes, with the previous entry, or `None` for a new number.
 pub(crate) type Overwritten = (CandidateId, Option<RosterEntry>);
 
-/// The snapshots of the roster, and the corrections made to them.
+/// The snapshots of the roster, and the corrections to names in results.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct RosterHistory {
     pub(crate) snapshots: Table<SittingId, Generation>,
     pub(crate) numbers: PagedTable<CandidateId, NumberHistory>,
     pub(crate) corrections: PagedTable<(SittingId, CandidateId), CorrectedName>,
-    /// Derived from `numbers`: the cohorts of all former registrations.
+    /// The cohorts of all former roster entries, derived from `numbers`.
     pub(crate) former_cohorts: Cohorts,
 }
 
@@ -131,7 +130,7 @@ impl RosterHistory {
         })
     }
 
-    /// Saves what a roster change overwrote, for the sittings that are `past`.
+    /// Saves the entries that a roster change overwrote, so that the sittings in `past` keep seeing them.
     pub(crate) fn save(&mut self, past: &[SittingId], overwritten: Vec<Overwritten>, changes: &mut Changes) {
         if overwritten.is_empty() {
             return;
@@ -166,7 +165,7 @@ impl RosterHistory {
         }
     }
 
-    /// Adds a number's row to the index.
+    /// Adds a number's former entries to `former_cohorts`.
     pub(crate) fn index(&mut self, id: CandidateId) {
         for (_, former) in self
             .numbers
@@ -179,7 +178,8 @@ impl RosterHistory {
         }
     }
 
-    /// Who had the number for a sitting. For a number that was enrolled later, who had it first.
+    /// Returns the person who had `current`'s number in a sitting. If the number was enrolled only later, returns its
+    /// first holder.
     pub(crate) fn person<'a>(&'a self, sitting: SittingId, current: &'a Candidate) -> Person<'a> {
         let saved = self.snapshots.get(&sitting).and_then(|snapshot| {
             let former = &self.numbers.get(&current.id)?.former;
@@ -189,7 +189,7 @@ impl RosterHistory {
         self.corrected(sitting, current.id, person)
     }
 
-    /// The person with the name that somebody has corrected in this sitting's results.
+    /// Applies to `person` any correction of their name and roll number in this sitting's results.
     pub(crate) fn corrected<'a>(
         &'a self,
         sitting: SittingId,
@@ -208,7 +208,7 @@ impl RosterHistory {
         both.is_some_and(|(snapshot, history)| history.enrolled_after >= *snapshot)
     }
 
-    /// Takes all corrections or none. The caller has checked that the sitting exists.
+    /// Stores either all of the corrections or none. The caller has checked that the sitting exists.
     pub(crate) fn correct(
         &mut self,
         sitting: SittingId,

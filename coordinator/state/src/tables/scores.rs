@@ -1,5 +1,6 @@
-//! Scores: one set for each (sitting, answer key version, policy). A corrected key makes a new set and leaves the old one
-//! on record; scoring again under the same key (after more answers came in) replaces that set's rows.
+//! Scores, in one set for each combination of sitting, answer key version and late policy. A corrected key produces a
+//! new set, and the old one is kept. Scoring again under the same key, after more answers have arrived, replaces that
+//! set's rows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,12 +27,11 @@ use crate::{
     },
 };
 
-/// What a set of scores is of.
+/// The key that identifies a set of scores.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreSetKey {
-    /// The sitting that was scored.
     pub sitting: SittingId,
-    /// By which version of the answer key.
+    /// The version of the answer key that was used.
     pub key_version: KeyVersion,
     /// Whether late answers counted.
     pub policy: LatePolicy,
@@ -84,25 +84,24 @@ impl RowKey for ScoreSetKey {
     }
 }
 
-/// A set of scores.
+/// The status of a set of scores.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreSet {
-    /// When it was finished; `None` while rows are still coming.
+    /// When the scoring finished, or `None` while rows are still being recorded.
     pub finished: Option<Instant>,
-    /// The caller who had it scored.
+    /// Who requested the scoring.
     pub by: String,
 }
 
-/// The scores' tables.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Scores {
     pub(crate) sets: Table<ScoreSetKey, ScoreSet>,
     pub(crate) rows: Table<(ScoreSetKey, CandidateId), ScoreRow>,
-    /// What each set was computed from. Sets from before level 5 have no record.
+    /// The inputs from which each set was computed. Sets from before level 5 have no record.
     pub(crate) records: Table<ScoreSetKey, ScoreRecord>,
-    /// How many rows each set has; follows from them.
+    /// The number of rows in each set, derived from the rows.
     pub(crate) counts: BTreeMap<ScoreSetKey, u32>,
-    /// Sittings whose rows are on the disk alone.
+    /// The sittings whose score rows are only on disk.
     pub(crate) evicted: BTreeSet<SittingId>,
 }
 
@@ -117,7 +116,7 @@ impl Scores {
         }
     }
 
-    /// Counts the rows that were loaded.
+    /// Rebuilds `counts` from the rows that are in memory.
     pub(crate) fn index(&mut self) {
         self.counts = self.sets.iter().map(|(key, _)| (*key, 0)).collect();
         for ((key, _), _) in self.rows.iter() {
@@ -125,7 +124,7 @@ impl Scores {
         }
     }
 
-    /// The caller has checked that the sitting and the key's version exist.
+    /// Stores one batch of scores. The caller has checked that the sitting and the key's version exist.
     pub(crate) fn record(
         &mut self,
         key: ScoreSetKey,
@@ -161,7 +160,7 @@ impl Scores {
             self.rows.put(changes, row, score.clone());
         }
         let recorded = *count;
-        // A piece that comes again after the last one says nothing new: the set stays finished.
+        // A batch that is retried after the last one changes nothing, so the set must stay finished.
         if last || is_changed || !self.sets.contains(&key) {
             let set = ScoreSet {
                 finished: last.then_some(stamped.at),
@@ -172,7 +171,8 @@ impl Scores {
         Ok(Outcome::Scores { recorded })
     }
 
-    /// The rows, for whoever has loaded this set. To go on without them would be a wrong result.
+    /// Returns the table of rows. Panics if the set's sitting is evicted, because continuing without its rows would
+    /// give a wrong result.
     pub(crate) fn loaded(&self, key: ScoreSetKey) -> &Table<(ScoreSetKey, CandidateId), ScoreRow> {
         assert!(
             !self.evicted.contains(&key.sitting),
@@ -181,14 +181,13 @@ impl Scores {
         &self.rows
     }
 
-    /// A set's rows by candidate.
+    /// Returns a set's rows in candidate order.
     pub(crate) fn of(&self, key: ScoreSetKey) -> impl Iterator<Item = &ScoreRow> {
         self.loaded(key)
             .range((key, CandidateId(0))..=(key, CandidateId(u32::MAX)))
             .map(|(_, row)| row)
     }
 
-    /// How many rows a set has.
     pub(crate) fn count(&self, key: ScoreSetKey) -> u32 {
         self.counts.get(&key).copied().unwrap_or_default()
     }
@@ -213,7 +212,7 @@ impl Scores {
         sets.take_while(move |(key, _)| key.sitting == sitting)
     }
 
-    /// The set that stands: the one finished last; of two at once, that of the newer key.
+    /// Returns the set in force, which is the one that finished last. On a tie, the newer key wins.
     pub(crate) fn current(&self, sitting: SittingId) -> Option<ScoreSetKey> {
         self.sets_of(sitting)
             .filter_map(|(key, set)| set.finished.map(|finished| (finished, *key)))

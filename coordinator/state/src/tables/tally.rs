@@ -1,7 +1,8 @@
-//! The counts of one sitting's attempts, kept up to date as records are applied. Pages read these instead of walking the attempts.
+//! The tally: counts of one sitting's attempts, updated as records are applied. The console's pages read it instead of
+//! scanning the attempts.
 //!
-//! A tally is derived from the frames and is not replicated. It stays in memory when its attempts are evicted, and each coordinator
-//! stores it beside the evicted logs. No command may depend on it.
+//! A tally is derived from the frames and is not replicated, so no command may depend on it. It stays in memory when
+//! its attempts are evicted, and each coordinator stores it beside the evicted logs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,46 +25,46 @@ pub(crate) type ReadyHalls = BTreeMap<(NodeId, HallId), (Instant, String)>;
 /// The candidates who have reached each stage of a sitting.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Stages {
-    /// A sign-in was recorded.
+    /// The candidates who have signed in.
     pub signed_in: RoaringBitmap,
-    /// A start was recorded.
+    /// The candidates who have started.
     pub begun: RoaringBitmap,
-    /// Those of `begun` whose hand-in stands.
+    /// The subset of `begun` whose attempt is currently handed in.
     pub handed_in: RoaringBitmap,
-    /// Those of `handed_in` whom a person handed in, and not the deadline.
+    /// The subset of `handed_in` whose attempt was handed in by a person, and not by the deadline.
     pub handed_in_by_person: RoaringBitmap,
-    /// The hall marked them present.
+    /// The candidates whom the hall marked present.
     pub present: RoaringBitmap,
-    /// The hall marked them absent.
+    /// The candidates whom the hall marked absent.
     pub absent: RoaringBitmap,
 }
 
-/// The attempts that began at one node.
+/// The counts of the attempts that began at one node.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeTally {
-    /// How many began and how many handed in, by the beginning of each minute.
+    /// For each minute, keyed by its start in milliseconds, how many attempts began and how many were handed in.
     pub minutes: BTreeMap<i64, [u32; 2]>,
     /// The deadlines of the open attempts.
     deadlines: BTreeSet<(Instant, CandidateId)>,
-    /// Until when an attempt that is handed in could take answers. It never goes back.
+    /// The latest time at which any attempt that is now handed in accepted answers. It never decreases.
     last_end: Instant,
 }
 
-/// The counts of one paper's sitting, which may be an original or a reserve.
+/// The counts of one sitting, which may be an original or a reserve.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Tally {
     pub(crate) stages: Stages,
     pub(crate) nodes: BTreeMap<NodeId, NodeTally>,
-    /// Everybody who has records that are evicted.
+    /// The candidates who have evicted records.
     pub(crate) evicted: RoaringBitmap,
-    /// What the evicted records say of the halls.
+    /// The halls that the evicted records report as ready.
     pub(crate) ready: ReadyHalls,
-    /// A record came for an evicted attempt, so the counts may be wrong until the sitting is loaded.
+    /// Whether a record arrived for an evicted attempt, so that the counts may be wrong until the sitting is loaded.
     pub(crate) is_stale: bool,
 }
 
 impl Stages {
-    /// Adds a reserve's stages to its original's. Of somebody who began both papers, the later attempt counts.
+    /// Adds a reserve's stages to its original's. For a candidate who began both papers, the later attempt counts.
     pub(crate) fn add_later(&mut self, later: &Self) {
         self.signed_in |= &later.signed_in;
         self.begun |= &later.begun;
@@ -71,7 +72,7 @@ impl Stages {
         self.handed_in |= &later.handed_in;
         self.handed_in_by_person -= &later.begun;
         self.handed_in_by_person |= &later.handed_in_by_person;
-        // Only an original's attempts have marks.
+        // A plain union is enough, because only an original's attempts have attendance marks.
         self.present |= &later.present;
         self.absent |= &later.absent;
     }
@@ -99,13 +100,13 @@ impl Stages {
 }
 
 impl NodeTally {
-    /// The first and the last deadline after `now`.
+    /// Returns the first and the last deadline after `now`, or `None` if there is none.
     pub fn deadlines_after(&self, now: Instant) -> Option<[Instant; 2]> {
         let mut coming = self.deadlines.range((now.plus_ms(1), CandidateId(0))..);
         Some([coming.clone().next()?.0, coming.next_back()?.0])
     }
 
-    /// Until when any of these attempts can or could take answers in time.
+    /// Returns the latest time at which any of these attempts accepts, or accepted, answers as in time.
     pub(crate) fn busy_until(&self) -> Instant {
         let last_deadline = self.deadlines.last().map(|(at, _)| at.plus_ms(GRACE_MS));
         self.last_end.max(last_deadline.unwrap_or_default())
@@ -126,7 +127,7 @@ impl NodeTally {
 }
 
 impl Tally {
-    /// Counts an attempt as `after` instead of `before`.
+    /// Updates the counts for an attempt whose milestones changed from `before` to `after`.
     pub(crate) fn replace(&mut self, id: CandidateId, before: &Milestones, after: &Milestones) {
         if before == after {
             return;
@@ -149,7 +150,7 @@ impl Tally {
         }
     }
 
-    /// As [`Self::replace`], for an attempt of which only the records since the eviction may be in memory.
+    /// Like [`Self::replace`], but if the attempt has evicted records, only marks the tally as stale.
     pub(crate) fn replace_unless_evicted(
         &mut self,
         id: CandidateId,

@@ -81,7 +81,7 @@ impl State {
         changes: &mut Changes,
     ) -> Result<Watermark, Refusal> {
         let log = frame.log();
-        self.may_hold(log, bringer, changes)?;
+        self.check_log_allowed(log, bringer, changes)?;
         let watermark = self.ledger.watermark(&log);
         match watermark.continuity(frame) {
             Continuity::Next => Ok(self.advance(frame, bringer, changes)),
@@ -97,7 +97,12 @@ impl State {
         }
     }
 
-    fn may_hold(&mut self, log: LogId, bringer: Courier<'_>, changes: &mut Changes) -> Result<(), Refusal> {
+    fn check_log_allowed(
+        &mut self,
+        log: LogId,
+        bringer: Courier<'_>,
+        changes: &mut Changes,
+    ) -> Result<(), Refusal> {
         if !self.registry.nodes.contains(&log.node) {
             let detail = format!(
                 "frames of node {} came, which this cluster does not know",

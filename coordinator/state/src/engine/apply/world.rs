@@ -7,7 +7,7 @@ use crate::{
         rejection::Rejection,
     },
     state::State,
-    tables::registry::{Cluster, Moved, Shown},
+    tables::registry::{Cluster, JoinDetails, Moved},
 };
 
 impl State {
@@ -43,7 +43,7 @@ impl State {
                 expires,
             } => registry.make_join(newcomer, *secret_hash, *expires, changes),
             Command::UseJoin { .. } | Command::Admit { .. } | Command::AdmitSharingPrivate { .. } => {
-                let shown = Shown::of(command).ok_or(Rejection::Misrouted)?;
+                let shown = JoinDetails::of(command).ok_or(Rejection::Misrouted)?;
                 self.registry.use_join(&shown, &self.shared_machines(), changes)
             }
             Command::NoteHosts { coordinator, names } => registry.note_hosts(*coordinator, names, changes),

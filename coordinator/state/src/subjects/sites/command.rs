@@ -118,7 +118,7 @@ impl State {
             VENUE_NODES_MAX,
         )?;
         self.registry.room_for_nodes(new)?;
-        match self.sitting_that_stays(site, at) {
+        match self.sitting_blocking_invitation(site, at) {
             Some(sitting) => Err(Rejection::NotPossible(format!(
                 "candidates at {} have sitting {sitting} at the district's exam servers, and its paper is released; invite its own exam servers when that is over",
                 venue.name
@@ -129,7 +129,7 @@ impl State {
 
     /// Returns a released sitting that the venue's candidates would lose if they were moved to the venue's first node.
     /// It blocks the invitation, because one engineer must not be able to stop an exam.
-    fn sitting_that_stays(&self, venue: Site, at: Instant) -> Option<protocol::ids::SittingId> {
+    fn sitting_blocking_invitation(&self, venue: Site, at: Instant) -> Option<protocol::ids::SittingId> {
         let registry = &self.registry;
         let left_lately = |node| {
             registry

@@ -45,7 +45,7 @@ impl Registry {
     }
 
     pub(crate) fn choices_page(&self, district: DistrictId, page: u32) -> ChoicesPage {
-        let candidates = self.beside_page(district, page, |id| self.choices.get(&id).cloned());
+        let candidates = self.values_on_page(district, page, |id| self.choices.get(&id).cloned());
         ChoicesPage { page, candidates }
     }
 

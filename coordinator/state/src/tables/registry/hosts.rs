@@ -57,7 +57,7 @@ enum Host {
 
 /// The protocol on a port: the QUIC link or the web. Two machines may use the same port number for different protocols.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Way {
+enum PortKind {
     Link,
     Web,
 }
@@ -66,7 +66,7 @@ enum Way {
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Endpoint {
     host: Host,
-    port: Option<(Way, u16)>,
+    port: Option<(PortKind, u16)>,
 }
 
 /// The reason why a host or an address cannot be parsed.
@@ -158,7 +158,7 @@ impl Endpoint {
     /// Parses a link address of the form `host:port`.
     fn linked(text: &str) -> Result<Self, Flaw> {
         let (host, port) = text.rsplit_once(':').ok_or("it is not host:port")?;
-        Self::at(host, port, Way::Link)
+        Self::at(host, port, PortKind::Link)
     }
 
     /// Parses a URL of the form `https://host:port`. User information and paths are refused, because they can disguise
@@ -175,10 +175,10 @@ impl Endpoint {
             Some((host, port)) if !port.ends_with(']') => (host, port),
             _ => (authority, usual),
         };
-        Self::at(host, port, Way::Web)
+        Self::at(host, port, PortKind::Web)
     }
 
-    fn at(host: &str, port: &str, way: Way) -> Result<Self, Flaw> {
+    fn at(host: &str, port: &str, way: PortKind) -> Result<Self, Flaw> {
         if host.contains(':') && !host.starts_with('[') {
             return Err("an IPv6 address stands in brackets before its port: [2001:db8::1]:7411");
         }
@@ -195,7 +195,7 @@ impl Endpoint {
     }
 
     /// Whether this endpoint conflicts with `other`, so that two machines cannot claim one each.
-    fn is_also(&self, other: &Self) -> bool {
+    fn conflicts_with(&self, other: &Self) -> bool {
         match (&self.host, self.port) {
             (Host::Any, _) => false,
             // Port 0 means that the port is not known yet.
@@ -261,8 +261,9 @@ impl Registry {
             text("a name for the certificate", name, ADDRESS_BYTES_MAX)?;
         }
         let mut claimed = claimed.places()?;
-        let taken =
-            |(_, place): &(&str, Endpoint), owned: &[Endpoint]| owned.iter().any(|own| place.is_also(own));
+        let taken = |(_, place): &(&str, Endpoint), owned: &[Endpoint]| {
+            owned.iter().any(|own| place.conflicts_with(own))
+        };
         for (id, row) in self.coordinators.iter().filter(|(_, row)| !row.removed) {
             let owner = Newcomer::Coordinator(*id);
             let mut owned = self.places_of(owner, &row.entry.link_address, self.url_of(owner));
@@ -381,8 +382,8 @@ mod tests {
 
     fn same(one: Result<Endpoint, Flaw>, other: Result<Endpoint, Flaw>) -> bool {
         let (one, other) = (one.unwrap(), other.unwrap());
-        assert_eq!(one.is_also(&other), other.is_also(&one));
-        one.is_also(&other)
+        assert_eq!(one.conflicts_with(&other), other.conflicts_with(&one));
+        one.conflicts_with(&other)
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! Join tokens: made once, used once, expiring. The same newcomer with the same signing key may use its token again
-//! while it is valid, so that a lost answer can be asked for again.
+//! Join tokens, which expire and admit only one machine. The same machine, with the same signing key, may present its
+//! token again while it is valid, so that it can retry after a lost reply.
 
 use protocol::{
     checkpoint::PublicKey,
@@ -22,22 +22,23 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// What a newcomer shows and tells of itself.
-pub(crate) struct Shown<'a> {
+/// The token and the details that a joining machine presents.
+pub(crate) struct JoinDetails<'a> {
     pub(crate) newcomer: Newcomer,
     pub(crate) secret_hash: Hash,
     pub(crate) link_address: &'a str,
     pub(crate) public_url: &'a str,
-    /// For what host names it asks a certificate. `None` in commands of earlier versions, which are applied as they were
-    /// then: a coordinator that replays its log must come to the same rows as those that applied them at the time.
+    /// The host names for which the machine requests a certificate. It is `None` for `Command::UseJoin`, which older
+    /// versions proposed. That command skips the host checks, so that replaying the log produces the same rows as
+    /// applying it did then.
     pub(crate) names: Option<&'a [String]>,
     pub(crate) private: PrivateAddresses,
     pub(crate) signing_key: PublicKey,
     pub(crate) at: Instant,
 }
 
-impl<'a> Shown<'a> {
-    /// What a command to join carries.
+impl<'a> JoinDetails<'a> {
+    /// Extracts the details from one of the join commands, or returns `None` for any other command.
     pub(crate) fn of(command: &'a Command) -> Option<Self> {
         match command {
             Command::UseJoin {
@@ -133,7 +134,8 @@ impl Registry {
         self.joins.put(changes, newcomer, row);
     }
 
-    /// The node of this name that was planned for the site and never joined, or why the name cannot be given there.
+    /// Returns the node with this name that was planned for the site and has not joined, or `None` if the name is free.
+    /// Fails if the name cannot be used at this site.
     pub(crate) fn planned_node(&self, name: &str, site: Site) -> Result<Option<NodeId>, Rejection> {
         text("the exam server's name", name, NAME_BYTES_MAX)?;
         self.known_district(site.district)?;
@@ -152,7 +154,8 @@ impl Registry {
         }
     }
 
-    /// A node that was planned and never joined keeps its id: its new token replaces the old one.
+    /// Plans a node and returns its id. A node that was already planned and has not joined keeps its id, so that its
+    /// new token replaces the old one.
     pub(crate) fn plan_node(
         &mut self,
         name: &str,
@@ -177,7 +180,7 @@ impl Registry {
         Ok(id)
     }
 
-    /// Always a new id: a coordinator that was wiped is another voter.
+    /// Assigns an id to a new coordinator. Ids are never reused, because a wiped coordinator must be a new Raft voter.
     fn plan_coordinator(&mut self, changes: &mut Changes) -> Result<CoordinatorId, Rejection> {
         let planned = self
             .joins
@@ -192,7 +195,7 @@ impl Registry {
 
     pub(crate) fn use_join(
         &mut self,
-        shown: &Shown<'_>,
+        shown: &JoinDetails<'_>,
         shared: &SharedMachines,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
@@ -222,7 +225,7 @@ impl Registry {
             ..join.clone()
         };
         let (name, district) = match shown.newcomer {
-            Newcomer::Node(id) => self.welcome_node(id, shown, changes)?,
+            Newcomer::Node(id) => self.record_node_contact(id, shown, changes)?,
             Newcomer::Coordinator(_) => (String::new(), DistrictId(0)),
         };
         self.joins.put(changes, shown.newcomer, used);
@@ -237,7 +240,7 @@ impl Registry {
         })
     }
 
-    /// Registers a node again under its own number, which nobody else gets.
+    /// Registers a node again under its original id, and advances the counter so that no other node gets that id.
     pub(crate) fn take_back(
         &mut self,
         entry: &NodeEntry,
@@ -253,7 +256,7 @@ impl Registry {
             return if held.signing_key == entry.signing_key {
                 Ok(Outcome::Done)
             } else {
-                // Another machine got the number meanwhile.
+                // Another machine has joined under this id since the restore.
                 Err(Rejection::JoinUsed)
             };
         }
@@ -282,10 +285,10 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    fn welcome_node(
+    fn record_node_contact(
         &mut self,
         id: NodeId,
-        shown: &Shown<'_>,
+        shown: &JoinDetails<'_>,
         changes: &mut Changes,
     ) -> Result<(String, DistrictId), Rejection> {
         let held = self.nodes.get(&id).ok_or(Rejection::JoinUnknown)?.clone();

@@ -1,5 +1,6 @@
-//! Nodes that leave, and nodes that move. Who leaves may have been stolen: its certificate is good for nothing from then on, and the key
-//! under which its site seals candidates' tokens is replaced, because it knows that. Its row stays, for the logs that it wrote.
+//! Removal of nodes, and changes of their addresses. A removed node may have been stolen, so its certificate is no
+//! longer accepted, and the key under which its site seals candidates' tokens is replaced. Its row is kept, because its
+//! logs remain.
 
 use protocol::{
     feed::FormerTokenKey,
@@ -24,23 +25,23 @@ use crate::{
     storage::row::Number,
 };
 
-/// Who sits, or soon will, keeps their token until the end.
+/// After a removal, old tokens stay valid until the end of every sitting that is running or opens within this time.
 const SOON_MS: i64 = 3_600_000;
 
-/// Answers that a device still has are taken so long after its token has ended; then nobody needs the key.
+/// How long a former key is kept after its tokens have ended. Nodes accept answers that a device still has for that
+/// long.
 const KEPT_MS: i64 = 8 * 24 * 3_600_000;
 
-/// Former keys that are kept; the oldest makes room.
+/// The maximum number of former keys that are kept. Beyond it, the oldest is dropped.
 const FORMER_KEYS_MAX: usize = 32;
 
-/// A node that left.
+/// The record of a node's removal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LeftRow {
-    /// When the node was removed.
     pub(crate) at: Instant,
 }
 
-/// How a node says that it is reached now.
+/// The new addresses that a node reports.
 pub(crate) struct Moved<'a> {
     pub(crate) link_address: &'a str,
     pub(crate) public_url: &'a str,
@@ -49,7 +50,7 @@ pub(crate) struct Moved<'a> {
 }
 
 impl<'a> Moved<'a> {
-    /// What a command to move carries.
+    /// Extracts the addresses from one of the move commands, or returns `None` for any other command.
     pub(crate) fn of(command: &'a Command) -> Option<Self> {
         match command {
             Command::MoveNode {
@@ -75,7 +76,8 @@ impl<'a> Moved<'a> {
 }
 
 impl Registry {
-    /// Removes a node for good; the same again changes nothing. One that never joined is forgotten.
+    /// Removes a node permanently. Repeating the removal of a joined node changes nothing. A node that never joined is
+    /// deleted without a trace.
     pub(crate) fn remove_node(
         &mut self,
         id: NodeId,
@@ -88,7 +90,7 @@ impl Registry {
         }
         let site = self.site_of_node(id).ok_or(Rejection::UnknownNode(id))?;
         let has_joined = self.nodes.get(&id).is_some_and(|row| row.contact.is_some());
-        // Whoever joined may show the token again for some days.
+        // Delete the join token, which the node could otherwise present again for some days.
         self.joins.remove(changes, &Newcomer::Node(id));
         if !has_joined {
             self.forget_node(id, changes);
@@ -110,7 +112,8 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// Every district learns the new key, and until when tokens under the old one are good.
+    /// Replaces the cluster-wide token key. Every district's feed gets the new key, and the time until which tokens
+    /// under the old key stay valid.
     fn replace_shared_key(&mut self, token_key: Hash, until: Instant, at: Instant, changes: &mut Changes) {
         let Some(cluster) = self.cluster.get(&()).cloned() else {
             return;
@@ -146,10 +149,11 @@ impl Registry {
         }
     }
 
-    /// When the last attempt of the sittings that open by `opens` may end, and `at` at the earliest.
+    /// Returns the latest time at which an attempt can end in any sitting that opens by `opens`. The result is never
+    /// before `at`.
     pub(super) fn end_of_sittings_opening_by(&self, opens: Instant, at: Instant) -> Instant {
         let sittings = self.sittings.values().map(|row| &row.sitting);
-        // Before there were sites, the board's changes did not count here.
+        // Below level 9 the board's changes were ignored here, and a replay must behave the same.
         let ends = |sitting: &protocol::sitting::Sitting| {
             let changed = self
                 .all_terms(sitting)
@@ -165,7 +169,7 @@ impl Registry {
         sittings.filter_map(ends).fold(at, Instant::max)
     }
 
-    /// A node is reached elsewhere from now on.
+    /// Changes the addresses and host names of a node.
     pub(crate) fn move_node(
         &mut self,
         id: NodeId,
@@ -206,7 +210,7 @@ impl Registry {
     }
 }
 
-/// A site's former keys with one more, and without those that nobody needs any more.
+/// Appends `latest` to a site's former keys, and drops the keys that have expired or exceed the limit.
 pub(super) fn with_former_key(
     earlier: impl Iterator<Item = FormerTokenKey>,
     latest: FormerTokenKey,

@@ -1,6 +1,6 @@
-//! Sittings that nodes hold and the centre has lost, because it was put back from an older copy. Another one must not get the number of such
-//! a sitting, or the answers to the lost one would count in it. What it was is kept, until a person has it taken back or leaves it.
-//! The same goes for changes to a sitting, which its nodes keep following meanwhile.
+//! Sittings that nodes have but the centre has lost, because it was restored from an older backup. No other sitting may
+//! get a lost sitting's number, or the lost sitting's answers would count in it. The lost plan is kept, so that an
+//! operator can take it back. The same applies to lost changes to a sitting, which its nodes keep following meanwhile.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,18 +25,18 @@ use crate::model::{
 };
 
 impl Registry {
-    /// Whether a sitting has this number or had it.
+    /// Whether this sitting number is taken, by an existing sitting or by a lost one.
     pub(crate) fn has_number(&self, id: SittingId) -> bool {
         self.sittings.contains(&id) || self.lost.contains(&id)
     }
 
-    /// Keeps what nodes say; the first word on a number stands.
+    /// Records the lost sittings that nodes report. Only the first report of each number is kept.
     pub(crate) fn note_lost(
         &mut self,
         sittings: &[Sitting],
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        // No node can use the numbers up.
+        // Ignore implausibly high numbers, so that a node cannot exhaust the sitting numbers.
         let furthest = self
             .counters()
             .sitting
@@ -59,7 +59,8 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// Whether this is news: the centre neither has the change nor has noted it as lost. A node speaks for its own site alone.
+    /// Whether `change` is neither known to the centre nor already recorded as lost. A node can report changes only for
+    /// its own site.
     pub(crate) fn lacks(&self, site: Site, change: &LostChange) -> bool {
         let district = site.district;
         let held_there = |id| {
@@ -83,7 +84,7 @@ impl Registry {
         }
     }
 
-    /// What a site's nodes have shown, and the centre lacks.
+    /// Returns the amendment that a site's nodes have reported and the centre lacks.
     fn lost_at(&self, original: SittingId, site: Site) -> Option<&Amendment> {
         match site.venue {
             Some(_) => self.amendments.venues.lost.get(&(original, site)),
@@ -91,7 +92,7 @@ impl Registry {
         }
     }
 
-    /// The same for all sites, the districts first.
+    /// Returns a sitting's lost amendments at all sites, districts first.
     pub(crate) fn lost_amendments(&self, original: SittingId) -> impl Iterator<Item = (Site, &Amendment)> {
         let districts = self
             .amendments
@@ -102,14 +103,14 @@ impl Registry {
         districts.chain(venues.map(|((_, site), lost)| (*site, lost)))
     }
 
-    /// A site's amendment as its nodes hold it.
+    /// Returns a site's amendment as its nodes have it, including lost changes.
     pub(crate) fn with_lost(&self, sitting: &Sitting, site: Site) -> Amendment {
         let original = self.original_of(sitting.id);
         let lost = self.lost_at(original, site).unwrap_or(Amendment::NONE);
         self.amendment(original, site).join(lost)
     }
 
-    /// Drops the notes of what the centre has again.
+    /// Deletes the records of lost amendments that the centre has regained.
     pub(super) fn forget_regained(&mut self, original: SittingId, changes: &mut Changes) {
         let regained = self
             .lost_amendments(original)
@@ -122,8 +123,8 @@ impl Registry {
         }
     }
 
-    /// The amendments that taking a sitting back writes. What a venue's nodes hold stays that venue's: they cannot say which part was
-    /// the district's.
+    /// Returns the amendments to write when a sitting is taken back. An amendment from a venue's nodes is attributed
+    /// wholly to that venue, because they cannot tell which part came from the district.
     fn regained(&self, planned: &Sitting, at: Instant) -> BTreeMap<Site, Amendment> {
         let (original, rows) = (planned.id, &self.amendments.venues.rows);
         let lost = self.lost_amendments(original).map(|(site, _)| site);
@@ -142,7 +143,7 @@ impl Registry {
                 .map_or(Amendment::NONE, |row| &row.own);
             let parts = [self.amendment_after(original, venue.of_district(), &all), own];
             let held = self.with_lost(planned, venue);
-            // Without a row, its nodes are about to get the district's as it is.
+            // If the venue has no row, its nodes are about to receive the district's amendment unchanged.
             let sum = if rows.contains(&(original, venue)) {
                 effective(planned, &held, parts, at)
             } else {
@@ -219,8 +220,9 @@ impl Registry {
             if let Some(Replacement::Resit { original, .. }) = replacement {
                 self.known_sitting(*original)?;
             }
-            // One that nobody begins any more is in nobody's way, also where somebody planned it anew. Its answers must count. Of one that
-            // was changed, the plan does not say when it is sat, or by whom.
+            // Skip the overlap check for a closed sitting: nobody can begin it, and its answers must count even if it
+            // was planned again since. Also skip it for a replacement or a changed sitting, whose plan does not show
+            // when it is sat or by whom.
             if sitting.closes <= at || replacement.is_some() || !amendments.is_empty() {
                 self.check_sitting(&sitting.clone().into())?;
             } else {
@@ -231,7 +233,7 @@ impl Registry {
                 )?;
             }
         }
-        // Only officers can bring a release forward, and this is a node's word.
+        // Never move a release earlier: only officers may do that, and this change comes from a node's report.
         for (paper, at) in self.shifted_releases(&planned, &amendments, at) {
             match (self.consent.schedules.get(&paper).cloned(), at) {
                 (Some(earlier), Some(at)) => self.consent.schedules.put(

@@ -1,5 +1,6 @@
-//! Changes of district that wait. Who sits an exam goes on at the nodes where they began it; in another district the same paper
-//! would begin anew. So the change stands here until that cannot happen any more, and the leader then makes it.
+//! Deferred moves to another district. A candidate who is sitting an exam must continue at the nodes where they began,
+//! because in another district the same paper would begin afresh. The move is stored here until that can no longer
+//! happen, and the leader then carries it out.
 
 use protocol::ids::{CandidateId, DistrictId};
 use serde::{Deserialize, Serialize};
@@ -10,14 +11,14 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// Where somebody will be registered.
+/// The district to which a candidate will move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct MoveRow {
     pub(crate) to: DistrictId,
 }
 
 impl Registry {
-    /// Notes changes for later; an import of the same candidate takes the place of what was noted.
+    /// Records moves to be made later. A later import of the same candidate cancels the recorded move.
     pub(crate) fn move_later(
         &mut self,
         moves: &[(CandidateId, DistrictId)],

@@ -1,4 +1,5 @@
-//! Candidates' needs. A district gets them page by page beside its roster, and only those of its own candidates.
+//! Candidates' accessibility needs. A district receives those of its own candidates only, in pages that match its
+//! roster pages.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +18,7 @@ use crate::model::{
 };
 
 impl Registry {
-    /// Replaces the needs of those who are registered.
+    /// Replaces candidates' needs, skipping candidates who are not on the roster.
     pub(crate) fn set_needs(
         &mut self,
         candidates: &[(CandidateId, Needs)],
@@ -42,7 +43,7 @@ impl Registry {
     }
 
     pub(crate) fn needs_page(&self, district: DistrictId, page: u32) -> NeedsPage {
-        let candidates = self.beside_page(district, page, |id| self.needs.get(&id).cloned());
+        let candidates = self.values_on_page(district, page, |id| self.needs.get(&id).cloned());
         NeedsPage { page, candidates }
     }
 }

@@ -1,4 +1,4 @@
-//! Papers: published, immutable, versioned; their answer keys, every version kept; their releases.
+//! Published papers, which are immutable and versioned, with every version of their answer keys and their releases.
 
 use protocol::{
     hash::Hash,
@@ -27,7 +27,7 @@ pub(crate) struct NewPaper<'a> {
 }
 
 impl Registry {
-    /// Coordinators below level 8 refuse a paper of more than 500.
+    /// Returns the maximum number of items in a paper. Coordinators below level 8 refuse more than 500.
     pub(crate) fn items_max(&self) -> usize {
         if self.level.get(&()) >= Some(&8) {
             ITEMS_MAX
@@ -36,7 +36,7 @@ impl Registry {
         }
     }
 
-    /// What the next publication of this paper (or of a new one) will be called.
+    /// Returns the number and version that the next publication of `paper` will get, or of a new paper if `None`.
     pub(crate) fn next_paper(&self, paper: Option<PaperId>) -> Result<PaperRef, Rejection> {
         let Some(paper) = paper else {
             return Ok(PaperRef {
@@ -56,7 +56,7 @@ impl Registry {
         Ok(version(last.version.0.saturating_add(1)))
     }
 
-    /// The caller has checked that the blob is held whole, with this length.
+    /// Publishes a paper. The caller has checked that its blob is completely uploaded and has the declared length.
     pub(crate) fn publish_paper(
         &mut self,
         new: &NewPaper<'_>,

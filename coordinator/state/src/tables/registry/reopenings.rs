@@ -1,4 +1,5 @@
-//! Orders to open exams again, on their way to a site. Only nodes write to attempts, so the centre asks them.
+//! Orders to reopen attempts, as stored for a site's feed. Only nodes write to attempts, so the centre sends them an
+//! order.
 
 use protocol::{feed::Reopening, ids::Revision, site::Site, time::Instant};
 use serde::{Deserialize, Serialize};
@@ -10,7 +11,7 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// A site's orders.
+/// A site's pending orders to reopen attempts, and their feed revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ReopeningsRow {
     pub(crate) revision: Revision,
@@ -18,7 +19,8 @@ pub(crate) struct ReopeningsRow {
 }
 
 impl Registry {
-    /// An order takes the place of an earlier one for the same exam; those that have lapsed go.
+    /// Adds an order to reopen an attempt, replacing any earlier order for the same attempt. Expired orders are
+    /// dropped.
     pub(crate) fn reopen(
         &mut self,
         site: Site,

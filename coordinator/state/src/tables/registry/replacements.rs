@@ -1,4 +1,5 @@
-//! Reserves and resits. Each is a sitting with a number of its own, so that every sitting has one paper and one answer key.
+//! Reserves and resits. Each is a sitting with its own number, so that every sitting has exactly one paper and one
+//! answer key.
 
 use std::collections::BTreeSet;
 
@@ -68,7 +69,7 @@ impl Registry {
         Ok(())
     }
 
-    /// The sitting that a resit would be, still without a number.
+    /// Validates a resit, and returns the sitting that it would create, with 0 as its number.
     pub(crate) fn plan_resit(&self, new: &NewResit, now: Instant) -> Result<Sitting, Rejection> {
         text("the reason", &new.reason, REASON_BYTES_MAX)?;
         count_within(
@@ -104,7 +105,7 @@ impl Registry {
             opens: new.opens,
             closes: new.closes,
             districts: districts.into_iter().collect(),
-            // In an exam it stays the exam's.
+            // A resit of an exam's sitting belongs to the same exam.
             batch: exam.map(|_| original.batch.clone()).unwrap_or_default(),
             ..original.clone()
         };
@@ -127,7 +128,7 @@ impl Registry {
         changes: &mut Changes,
     ) -> Result<(), Rejection> {
         let mut resit = self.plan_resit(new, now)?;
-        // Also on the same paper, the questions come in another order.
+        // Derive a new secret, so that the questions come in a different order even on the same paper.
         resit.order_secret =
             Hash(*blake3::keyed_hash(resit.order_secret.as_bytes(), &now.0.to_be_bytes()).as_bytes());
         let replacement = Replacement::Resit {

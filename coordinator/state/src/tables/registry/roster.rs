@@ -1,6 +1,7 @@
-//! Candidates, and the pages of each district's roster on which its nodes get them.
+//! The roster's candidates, and the pages in which each district's nodes receive them.
 //!
-//! A candidate keeps their page while they stay in the district, so a change of one sends one page again, not the roster.
+//! A candidate stays on their page while they stay in the district, so changing a candidate resends one page and not
+//! the whole roster.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,10 +24,10 @@ use crate::{
     tables::cohorts::Group,
 };
 
-/// Who stands on which page of which district.
+/// The candidates on each page of each district's roster.
 pub(crate) type PageIndex = BTreeMap<(DistrictId, Offset), RoaringBitmap>;
 
-/// The documents that a district gets for one page of its roster.
+/// The kinds of feed documents that a district receives for one page of its roster.
 #[derive(Clone, Copy)]
 pub(super) enum PageKind {
     Roster,
@@ -36,13 +37,13 @@ pub(super) enum PageKind {
 }
 
 impl Registry {
-    /// Where a candidate stands.
+    /// Returns the district and roster page of a candidate.
     pub(super) fn page_of(&self, id: CandidateId) -> Option<(DistrictId, Offset)> {
         let row = self.candidates.get(&id)?;
         Some((row.candidate.district, Offset(row.page)))
     }
 
-    /// These pages go to their districts again.
+    /// Gives these pages new feed revisions, so that their districts receive them again.
     pub(super) fn send_pages(
         &mut self,
         kind: PageKind,
@@ -61,8 +62,8 @@ impl Registry {
         }
     }
 
-    /// Those on a page who have a `value`.
-    pub(super) fn beside_page<T>(
+    /// Returns the candidates on a page for whom `value` returns `Some`, each with that value.
+    pub(super) fn values_on_page<T>(
         &self,
         district: DistrictId,
         page: u32,
@@ -88,7 +89,7 @@ impl Registry {
         let (mut added, mut changed, mut unchanged) = (0, 0, 0);
         let [mut touched, mut with_needs, mut with_seats, mut with_choices] = [const { BTreeSet::new() }; 4];
         for candidate in candidates {
-            // The newest word counts.
+            // An import supersedes any deferred move of the candidate.
             self.moves.remove(changes, &candidate.id);
             let held = self.candidates.get(&candidate.id).cloned();
             match &held {
@@ -113,7 +114,8 @@ impl Registry {
                 }
             }
             if from != to {
-                // A seat is of no use in another district, or to the next person with this number.
+                // Keep only the seat in the new district: one elsewhere is useless, and a new person with this number
+                // must not inherit any.
                 let kept = from.and(to);
                 with_seats.extend(
                     from.into_iter()
@@ -138,7 +140,8 @@ impl Registry {
         })
     }
 
-    /// Drops all that the roster has of a candidate, and sends their page to the district again.
+    /// Removes a candidate from the roster with their needs and deferred move, and resends their pages. Their seats and
+    /// choices stay stored.
     pub(crate) fn remove_candidate(&mut self, id: CandidateId, changes: &mut Changes) {
         let Some(page) = self.page_of(id) else { return };
         if self.needs.contains(&id) {
@@ -203,7 +206,7 @@ impl Registry {
         self.index(candidate.id);
     }
 
-    /// The last page, or the next when that is full.
+    /// Returns the number of the district's last page, or the next number if that page is full.
     fn page_with_room(&self, district: DistrictId) -> Offset {
         let pages = (district, Offset(0))..=(district, Offset(u32::MAX));
         match self.page_index.range(pages).next_back() {
@@ -236,14 +239,15 @@ impl Registry {
         }
     }
 
-    /// Pages that were emptied stay, so that nodes empty them too.
+    /// Adds the emptied pages to the index after a restore. They must stay listed, so that nodes empty their copies
+    /// too.
     pub(crate) fn index_empty_pages(&mut self) {
         for (page, _) in self.pages.iter() {
             self.page_index.entry(*page).or_default();
         }
     }
 
-    /// Gives a candidate of the roster the access code that an exam gave them.
+    /// Copies an access code that was set in an exam to the candidate's roster entry, if they have one.
     pub(crate) fn set_code(&mut self, id: CandidateId, code_hash: Hash, changes: &mut Changes) {
         let Some(mut row) = self
             .candidates

@@ -1,4 +1,4 @@
-//! The registry's rows as they are stored. The order of the fields is the stored format: add at the end only, with a new
+//! The registry's stored rows. The order of the fields is the stored format: add fields only at the end, and with a new
 //! row version.
 
 use protocol::{
@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 /// The id of the coordinator that founds the cluster; all others get theirs with a join token.
 pub(crate) const FOUNDER: CoordinatorId = CoordinatorId(1);
 
-/// The last numbers that were given, each never twice.
+/// The last value that was assigned from each counter. No value is ever assigned twice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Counters {
     pub(crate) district: DistrictId,
@@ -26,7 +26,7 @@ pub(crate) struct Counters {
     pub(crate) sitting: SittingId,
     /// The feed's latest revision.
     pub(crate) revision: Revision,
-    /// When the directory changed last.
+    /// The feed revision at which the cluster-wide directory last changed.
     pub(crate) directory: Revision,
     pub(crate) alarm: u64,
     pub(crate) audit: u64,
@@ -51,9 +51,8 @@ impl Default for Counters {
 /// The cluster and its secrets.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cluster {
-    /// What people call it.
     pub name: String,
-    /// Whom members trust, PEM: first the CA that issues.
+    /// The CA certificates that members trust, in PEM. The issuing CA comes first.
     pub ca_certificate: String,
     /// The CA's private key, wrapped under the cluster key.
     pub wrapped_ca_key: Vec<u8>,
@@ -71,67 +70,67 @@ impl std::fmt::Debug for Cluster {
     }
 }
 
-/// What the registry stores under a district's id.
+/// A district as it is stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DistrictRow {
     /// The name that rosters and commands use for the district.
     pub name: String,
-    /// Its place in the feed.
+    /// The feed revision of the district's document.
     pub revision: Revision,
 }
 
-/// A node, planned or joined.
+/// A node, whether planned, joined or removed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeRow {
     /// The name that commands and the status use for the node.
     pub name: String,
     /// The district whose candidates the node serves.
     pub district: DistrictId,
-    /// How it is reached; `None` until it has joined.
+    /// The node's addresses and signing key, or `None` until it has joined.
     pub contact: Option<NodeContact>,
 }
 
-/// How a node is reached and what it signs with.
+/// A node's addresses and public signing key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeContact {
-    /// By peers (QUIC).
+    /// The QUIC address at which peers reach the node.
     pub link_address: String,
     /// The URL at which candidates' browsers reach the node.
     pub candidate_url: String,
-    /// The key of its checkpoints and receipts.
+    /// The public key that verifies the node's checkpoints and receipts.
     pub signing_key: PublicKey,
 }
 
-/// What the registry stores under a coordinator's id; a removed one keeps the row.
+/// A coordinator as it is stored. A removed coordinator keeps its row.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CoordinatorRow {
-    /// Its id and link address, as the nodes' directory lists them.
+    /// The coordinator's id and link address, as the nodes' directory lists them.
     pub entry: CoordinatorEntry,
-    /// Whether it left; kept so that its id never returns.
+    /// Whether the coordinator was removed. The row is kept, so that its id is never reused.
     pub removed: bool,
 }
 
-/// A join token as far as the centre keeps it.
+/// The stored record of a join token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoinRow {
-    /// The hash of its secret.
+    /// The hash of the token's secret.
     pub secret_hash: Hash,
-    /// Until when it may be used.
+    /// The time at which the token expires.
     pub expires: Instant,
-    /// By which signing key it was used.
+    /// The signing key of the machine that used the token, or `None` while it is unused.
     pub used_by: Option<PublicKey>,
-    /// A coordinator's ops API, once it has joined.
+    /// The public URL with which the machine joined, which for a coordinator is its ops API. Empty until then.
     pub public_url: String,
 }
 
-/// A candidate and the page of the roster they stand on.
+/// A candidate and the number of their roster page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct CandidateRow {
     pub(crate) candidate: Candidate,
     pub(crate) page: u32,
 }
 
-/// A page of a district's roster.
+/// The feed revision of one page of a district's roster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct PageRow {
     pub(crate) revision: Revision,
@@ -140,25 +139,24 @@ pub(crate) struct PageRow {
 /// A published version of a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PaperRow {
-    /// What operators call it.
+    /// The title shown to operators.
     pub title: String,
-    /// BLAKE3 of the sealed bytes.
+    /// The BLAKE3 hash of the sealed paper.
     pub blob: Hash,
     /// The length of the sealed paper, in bytes.
     pub bytes: u32,
-    /// Its items' numbers and response kinds, without any text.
+    /// The items' numbers and response kinds, without any text.
     pub outline: Outline,
-    /// Its key, wrapped under the cluster key.
+    /// The paper's key, wrapped under the cluster key.
     pub wrapped_key: Vec<u8>,
-    /// When it was published.
     pub published: Instant,
-    /// Its place in the feed.
+    /// The feed revision of the paper's document.
     pub revision: Revision,
-    /// The latest version of its answer key.
+    /// The latest version of the paper's answer key.
     pub key_version: KeyVersion,
 }
 
-/// A version of an answer key; all are kept.
+/// One version of an answer key. All versions are kept.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnswerKeyRow {
     /// The key, wrapped under the cluster key.
@@ -167,8 +165,9 @@ pub struct AnswerKeyRow {
     pub since: Instant,
 }
 
-/// A sitting. It takes three revisions of the feed: for the paper and the key that a district gets because of it, and,
-/// last, for itself; so that no two documents of a district share one.
+/// A sitting and its feed revision. It reserves three consecutive revisions: one each for the paper and the released
+/// key that a district receives because of it, and the last for itself. That way no two documents of a district share a
+/// revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SittingRow {
     pub(crate) sitting: Sitting,
@@ -185,7 +184,7 @@ impl SittingRow {
     }
 }
 
-/// A released key.
+/// A paper's released key, in the clear.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ReleaseRow {
     pub(crate) paper: PaperRef,
@@ -200,7 +199,7 @@ impl std::fmt::Debug for ReleaseRow {
     }
 }
 
-/// An amendment and its place in the feed.
+/// An amendment and its feed revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct AmendmentRow {
     pub(crate) amendment: protocol::amendment::Amendment,

@@ -1,4 +1,5 @@
-//! Candidates' halls and seats. A seat belongs to one district, which gets it page by page beside its roster.
+//! Candidates' halls and seats. A seat belongs to one district, which receives its seats in pages that match its roster
+//! pages.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +17,8 @@ use crate::model::{
 };
 
 impl Registry {
-    /// Skips a seat in a district that its candidate is neither in nor moving to.
+    /// Replaces candidates' seats. A seat is skipped if its candidate is neither in its district nor waiting to move
+    /// there.
     pub(crate) fn set_seats(
         &mut self,
         seats: &[(CandidateId, DistrictId, Seat)],
@@ -46,14 +48,14 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// In the form that [`Self::set_seats`] takes.
+    /// Returns a candidate's seats, in the form that [`Self::set_seats`] accepts.
     pub(crate) fn seats_of(&self, id: CandidateId) -> Vec<(CandidateId, DistrictId, Seat)> {
         let rows = self.seats.range((id, DistrictId(0))..=(id, DistrictId(u16::MAX)));
         rows.map(|((_, district), seat)| (id, *district, seat.clone()))
             .collect()
     }
 
-    /// Drops a candidate's seats in all other districts. The caller sends the pages.
+    /// Deletes a candidate's seats outside `districts`. The caller resends the affected pages.
     pub(super) fn retain_seats(&mut self, id: CandidateId, districts: &[DistrictId], changes: &mut Changes) {
         for (_, district, _) in self.seats_of(id) {
             if !districts.contains(&district) {
@@ -63,7 +65,7 @@ impl Registry {
     }
 
     pub(crate) fn seats_page(&self, district: DistrictId, page: u32) -> SeatsPage {
-        let candidates = self.beside_page(district, page, |id| self.seats.get(&(id, district)).cloned());
+        let candidates = self.values_on_page(district, page, |id| self.seats.get(&(id, district)).cloned());
         SeatsPage { page, candidates }
     }
 }

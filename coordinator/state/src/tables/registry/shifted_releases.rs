@@ -1,4 +1,4 @@
-//! What a change to a sitting does to the times at which its papers are released.
+//! Computes how a change to a sitting moves the scheduled releases of its papers.
 
 use std::collections::BTreeMap;
 
@@ -6,11 +6,12 @@ use protocol::{amendment::Amendment, ids::PaperRef, site::Site, sitting::Sitting
 
 use super::{ChangePlan, Registry, Terms};
 
-/// A reserve that replaces a released paper is released so long before the opening.
+/// A reserve that replaces a released or withdrawn paper is released this long before the opening.
 const RESERVE_LEAD_MS: i64 = 15 * 60_000;
 
 impl Registry {
-    /// A scheduled release keeps its distance from the first opening of its paper, in whichever sitting and site that is.
+    /// Returns the new release times that `amendments` imply. A scheduled release keeps its distance from its paper's
+    /// first opening, in any sitting and at any site. `None` means that no opening remains.
     pub(super) fn shifted_releases(
         &self,
         original: &Sitting,
@@ -25,7 +26,7 @@ impl Registry {
                 .filter(|_| !self.releases.contains(&paper))?;
             let sittings = self.sittings.values().filter(|row| row.sitting.paper == paper);
             let all = sittings.flat_map(|row| {
-                // A venue's first change sets it apart.
+                // Include the changed sites, because `all_terms` does not list a venue before its first change.
                 let sites = amendments
                     .keys()
                     .filter(|_| self.original_of(row.sitting.id) == original.id);
@@ -64,7 +65,8 @@ impl Registry {
         sittings.filter_map(|sitting| shifted(sitting.paper)).collect()
     }
 
-    /// A reserve takes over the release of the paper that it replaces, unless it has an earlier one.
+    /// Returns the release time that a reserve inherits from the paper that it replaces. Returns `None` if there is
+    /// none, or if the reserve is already released or scheduled no later.
     pub(super) fn reserve_release(
         &self,
         original: &Sitting,
@@ -75,7 +77,7 @@ impl Registry {
         let scheduled = |paper| self.consent.schedules.get(&paper).map(|row| row.at);
         let due = plan.amendments.keys().filter_map(|site| {
             let replaced = self.selected(original, *site);
-            // A withdrawal has deleted the schedule.
+            // A released or withdrawn paper has no schedule to inherit, because a withdrawal deletes it.
             if self.releases.contains(&replaced.planned.paper) || replaced.is_withdrawn {
                 Some(replaced.opens().plus_ms(-RESERVE_LEAD_MS).max(now))
             } else {

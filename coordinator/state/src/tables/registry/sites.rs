@@ -1,5 +1,5 @@
-//! Which site each node belongs to, and the keys that only one site has. A venue is a site of its own while any node is invited or
-//! has joined for it. The commands are in [`crate::subjects::sites`].
+//! The site of each node, and the keys that are specific to one site. A venue is a site of its own while it has an
+//! invited or joined node. The commands are in [`crate::subjects::sites`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -26,20 +26,21 @@ use crate::{
 
 tables! {
     pub(crate) struct Sites {
-        /// What all keys of sites are derived from. No node has it. Until it is set, all nodes share the cluster's token key.
+        /// The secret from which all sites' keys are derived. No node has it. Until it is set, all nodes share the
+        /// cluster's token key.
         pub(crate) secret: Table<(), Hash> = Table::new(120_u8),
-        /// Of the nodes that are not a district's own, also after they left.
+        /// The venue of each node that belongs to one, including removed nodes.
         pub(crate) venue_of: Table<NodeId, VenueId> = Table::new(121_u8),
-        /// Never removed, so that no generation comes twice.
+        /// The sites. Rows are never removed, so that no key generation is used twice.
         pub(crate) rows: Table<Site, SiteRow> = Table::new(122_u8),
-        /// Those of venues. A district's own are in the older table, as are its reopenings.
+        /// The gates at venues. The gates and reopenings of a district's own site are in the registry's older tables.
         pub(crate) gates: Table<(Site, SittingId), GateRow> = Table::new(123_u8),
         pub(crate) reopenings: Table<Site, ReopeningsRow> = Table::new(124_u8),
         index: NodeIndex = NodeIndex::default(),
     }
 }
 
-/// The nodes of each site, those that left included. It is derived, and never stored.
+/// The nodes of each site, including removed ones. The index is derived, and never stored.
 #[derive(Debug, Clone, Default, PartialEq)]
 struct NodeIndex(BTreeMap<Site, BTreeSet<NodeId>>);
 
@@ -48,13 +49,15 @@ struct NodeIndex(BTreeMap<Site, BTreeSet<NodeId>>);
 pub(crate) struct SiteRow {
     /// The venue's name; empty for a district's own site.
     pub(crate) venue: String,
-    /// How many of its nodes were removed. The key of candidates' tokens follows it at once.
+    /// The generation of the key for candidates' tokens. It is incremented as soon as one of the site's nodes is
+    /// removed.
     pub(crate) generation: u32,
-    /// That of the key of hall and telephone codes. It catches up between exams, because those codes are on paper.
+    /// The generation of the key for hall and telephone codes. It catches up with `generation` only between exams,
+    /// because those codes are printed on paper.
     pub(crate) hall_generation: u32,
-    /// When it last caught up.
+    /// When `hall_generation` last caught up.
     pub(crate) hall_key_since: Option<Instant>,
-    /// When its hall sheets were last made.
+    /// When the site's hall sheets were last made.
     pub(crate) sheets_printed: Option<Instant>,
     /// When each node joined. Before level 10 this was kept only for venues.
     pub(crate) joined: BTreeMap<NodeId, Instant>,
@@ -62,7 +65,7 @@ pub(crate) struct SiteRow {
     pub(crate) revisions: SiteRevisions,
 }
 
-/// The places of a site's own documents in the feed.
+/// The feed revisions of a site's own documents.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SiteRevisions {
     pub(crate) info: Revision,
@@ -83,7 +86,7 @@ impl Tables for NodeIndex {
 }
 
 impl Registry {
-    /// The site of a node that is planned, has joined or has left.
+    /// Returns the site of a node, whether it is planned, joined or removed.
     pub(crate) fn site_of_node(&self, node: NodeId) -> Option<Site> {
         Some(Site {
             district: self.nodes.get(&node)?.district,
@@ -96,13 +99,13 @@ impl Registry {
         self.sites.index.0.get(&site).into_iter().flatten().copied()
     }
 
-    /// A site's nodes, planned or joined.
+    /// Returns a site's planned and joined nodes.
     pub(crate) fn nodes_at(&self, site: Site) -> impl Iterator<Item = (NodeId, &NodeRow)> {
         let staying = self.nodes_ever_at(site).filter(|id| !self.left.contains(id));
         staying.filter_map(|id| Some((id, self.nodes.get(&id)?)))
     }
 
-    /// The site that serves those who are seated at a venue.
+    /// Returns the site that serves a venue's seats: the venue itself if it has its own nodes, or else its district.
     pub(crate) fn serving(&self, venue: Site) -> Site {
         match self.nodes_at(venue).next() {
             Some(_) => venue,
@@ -110,7 +113,7 @@ impl Registry {
         }
     }
 
-    /// The district's own site, and then its venues that have their own nodes.
+    /// Returns the district's own site, followed by its venues that have their own nodes.
     pub(crate) fn sites_in(&self, district: DistrictId) -> impl Iterator<Item = Site> {
         let [first, last] = [0, u64::MAX].map(|venue| Site {
             district,
@@ -133,7 +136,7 @@ impl Registry {
             .map(|(site, _)| *site)
     }
 
-    /// The one place where a node's row is first written.
+    /// Inserts and indexes a node, replacing any planned node with the same id. No other code creates a node's row.
     pub(super) fn add_node(
         &mut self,
         id: NodeId,
@@ -149,7 +152,7 @@ impl Registry {
         self.index_node(id);
     }
 
-    /// Forgets a node that never joined.
+    /// Deletes a node that never joined.
     pub(super) fn forget_node(&mut self, id: NodeId, changes: &mut Changes) {
         let Some(site) = self.site_of_node(id) else { return };
         let index = &mut self.sites.index.0;
@@ -176,7 +179,7 @@ impl Registry {
         self.sites.secret.contains(&())
     }
 
-    /// Changes a site's row, and makes it first if need be.
+    /// Applies `change` to a site's row, creating the row first if necessary.
     pub(crate) fn update_site(
         &mut self,
         site: Site,
@@ -193,7 +196,8 @@ impl Registry {
         self.sites.rows.put(changes, site, row);
     }
 
-    /// A node has joined, moved or left. Only its own site learns that, once sites have their own directories.
+    /// Gives the directory a new revision after a node has joined, moved or been removed. Once sites have their own
+    /// directories, only that node's site receives it.
     pub(super) fn bump_directory_of(&mut self, node: NodeId, changes: &mut Changes) {
         match self.site_of_node(node).filter(|_| self.has_site_keys()) {
             Some(site) => {
@@ -204,8 +208,8 @@ impl Registry {
         }
     }
 
-    /// Gives each site its own keys. A district that is cut off goes on sealing tokens under the cluster's key, so that stays good for
-    /// all sittings that are planned.
+    /// Gives each site its own keys. An offline district keeps sealing tokens under the cluster-wide key, so that key
+    /// stays valid for all sittings that are already planned.
     pub(crate) fn set_site_secret(&mut self, secret: Hash, at: Instant, changes: &mut Changes) {
         let shared = FormerTokenKey {
             key: self.shared_keys().0,
@@ -221,7 +225,8 @@ impl Registry {
         self.bump_directory(changes);
     }
 
-    /// A node that knew the site's token key has left. Whoever sits keeps their token until the end.
+    /// Replaces a site's token key after the removal of a node that knew it. Tokens under the old key stay valid up to
+    /// `until`, so that candidates can finish.
     pub(super) fn raise_generation(
         &mut self,
         site: Site,
@@ -241,7 +246,8 @@ impl Registry {
         self.update_site(site, changes, |row| row.generation += 1);
     }
 
-    /// The former keys come first in the feed, so that no node has the new key without them.
+    /// Stores a site's former token keys. They get an earlier feed revision than the new key, so that no node has the
+    /// new key without them.
     fn set_former_keys(&mut self, site: Site, former: Vec<FormerTokenKey>, changes: &mut Changes) {
         let revisions = (self.bump(changes), self.bump(changes));
         self.update_site(site, changes, |row| {
@@ -273,7 +279,7 @@ impl Registry {
             .unwrap_or_else(|| self.shared_keys().0)
     }
 
-    /// The keys before that one, and since when they are these. `None` where there was no other.
+    /// Returns a site's former token keys with their feed revision, or `None` if it has none.
     pub(crate) fn former_token_keys(&self, site: Site) -> Option<(Revision, FormerTokenKeys)> {
         let (revision, keys): (_, Vec<_>) = if self.has_site_keys() {
             let row = self.sites.rows.get(&site)?;
@@ -285,12 +291,14 @@ impl Registry {
         (!keys.is_empty()).then_some((revision, FormerTokenKeys { keys }))
     }
 
-    /// The key under which a site gets the hashes of access codes. It has no generation: a hash signs nobody in.
+    /// Returns the key with which access code hashes are rehashed for a site. It never changes, because a leaked hash
+    /// lets nobody sign in.
     pub(crate) fn code_key(&self, site: Site) -> Option<Hash> {
         self.site_key("access codes", site, 0)
     }
 
-    /// It has no generation: files that were handed out must outlast a node's removal.
+    /// Returns the secret of an exam's lock at a site. It never changes, because files that were handed out must stay
+    /// valid after a node's removal.
     pub(crate) fn lock_secret(&self, site: Site, exam: protocol::exam::ExamId) -> Option<Hash> {
         self.site_key(&format!("lock of exam {}", exam.0), site, 0)
     }
@@ -300,8 +308,8 @@ impl Registry {
         Some(SiteInfo::new(site, venue, self.code_key(site)?))
     }
 
-    /// The key of a site's hall and telephone codes, and since when it is that. A district keeps the one that it had before there were
-    /// sites until a node is removed, so that printed codes stay valid.
+    /// Returns the key for a site's hall and telephone codes, with its feed revision. A district keeps the key that it
+    /// had before sites existed until that is renewed after a node's removal, so that printed codes stay valid.
     pub(crate) fn telephone_key(&self, site: Site) -> Option<(Revision, Hash)> {
         match self.sites.rows.get(&site) {
             Some(row) if site.venue.is_some() || row.hall_generation > 0 => {

@@ -1,4 +1,4 @@
-//! Sittings: a paper in a time window for a batch in districts.
+//! Creates and indexes sittings. A sitting offers one paper in a time window, to a batch or an exam, in some districts.
 
 use std::collections::BTreeSet;
 
@@ -45,7 +45,7 @@ impl Registry {
 
     pub(crate) fn place_sitting(&mut self, sitting: Sitting, changes: &mut Changes) {
         let revision = self.count(changes, |counters| {
-            // Three: see `SittingRow`.
+            // A sitting reserves three revisions: see `SittingRow`.
             counters.revision = Revision(counters.revision.0 + 3);
             counters.revision
         });
@@ -78,19 +78,18 @@ impl Registry {
             .try_for_each(|district| self.known_district(district).map(|_| ()))
     }
 
-    /// The sittings of a district.
     pub(crate) fn sittings_in(&self, district: DistrictId) -> impl Iterator<Item = &SittingRow> {
         self.sittings
             .values()
             .filter(move |row| row.sitting.districts.contains(&district))
     }
 
-    /// The candidates that a sitting is for, in all its districts.
+    /// Returns the candidates whom a sitting admits, in all its districts.
     pub(crate) fn rostered(&self, sitting: &Sitting) -> RoaringBitmap {
         self.all_terms(sitting).map(|terms| self.members(&terms)).union()
     }
 
-    /// Adds a sitting to the index of its exam's.
+    /// Adds a stored sitting to the indexes by exam and by paper.
     pub(crate) fn index_sitting(&mut self, id: SittingId) {
         let Some(row) = self.sittings.get(&id) else { return };
         let exam = row.sitting.exam();
@@ -101,7 +100,8 @@ impl Registry {
         }
     }
 
-    /// Below level 9, an exam's batch is refused like any other with a control character.
+    /// Validates a sitting's batch. The batch that names an exam contains a control character, so it is refused below
+    /// level 9.
     pub(super) fn check_batch(&self, batch: &str) -> Result<(), Rejection> {
         let has_exams = self.level.get(&()).is_some_and(|level| *level >= 9);
         let shown = exam::name_in(batch).filter(|_| has_exams).unwrap_or(batch);

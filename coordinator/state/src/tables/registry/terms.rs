@@ -1,5 +1,5 @@
-//! A sitting as it stands in one district or venue: its plan, with all that was changed since. Whoever asks when a sitting is open, or for whom,
-//! asks here and not the plan.
+//! The terms of a sitting in one district or venue: its plan with all later changes applied. To learn when a sitting is
+//! open or for whom, use [`Terms`] and not the plan.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,71 +16,74 @@ use roaring::{MultiOps, RoaringBitmap};
 use super::{Registry, rows::AmendmentRow};
 use crate::tables::cohorts::Group;
 
-/// One sitting in one district, or at one venue.
+/// The current times, paper and candidates of one sitting, in one district or at one venue.
 #[derive(Debug, Clone, Copy)]
 pub struct Terms<'a> {
-    /// As it was planned; its times may no longer hold.
+    /// The sitting as it was planned. Its times may have been changed since.
     pub planned: &'a Sitting,
-    /// It need not be one of the sitting's.
+    /// The district, which need not be one of the sitting's districts.
     pub district: DistrictId,
-    /// That district, or a venue in it. The venue need not have nodes.
+    /// That district's own site, or a venue in it. The venue need not have nodes.
     pub site: Site,
-    /// What the board has changed here. At a venue, that is its own changes together with its district's.
+    /// The board's changes at this site. At a venue, they combine its own changes with its district's.
     pub amendment: &'a Amendment,
-    /// The sitting that this is a reserve of, or else itself.
+    /// The original sitting if this is a reserve, or else this sitting's own number.
     pub original: SittingId,
-    /// Whether its paper was withdrawn.
+    /// Whether the sitting's paper was withdrawn.
     pub is_withdrawn: bool,
-    /// The candidates of a resit.
+    /// The named candidates if this is a resit, or else `None`.
     pub named: Option<&'a BTreeSet<CandidateId>>,
-    /// `None` for a sitting by batch.
+    /// The sitting's exam, or `None` for a sitting by batch.
     pub exam: Option<ExamId>,
-    /// The sitting of those in the exam and district who were given none.
+    /// The sitting that the exam's candidates at this site get if they are assigned to none.
     pub default_sitting: Option<SittingId>,
 }
 
 impl Terms<'_> {
-    /// From when an attempt may begin.
+    /// Returns the earliest time at which an attempt may begin.
     pub fn opens(&self) -> Instant {
         self.amendment.opens(self.planned)
     }
 
-    /// Until when an attempt may begin.
+    /// Returns the end of the window in which an attempt may begin.
     pub fn closes(&self) -> Instant {
         self.amendment.closes(self.planned)
     }
 
-    /// The latest deadline of somebody who has no extra time of their own.
+    /// Returns the latest deadline of a candidate who has no personal extra time.
     pub fn ends(&self) -> Instant {
         self.closes().plus_ms(self.amendment.time.more_ms.into())
     }
 
-    /// Whether it opens within `ahead_ms`, or somebody may still sit it. Extra time is at most the duration again.
+    /// Whether the sitting opens within `ahead_ms`, or somebody may still be sitting it. It allows for extra time of up
+    /// to the sitting's duration.
     pub fn is_near(&self, ahead_ms: i64, at: Instant) -> bool {
         self.opens() <= at.plus_ms(ahead_ms) && at < self.ends().plus_ms(self.planned.duration_ms.into())
     }
 
-    /// Whether this is the paper that is sat here, among an original and its reserves.
+    /// Whether this sitting is the one that is sat at this site, among an original and its reserves.
     pub fn is_selected(&self) -> bool {
         self.amendment.selects(self.original, self.planned.id)
     }
 
-    /// Whether the board has cancelled it here.
+    /// Whether the board has cancelled the sitting at this site.
     pub fn is_cancelled(&self) -> bool {
         self.amendment.cancelled.is_some()
     }
 
-    /// Whether candidates can begin it while it is open.
+    /// Whether candidates can begin the sitting here while it is open: it is selected, and neither cancelled nor
+    /// withdrawn.
     pub fn takes_place(&self) -> bool {
         self.is_selected() && !self.is_cancelled() && !self.is_withdrawn
     }
 
-    /// Whether it is meant for this candidate of the district, on whichever paper.
+    /// Whether the sitting is for this candidate of the district, regardless of which paper is selected.
     pub fn includes(&self, candidate: CandidateId, group: Group<&str>) -> bool {
         self.admits(group) && self.named.is_none_or(|named| named.contains(&candidate))
     }
 
-    /// The same for a whole group, but for the names of a resit. That may take people from all of its exam's sittings.
+    /// Like [`Self::includes`] for a whole group, ignoring the list of a resit's candidates. A resit admits the groups
+    /// of all its exam's sittings.
     pub fn admits(&self, group: Group<&str>) -> bool {
         match group {
             Group::Batch(batch) => self.planned.includes(self.district, batch),
@@ -92,7 +95,7 @@ impl Terms<'_> {
         }
     }
 
-    /// Its times here, as seats are planned by them.
+    /// Returns the sitting's times at this site, in the form that seat planning uses.
     pub fn shift(&self) -> exams::Shift {
         exams::Shift {
             sitting: self.original,
@@ -108,7 +111,7 @@ impl Registry {
     pub(crate) fn terms<'a>(&'a self, planned: &'a Sitting, site: impl Into<Site>) -> Terms<'a> {
         let (original, site) = (self.original_of(planned.id), site.into());
         let exam = planned.exam();
-        // A plan that is being checked is not among the sittings yet.
+        // A plan that is still being checked is not stored yet, so add it to the exam's sittings here.
         let new = Some((original, false)).filter(|_| !self.sittings.contains(&original));
         Terms {
             planned,
@@ -128,14 +131,14 @@ impl Registry {
         }
     }
 
-    /// The terms of the paper that a site sits: the original's, or a reserve's.
+    /// Returns the terms of the sitting that is selected at a site: `original` itself, or one of its reserves.
     pub(crate) fn selected<'a>(&'a self, original: &'a Sitting, site: impl Into<Site>) -> Terms<'a> {
         let terms = self.terms(original, site);
         let reserve = terms.amendment.reserve.and_then(|id| self.sittings.get(&id));
         reserve.map_or(terms, |row| self.terms(&row.sitting, terms.site))
     }
 
-    /// What a site's nodes get. `None` while nothing was changed there.
+    /// Returns the amendment in a site's feed, or `None` while nothing was changed there.
     pub(crate) fn amendment_row(&self, original: SittingId, site: Site) -> Option<&AmendmentRow> {
         let own = self.amendments.venues.rows.get(&(original, site));
         own.map(|row| &row.effective)
@@ -169,7 +172,7 @@ impl Registry {
             })
     }
 
-    /// Everybody whose group has the sitting in this district, whether a resit names them or not.
+    /// Returns every candidate whose group the sitting admits in this district, whether or not a resit names them.
     pub(crate) fn admitted(&self, terms: &Terms<'_>) -> RoaringBitmap {
         self.cohorts
             .of(terms.district, terms.exam)
@@ -178,7 +181,8 @@ impl Registry {
             .union()
     }
 
-    /// Those whom the sitting is for under these terms. Each is a member under one of [`Self::all_terms`], by the venue of their seat.
+    /// Returns the candidates to whom `terms` apply. Each candidate of a sitting belongs to one of [`Self::all_terms`],
+    /// according to the venue of their seat.
     pub(crate) fn members(&self, terms: &Terms<'_>) -> RoaringBitmap {
         let seated = |venue| self.cohorts.at_venue(venue, terms.exam?);
         let all = if terms.site.venue.is_some() {
@@ -205,7 +209,8 @@ impl Registry {
         }
     }
 
-    /// The terms of a sitting in each of its districts, each followed by those of the venues that may differ from it.
+    /// Returns a sitting's terms in each of its districts, each followed by those of the district's venues that may
+    /// differ.
     pub(crate) fn all_terms<'a>(&'a self, planned: &'a Sitting) -> impl Iterator<Item = Terms<'a>> {
         let sites = planned.districts.iter().flat_map(|district| {
             std::iter::once(Site::from(*district)).chain(self.venues_apart(planned, *district))
@@ -213,14 +218,14 @@ impl Registry {
         sites.map(|site| self.terms(planned, site))
     }
 
-    /// The terms of each sitting of a site's district, as they stand at the site.
+    /// Returns the terms at `site` of each sitting in the site's district.
     pub(crate) fn terms_in(&self, site: impl Into<Site>) -> impl Iterator<Item = Terms<'_>> {
         let site = site.into();
         self.sittings_in(site.district)
             .map(move |row| self.terms(&row.sitting, site))
     }
 
-    /// The selected terms that these amendments would change, as they would be.
+    /// Returns the selected terms at the sites that `changed` affects, as they would be after the change.
     pub(crate) fn terms_after<'a>(
         &'a self,
         original: &'a Sitting,
@@ -239,7 +244,7 @@ impl Registry {
         sites.into_iter().filter_map(after).collect()
     }
 
-    /// See [`Terms::original`].
+    /// Returns the original sitting if `sitting` is a reserve, or else `sitting` itself.
     pub(crate) fn original_of(&self, sitting: SittingId) -> SittingId {
         self.amendments
             .replacements

@@ -1,5 +1,6 @@
-//! Changes to a sitting at single venues. A venue's nodes get one amendment, as a district's do: the district's changes and the venue's own
-//! together. That one only grows, so nodes and telephone codes know nothing of the two parts.
+//! Changes to a sitting at single venues. Like a district's nodes, a venue's nodes receive one amendment, which
+//! combines the district's changes with the venue's own. That combined amendment only grows, so nodes and telephone
+//! codes need not know about the two parts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,29 +18,30 @@ use crate::storage::{any_table::tables, row::Number, table::Table};
 
 tables! {
     pub(crate) struct VenueAmendments {
-        /// A venue without a row has its district's amendment. A row stays when the venue loses its nodes.
+        /// The venues' amendments. A venue without a row has its district's amendment. A row is kept when the venue
+        /// loses its nodes.
         pub(crate) rows: Table<(SittingId, Site), VenueRow> = Table::new(130_u8),
-        /// What a venue's nodes hold beyond that, after a restore.
+        /// The amendments that a venue's nodes have beyond those in `rows`, which the centre lost in a restore.
         pub(crate) lost: Table<(SittingId, Site), Amendment> = Table::new(131_u8),
-        /// The venues that a step of a sitting's history names.
+        /// The venues that each change in a sitting's history names.
         pub(crate) named: Table<(SittingId, Number), BTreeSet<Site>> = Table::new(132_u8),
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct VenueRow {
-    /// What was decided for this venue alone.
+    /// The changes that were decided for this venue alone.
     pub(crate) own: Amendment,
-    /// What its nodes follow.
+    /// The combined amendment that the venue's nodes receive.
     pub(crate) effective: AmendmentRow,
 }
 
-/// The keys of one sitting in all venues.
+/// Returns the key range that covers one sitting at all venues.
 pub(super) fn everywhere(sitting: SittingId) -> std::ops::RangeInclusive<(SittingId, Site)> {
     *within(sitting, DistrictId(0)).start()..=*within(sitting, DistrictId(u16::MAX)).end()
 }
 
-/// The same in one district.
+/// Returns the key range that covers one sitting at the venues of one district.
 pub(super) fn within(
     sitting: SittingId,
     district: DistrictId,
@@ -48,7 +50,7 @@ pub(super) fn within(
     (sitting, district.into())..=(sitting, Site { district, venue })
 }
 
-/// The three lengths of time, which add up.
+/// Returns an amendment's three durations in milliseconds. Those of a district and a venue are added together.
 fn lengths(amendment: &Amendment) -> [u32; 3] {
     [
         amendment.opens_late_ms,
@@ -66,21 +68,22 @@ fn with_lengths(mut amendment: Amendment, length: impl Fn(usize) -> u32) -> Amen
     amendment
 }
 
-/// What a venue follows that has `held` now. It includes `held`.
+/// Combines `parts` (the district's amendment and the venue's own) into the venue's new effective amendment. The result
+/// includes `held`, which is its current one.
 pub(super) fn effective(
     planned: &Sitting,
     held: &Amendment,
     parts: [&Amendment; 2],
     now: Instant,
 ) -> Amendment {
-    // A publication may carry the reason.
+    // A cancelled venue's amendment never changes again, because a publication may quote its reason.
     if held.cancelled.is_some() {
         return held.clone();
     }
     let [district, own] = parts;
     let added = |index: usize| (lengths(district)[index] + lengths(own)[index]).min(BOARD_TIME_MS_MAX);
     let mut sum = with_lengths(district.join(own), added).join(held);
-    // It was moved ahead of its district, and nobody may be locked out.
+    // Once the venue has opened, perhaps ahead of its district, keep its opening time so that nobody is locked out.
     if held.opens(planned) <= now {
         (sum.moved, sum.opens_late_ms) = (held.moved, held.opens_late_ms);
     }
@@ -88,7 +91,8 @@ pub(super) fn effective(
 }
 
 impl Registry {
-    /// A venue's own changes. Time that was taken back from its nodes after a restore is its own, as far as the district lacks it.
+    /// Returns a venue's own changes. Time that was recovered from its nodes after a restore counts as its own, as far
+    /// as it exceeds the district's.
     pub(super) fn own_amendment(&self, original: SittingId, venue: Site) -> Amendment {
         let Some(row) = self.amendments.venues.rows.get(&(original, venue)) else {
             return Amendment::default();
@@ -100,7 +104,7 @@ impl Registry {
         })
     }
 
-    /// The venues with an amendment of their own in a sitting.
+    /// Returns the venues that have their own amendment of a sitting.
     pub(crate) fn changed_venues(&self, original: SittingId) -> impl Iterator<Item = Site> {
         self.amendments
             .venues
@@ -109,7 +113,7 @@ impl Registry {
             .map(|((_, site), _)| *site)
     }
 
-    /// What those venues follow.
+    /// Returns the effective amendments of the venues in [`Self::changed_venues`].
     pub(crate) fn venue_amendments(&self, original: SittingId) -> impl Iterator<Item = &Amendment> {
         self.amendments
             .venues
@@ -118,8 +122,8 @@ impl Registry {
             .map(|(_, row)| &row.effective.amendment)
     }
 
-    /// The venues of a district whose terms may differ from it. A change to another sitting of the exam counts too: a cancellation there
-    /// makes this one the default.
+    /// Returns the venues whose terms may differ from their district's. A venue's change to another sitting of the exam
+    /// counts too, because cancelling that sitting can make this one the default.
     pub(super) fn venues_apart(&self, planned: &Sitting, district: DistrictId) -> BTreeSet<Site> {
         let shifts = planned.exam().and_then(|exam| self.shifts.get(&exam));
         let all = shifts
@@ -141,7 +145,7 @@ impl Registry {
             .chain(venues.map(|((_, site), row)| (*site, &row.effective.amendment)))
     }
 
-    /// A site's amendment once these are written.
+    /// Returns the amendment that a site would have after `changed` is stored.
     pub(super) fn amendment_after<'a>(
         &'a self,
         original: SittingId,
@@ -156,7 +160,7 @@ impl Registry {
             .unwrap_or_else(|| self.amendment(original, site))
     }
 
-    /// Like `Pune`, or `Modern College (Pune)` for a venue that has or had nodes.
+    /// Returns a site's display name, such as `Pune`, or `Modern College (Pune)` for a venue that has or had nodes.
     pub(crate) fn place_name(&self, site: Site) -> String {
         let district = self.district_names([&site.district]);
         match self.sites.rows.get(&site).filter(|_| site.venue.is_some()) {

@@ -1,5 +1,5 @@
-//! Certificates that browsers trust: each node's signing request, and the chain that somebody obtained for it. Both are texts here:
-//! whoever proposes has read them.
+//! Certificates that browsers trust: each node's signing request, and the chain that somebody obtained for it. Both are
+//! opaque text here: the proposer has parsed them.
 
 use protocol::{
     ids::{NodeId, Revision},
@@ -14,14 +14,14 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// What a node asked for browsers, and what it got.
+/// A node's signing request for a browser certificate, and the chain that was issued.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WebRow {
-    /// Its last signing request, PEM.
+    /// The node's latest signing request, in PEM.
     pub request: String,
-    /// The last chain, PEM; empty before the first. It may be for an earlier request.
+    /// The latest certificate chain in PEM, or empty if there is none yet. It may belong to an earlier request.
     pub chain: String,
-    /// The chain's place in the feed.
+    /// The feed revision at which the chain last changed.
     pub revision: Revision,
 }
 
@@ -39,7 +39,7 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// The same again changes nothing.
+    /// Stores a node's certificate chain. Storing the same chain again changes nothing.
     pub(crate) fn set_web_certificate(
         &mut self,
         node: NodeId,
@@ -56,7 +56,8 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// The chains of a site. Those of nodes that left stay: a document changes only with its revision.
+    /// Returns the rows of a site's nodes that have a chain. Removed nodes are included, because a feed document must
+    /// not change without a new revision.
     pub(crate) fn web_at(&self, site: Site) -> impl Iterator<Item = (NodeId, &WebRow)> {
         let rows = self
             .nodes_ever_at(site)

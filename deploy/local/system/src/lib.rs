@@ -1,10 +1,16 @@
-//! The program `pariksha`, which has two jobs. `serve` runs a real installation on one PC. [`demo`] runs a whole system with sample
-//! data on one machine, for `cargo run` and for the tests. Neither uses the other, and [`cli`] chooses between them.
+//! The program `pariksha`, which has two jobs. `serve` runs a real installation on one PC. [`demo`] runs a whole system
+//! with sample data on one machine, for `cargo run` and for the tests. Neither uses the other, and [`cli`] chooses
+//! between them.
 //!
-//! Both run the production servers: `pariksha` executes itself as `pariksha-node`, `pariksha-coordinator`, `pariksha-portal` and
-//! `parikshactl` ([`role`]). They share [`process`], which owns the children, `ctl`, which runs a child's command to its end,
-//! `provision` and `preflight`, which prepare data directories, and `invocation`, which spells commands for messages.
-//! [`teacher`] is a simulated candidate's client.
+//! Both run the production servers: `pariksha` executes itself as `pariksha-node`, `pariksha-coordinator`,
+//! `pariksha-portal` and `parikshactl` ([`role`]). They share these modules:
+//!
+//! - [`process`] owns the child processes.
+//! - `ctl` runs a short-lived child command.
+//! - `provision` and `preflight` prepare data directories.
+//! - `invocation` builds the commands that messages suggest.
+//!
+//! [`teacher`] is the client of a simulated candidate.
 
 pub mod cli;
 mod ctl;

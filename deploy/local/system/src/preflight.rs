@@ -1,5 +1,4 @@
-//! Checks before anything starts: a directory of its own, and space. Each failure is a
-//! sentence that says what to do.
+//! Creates the data directory and checks its free space, before anything starts. Each error says what to do.
 
 use std::{fs, os::unix::fs::DirBuilderExt, path::Path};
 
@@ -8,7 +7,8 @@ use anyhow::{Context, bail};
 /// Free space that is needed to start, in bytes.
 const SPACE_MIN: u64 = 1 << 30;
 
-/// A directory that is there already stays as it is, whoever else may use it: it may hold more than the system.
+/// Creates a directory that only its owner can access. An existing directory keeps its permissions, because it may also
+/// contain other people's files.
 pub(crate) fn make_private_directory(path: &Path) -> anyhow::Result<()> {
     fs::DirBuilder::new()
         .recursive(true)

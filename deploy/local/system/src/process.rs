@@ -1,4 +1,5 @@
-//! The child processes: started, killed, stopped, each with its log file. Only processes started here are ever ended.
+//! Starts, kills and stops the child processes, each of which has its own log file. Only processes that were started
+//! here are ever signalled.
 
 use std::{
     collections::BTreeMap,
@@ -17,42 +18,42 @@ use crate::role::{PIPE_VARIABLE, Role, own_program};
 /// How long a child may take to stop when asked, before it is killed.
 const STOP_GRACE: Duration = Duration::from_secs(15);
 
-/// What to run under a name.
+/// The specification of a child process.
 #[derive(Debug, Clone)]
 pub struct Job {
     /// The name that commands use, such as `mumbai-1`.
     pub name: String,
     /// Which of the programs the child acts as.
     pub role: Role,
-    /// With which arguments.
+    /// The program's arguments.
     pub arguments: Vec<OsString>,
-    /// Settings, as environment variables.
+    /// The environment variables that override the program's settings.
     pub settings: Vec<(&'static str, String)>,
-    /// Where its output goes.
+    /// The file to which the child's stdout and stderr are appended.
     pub log: PathBuf,
 }
 
-/// All children by name.
+/// The child processes, by name.
 #[derive(Debug, Default)]
 pub struct Processes {
     jobs: BTreeMap<String, Job>,
     running: BTreeMap<String, Child>,
 }
 
-/// Whether a child runs.
+/// The state of a child process.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ProcessState {
-    /// It runs under this process id.
+    /// The child is running with this process id.
     Running(u32),
-    /// It was killed or stopped on purpose.
+    /// The child was killed or stopped on purpose, or was never started.
     Stopped,
-    /// It ended by itself.
+    /// The child exited by itself, with this status.
     Ended(String),
 }
 
 impl Processes {
-    /// Starts a job, or says that its name runs already.
+    /// Starts a job. Fails if a child with its name is already running.
     pub fn start(&mut self, job: Job) -> anyhow::Result<()> {
         const FOLLOWS: &str = "PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY";
         if matches!(self.life(&job.name), ProcessState::Running(_)) {
@@ -65,7 +66,8 @@ impl Processes {
             .env(PIPE_VARIABLE, "1")
             .env_remove("NOTIFY_SOCKET")
             .env_remove("WATCHDOG_PID")
-            // Nodes reach the centre by the relays alone, unless told otherwise: else no line could be cut.
+            // By default, nodes ignore the coordinators' addresses in the directory and dial only the relays. Otherwise
+            // no line could be cut.
             .env(FOLLOWS, std::env::var_os(FOLLOWS).unwrap_or_else(|| "false".into()))
             .envs(job.settings.clone())
             .envs(own_clock(&job.log))
@@ -81,13 +83,13 @@ impl Processes {
         Ok(())
     }
 
-    /// Starts again what was started before under this name.
+    /// Restarts the job that was last started under `name`.
     pub fn start_again(&mut self, name: &str) -> anyhow::Result<()> {
         let job = self.jobs.get(name).cloned().with_context(|| self.unknown(name))?;
         self.start(job)
     }
 
-    /// kill -9, as a power cut does to a process.
+    /// Kills a child with SIGKILL, to simulate a power cut, and waits for it to exit.
     pub async fn kill(&mut self, name: &str) -> anyhow::Result<()> {
         let Some(mut child) = self.running.remove(name) else {
             if self.jobs.contains_key(name) {
@@ -101,18 +103,20 @@ impl Processes {
             .with_context(|| format!("{name} cannot be killed"))
     }
 
-    /// Sends SIGKILL without waiting, because a child that is stuck in the kernel may not die soon. It then counts as having ended by itself.
+    /// Sends SIGKILL without waiting, because a child that is stuck in the kernel may not die soon. The child is later
+    /// reported as [`ProcessState::Ended`].
     pub fn start_kill(&mut self, name: &str) -> anyhow::Result<()> {
         let sent = self.running.get_mut(name).map_or(Ok(()), Child::start_kill);
         sent.with_context(|| format!("{name} cannot be killed"))
     }
 
-    /// Asks a child to stop and waits for it; kills it after [`STOP_GRACE`].
+    /// Sends a child SIGTERM and waits for it to exit. Kills it after [`STOP_GRACE`].
     pub async fn stop(&mut self, name: &str) -> anyhow::Result<()> {
         let Some(mut child) = self.running.remove(name) else {
             return Ok(());
         };
-        // Waiting would close the pipe, which the child takes for a second signal and ends without its shutdown.
+        // Keep stdin open. `wait` would close it, and the child would treat that as a second signal and exit without
+        // shutting down cleanly.
         let _pipe = child.stdin.take();
         terminate(&child);
         if tokio::time::timeout(STOP_GRACE, child.wait()).await.is_err() {
@@ -124,7 +128,7 @@ impl Processes {
         Ok(())
     }
 
-    /// Stops all, together.
+    /// Stops all children concurrently.
     pub async fn stop_all(&mut self) {
         self.running.values().for_each(terminate);
         let names: Vec<String> = self.running.keys().cloned().collect();
@@ -135,7 +139,7 @@ impl Processes {
         }
     }
 
-    /// How a child is.
+    /// Returns the state of the child `name`.
     pub fn life(&mut self, name: &str) -> ProcessState {
         match self.running.get_mut(name) {
             None => ProcessState::Stopped,
@@ -147,7 +151,7 @@ impl Processes {
         }
     }
 
-    /// All names with how they are.
+    /// Returns the state of every child that was ever started, by name.
     pub fn lives(&mut self) -> BTreeMap<String, ProcessState> {
         let names: Vec<String> = self.jobs.keys().cloned().collect();
         names
@@ -162,8 +166,9 @@ impl Processes {
     }
 }
 
-/// With `PARIKSHA_LOCAL_FAKETIME` (the path of libfaketime, for tests) each child has a wall clock of its own, set by
-/// the file `<name>.clock` beside its log; time that passes is measured as ever.
+/// Returns the environment that gives a child its own wall clock, for tests. It is empty unless
+/// `PARIKSHA_LOCAL_FAKETIME` has the path of libfaketime. The file `<name>.clock` beside the child's log sets that
+/// clock. The monotonic clock is not affected.
 fn own_clock(log: &std::path::Path) -> Vec<(&'static str, OsString)> {
     let Some(library) = std::env::var_os("PARIKSHA_LOCAL_FAKETIME") else {
         return Vec::new();
@@ -183,7 +188,7 @@ fn terminate(child: &Child) {
         .and_then(|id| i32::try_from(id).ok())
         .and_then(rustix::process::Pid::from_raw);
     if let Some(pid) = pid {
-        // It may have ended just now; then there is nothing to stop.
+        // The child may have just exited, in which case there is nothing to stop.
         let _ = rustix::process::kill_process(pid, rustix::process::Signal::TERM);
     }
 }

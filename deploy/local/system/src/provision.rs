@@ -1,4 +1,5 @@
-//! The steps that give a coordinator, a node or a portal its data directory and its name. `serve` and the demonstration both use them.
+//! Creates the data directory of a coordinator, a node or a portal, and chooses a free name for a node. `serve` and the
+//! demonstration both use it.
 
 use std::{ffi::OsString, fs, io::ErrorKind, path::Path};
 
@@ -7,8 +8,9 @@ use serde_json::Value;
 
 use crate::{ctl::role_stdout, preflight::make_private_directory, role::Role};
 
-/// Runs the `command` that makes a program's data directory. The directory gets its name only when it is complete, so an interrupted
-/// start begins again. A directory that exists already, perhaps as another disk, is filled in place. Returns what the command printed.
+/// Runs the `command` that creates a program's data directory, and returns its output. The directory is built under a
+/// temporary name and renamed once it is complete, so an interrupted run starts afresh. An existing directory, which
+/// may be a mount point, is filled in place.
 pub(crate) async fn make(
     role: Role,
     data: &Path,
@@ -38,7 +40,8 @@ pub(crate) async fn make(
     })
 }
 
-/// Adds a number to `name` if a listed node has it. A node that lost its disk needs a new name, because the centre keeps the old node's log.
+/// Returns `name`, with a number appended if a node in `listed` already has it. A node that lost its disk needs a new
+/// name, because the centre keeps the old node's log.
 pub(crate) fn free_name(listed: &Value, name: &str) -> String {
     let is_taken = |name: &str| {
         let mut nodes = listed.as_array().into_iter().flatten();

@@ -1,5 +1,5 @@
-//! This binary as one of the others: `pariksha as-node ARGS…` is `pariksha-node ARGS…`, and so on. A child in a role
-//! also ends when its parent does: it holds the read end of a pipe whose other end only the parent has.
+//! Runs this binary as one of the other programs: `pariksha as-node ARGS…` is `pariksha-node ARGS…`, and so on. Such a
+//! child also exits when its parent does, because its stdin is a pipe that only the parent keeps open.
 
 use std::{
     ffi::{OsStr, OsString},
@@ -11,7 +11,7 @@ use std::{
 /// The context file of `parikshactl`, in the data directory of the demonstration and of `serve`.
 pub(crate) const CONTEXT_FILE: &str = "ops.json";
 
-/// Who this process is to be.
+/// The program that this process acts as.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
     /// Acts as `pariksha-node`, a district's exam server.
@@ -24,14 +24,14 @@ pub enum Role {
     Ctl,
 }
 
-/// Set in a child whose standard input is the parent's pipe.
+/// The environment variable that tells a child that its stdin is the parent's pipe.
 pub const PIPE_VARIABLE: &str = "PARIKSHA_LOCAL_CHILD";
 
-/// The flag for the data directory when its value stands in the same word.
+/// The prefix of the flag `--data=DIR`.
 const DATA_IS: &[u8] = b"--data=";
 
 impl Role {
-    /// The first argument that asks for the role.
+    /// Returns the command-line argument that selects this role.
     pub fn argument(self) -> &'static str {
         match self {
             Self::Node => "as-node",
@@ -41,8 +41,8 @@ impl Role {
         }
     }
 
-    /// The role that a command line asks for, and what that program is told. The data directory may stand on either side:
-    /// `--data DIR as-node status` is `as-node status --data DIR`.
+    /// Returns the role that `arguments` select, if any, and the arguments for that program. `--data` may come before
+    /// or after the role: `--data DIR as-node status` is `as-node status --data DIR`.
     pub fn asked_for(arguments: &[OsString]) -> Option<(Self, Vec<OsString>)> {
         let mut before = arguments.to_vec();
         let place = before
@@ -65,7 +65,8 @@ impl Role {
             .find(|role| argument == role.argument())
     }
 
-    /// `parikshactl` has no data directory: for it the directory is the whole system's, where its context lies.
+    /// Adds the flag for the directory `data` to `arguments`. `parikshactl` has no data directory, so it gets
+    /// `--context` with the context file in that directory instead.
     pub(crate) fn with_data(self, data: Option<PathBuf>, mut arguments: Vec<OsString>) -> Vec<OsString> {
         let Some(data) = data else { return arguments };
         let (place, flag, value) = match self {
@@ -76,7 +77,7 @@ impl Role {
         arguments
     }
 
-    /// Prepares this process for the role, and gives the role's whole command line.
+    /// Prepares this process for the role, and returns the role's full command line, including the program's name.
     pub fn enter(self, arguments: Vec<OsString>) -> Vec<OsString> {
         if std::env::var_os(PIPE_VARIABLE).is_some() {
             end_with_parent();
@@ -91,13 +92,14 @@ impl Role {
     }
 }
 
-/// This program's file. After an upgrade or a new build has replaced it, children still get the version that runs.
+/// Returns the path of the running executable. If an upgrade or a new build has replaced the file, it returns
+/// `/proc/self/exe`, so that children run the same version.
 pub(crate) fn own_program() -> PathBuf {
     let file = std::env::current_exe().ok().filter(|file| file.exists());
     file.unwrap_or_else(|| "/proc/self/exe".into())
 }
 
-/// Takes `--data DIR` or `--data=DIR` out of a command line.
+/// Removes `--data DIR` or `--data=DIR` from `arguments`, and returns the directory.
 pub(crate) fn take_data(arguments: &mut Vec<OsString>) -> Option<PathBuf> {
     let flags = &arguments[..end_of_flags(arguments)];
     let place = flags
@@ -110,7 +112,7 @@ pub(crate) fn take_data(arguments: &mut Vec<OsString>) -> Option<PathBuf> {
     (place < arguments.len()).then(|| arguments.remove(place).into())
 }
 
-/// After a `--` nothing is a flag.
+/// Returns the index of the first `--`, after which nothing is a flag, or the length if there is none.
 fn end_of_flags(arguments: &[OsString]) -> usize {
     let end = arguments.iter().position(|argument| argument == "--");
     end.unwrap_or(arguments.len())
@@ -119,11 +121,11 @@ fn end_of_flags(arguments: &[OsString]) -> usize {
 fn end_with_parent() {
     let watch = || {
         let mut rest = Vec::new();
-        // Ends when the parent closes its end, or dies.
+        // This returns when the parent closes the pipe or dies.
         let _ = std::io::stdin().read_to_end(&mut rest);
         let _ = rustix::process::kill_process(rustix::process::getpid(), rustix::process::Signal::TERM);
     };
-    // Without the watch the child still works; it would only outlive a killed parent.
+    // If the thread cannot be spawned, the child still works, but would outlive a killed parent.
     let _ = std::thread::Builder::new()
         .name("parent-watch".into())
         .spawn(watch);

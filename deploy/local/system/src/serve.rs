@@ -1,9 +1,10 @@
-//! `pariksha serve`: a real installation on one PC. It runs the ordinary coordinator, node and portal as children on this PC's address, and
-//! does for them what an engineer would do by hand. It serves nothing itself, and holds no exam data.
+//! `pariksha serve`: a real installation on one PC. It runs the ordinary coordinator, node and portal as child
+//! processes on this PC's address, and automates what an engineer would do by hand. It serves nothing itself, and
+//! stores no exam data.
 //!
-//! `folder` has the data directory, `network` the ports, and `address_watch` follows this PC's address. `children` keeps the three
-//! programs running, `enrolment` registers the node, `portal` invites the portal, and `greeting` prints where to go.
-//! `package` does the same through the Debian package's service.
+//! `folder` manages the data directory, `network` the ports, and `address_watch` follows this PC's address. `children`
+//! keeps the three programs running, `enrolment` registers the node, `portal` invites the portal, and `greeting` prints
+//! the addresses to open. `package` runs all this as the Debian package's service.
 
 mod address_choice;
 mod address_watch;
@@ -32,7 +33,7 @@ pub(crate) use self::{
     package::setup,
 };
 
-/// Where the data stays when nobody says where, and the program is not the package's.
+/// The default data directory of `serve`, unless the program was installed from the Debian package.
 pub(crate) const DATA_DEFAULT: &str = "data/serve";
 
 const ENROL_AGAIN: Duration = Duration::from_secs(10);
@@ -47,7 +48,7 @@ pub(crate) async fn run(data: &Path, options: &Options) -> Result<()> {
         return Ok(());
     };
     let (mut folder, _lock) = opened?;
-    // Said at once, because the boot must not wait for a router.
+    // Report readiness at once, because the boot must not wait for a router to assign an address.
     service.ready(LivenessProbe::default());
     let mut watch = AddressWatch::new(&folder, options);
     while !stop.is_cancelled() {
@@ -80,7 +81,8 @@ async fn until_the_address_changes(
     Ok(())
 }
 
-/// Once the node has joined, no failure here stops it: candidates may be sitting.
+/// Enrols the node, sets up the portal and prints the greeting, and then never returns. Once the node has joined,
+/// failures are retried instead of returned, because candidates may be sitting.
 async fn announce(folder: &Folder) -> Result<Infallible> {
     loop {
         let greeted = async {
@@ -99,7 +101,7 @@ async fn announce(folder: &Folder) -> Result<Infallible> {
         };
         match greeted.await {
             Ok(text) => {
-                // Nobody may be reading any more.
+                // stdout may have been closed by now.
                 let _ = stdout::line(text);
                 return std::future::pending().await;
             }

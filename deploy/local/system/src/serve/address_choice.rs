@@ -1,5 +1,5 @@
-//! Decides at which of this PC's addresses the servers listen. A move makes every browser another device, so the more candidates depend
-//! on the address, the less may change. This module does no I/O.
+//! Decides on which of this PC's addresses the servers listen. After a change of address every browser counts as a new
+//! device, so the more candidates depend on the address, the fewer changes are allowed. This module does no I/O.
 
 use std::net::IpAddr;
 
@@ -7,16 +7,17 @@ use serde::{Deserialize, Serialize};
 
 use super::interfaces::{Interface, Interfaces};
 
-/// How much candidates depend on the address.
+/// How much candidates currently depend on the address.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Demand {
-    /// The servers may move to any card.
+    /// Nobody is expected. The servers may move to any network card.
     #[default]
     Idle,
-    /// Somebody may begin now or within the hour. The servers leave their card only to return to the candidates' network.
+    /// Somebody may begin now or within the hour. The servers leave their network card only to return to the
+    /// candidates' network.
     Expected,
-    /// An attempt is open. The servers only follow a new lease on their card.
+    /// An attempt is open. The servers only follow a new DHCP lease on the same network card.
     Sitting,
 }
 
@@ -24,13 +25,13 @@ pub(super) struct AddressChoice<'a> {
     /// The address of the first start, or of the last `--address`.
     pub(super) chosen: IpAddr,
     pub(super) in_use: IpAddr,
-    /// The card that last had the address in use. A folder of 0.6.0 does not name it.
+    /// The network card that last had the address in use. It is unknown for a data folder from version 0.6.0.
     pub(super) card: Option<&'a str>,
     pub(super) demand: Demand,
 }
 
 impl AddressChoice<'_> {
-    /// Returns `None` if the servers must wait.
+    /// Picks the best of this PC's addresses `own`. Returns `None` if none is acceptable, and the servers must wait.
     pub(super) fn among(&self, own: &Interfaces) -> Option<IpAddr> {
         let is_in_lab = |one: &&Interface| one.network.contains(&self.chosen);
         let is_beside = |one: &&Interface| one.network.contains(&self.in_use);
@@ -60,7 +61,7 @@ mod tests {
     const WIFI: &str = "wifi 10.0.0.7/8 10.0.0.1";
     const DOCKER: &str = "docker0 172.17.0.1/16";
 
-    /// Gives the choices while nobody is expected, while somebody is, and while somebody sits.
+    /// Returns the chosen address for each [`Demand`]: idle, expected and sitting.
     fn choices(in_use: &str, own: &[&'static str]) -> [&'static str; 3] {
         let (in_use, all) = (
             interface(in_use),

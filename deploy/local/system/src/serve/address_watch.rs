@@ -1,4 +1,4 @@
-//! Watches this PC's addresses and the node's candidates, and says when the servers must wait or move.
+//! Watches this PC's addresses and the node's candidates, and decides when the servers must wait or move.
 
 use std::{fs, net::IpAddr, time::Duration};
 
@@ -18,28 +18,30 @@ use super::{
 };
 use crate::invocation::{packaged_data, to_type};
 
-/// This is no part of `serve.toml`, because 0.6.0 refuses unknown keys there.
+/// The file that stores [`Observed`]. It is separate from `serve.toml`, because version 0.6.0 refuses unknown keys
+/// there.
 const FILE: &str = "network.toml";
 
 const POLL_EVERY: Duration = Duration::from_secs(2);
 const REPLY_WITHIN: Duration = Duration::from_secs(10);
 
-/// Another address must be the best for so long, so that a loose cable restarts nothing.
+/// How long another address must remain the best before the servers move, so that a loose cable restarts nothing.
 const MOVE_AFTER: Duration = Duration::from_secs(15);
 
-/// The node's last report is believed for so long while it does not run. That covers a test and a clock in the wrong time zone.
+/// How long the node's last reported demand stays valid while the node is not running. It covers the length of a test,
+/// and a clock in the wrong time zone.
 const DEMAND_HOURS_MAX: u64 = 12;
 
-/// What `serve` must know after a power cut, before it can start the node and ask it.
+/// The state that `serve` needs after a power cut, before it can start the node and query it.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 struct Observed {
-    /// The card that last had the address in use.
+    /// The network card that last had the address in use.
     card: Option<String>,
     demand: Demand,
-    /// When the node reported that demand, in hours since 1970.
+    /// When the node reported `demand`, in hours since 1970.
     demand_hour: i64,
-    /// The address at which another computer has last reached the exam page.
+    /// The address at which another computer last reached the exam page.
     reached_at: Option<IpAddr>,
 }
 
@@ -53,10 +55,11 @@ struct NodeReport {
 
 pub(super) struct AddressWatch {
     observed: Observed,
-    /// With `--address`, the servers keep to their card also while nobody is expected.
+    /// The lowest demand to assume. With `--address`, the servers stay on their network card even while nobody is
+    /// expected.
     demand_min: Demand,
     is_waiting: bool,
-    /// The console may be suggesting to try another computer.
+    /// Whether the console may currently show the hint to try the address from another computer.
     may_show_untried: bool,
 }
 
@@ -72,7 +75,7 @@ impl AddressWatch {
         }
     }
 
-    /// Returns the address to start at. After a power cut the PC is often up before the router.
+    /// Waits for an acceptable address to start at. After a power cut the PC is often up before the router.
     pub(super) async fn first_address(&mut self, folder: &Folder) -> IpAddr {
         loop {
             if let Some(address) = self.choose(folder, &interfaces(folder)) {
@@ -82,7 +85,7 @@ impl AddressWatch {
         }
     }
 
-    /// Returns when the running servers should move.
+    /// Waits until the running servers should move, and returns the new address.
     pub(super) async fn next_address(&mut self, folder: &Folder) -> Result<IpAddr> {
         let (client, in_use) = (Client::new(folder)?, folder.place.address);
         let mut better_since = None;
@@ -99,7 +102,8 @@ impl AddressWatch {
                 Some(_) => {}
                 None => better_since = None,
             }
-            // The next round retries both, and neither a full disk nor a starting coordinator may end an exam.
+            // Ignore failures of this write and of the console's update. The next round retries both, and neither a
+            // full disk nor a starting coordinator may end an exam.
             let _ = write_if_changed(&folder.path.join(FILE), &toml::to_string(&self.observed)?);
             if own.get(in_use).is_some() {
                 let _ = timeout(REPLY_WITHIN, self.update_console(folder, &client)).await;
@@ -110,7 +114,8 @@ impl AddressWatch {
 
     fn choose(&mut self, folder: &Folder, own: &Interfaces) -> Option<IpAddr> {
         let in_use = folder.place.address;
-        // A card that goes down loses its routes before its address.
+        // Keep the old name if the card is unknown now: a card that goes down loses its routes, which name it, before
+        // its address.
         if let Some(card) = own.get(in_use).and_then(|one| one.card.clone()) {
             self.observed.card = Some(card);
         }
@@ -132,7 +137,8 @@ impl AddressWatch {
         best
     }
 
-    /// The coordinator keeps this in memory only, so it is repeated for as long as nobody has connected.
+    /// Tells the console whether any other computer has reached this address yet. The coordinator keeps this only in
+    /// memory, so it is checked again for as long as nobody has connected.
     async fn update_console(&mut self, folder: &Folder, client: &Client) -> Result<()> {
         let in_use = folder.place.address;
         let untried = self.observed.reached_at != Some(in_use) && !in_use.is_loopback();
@@ -162,7 +168,7 @@ impl Observed {
             | RestartBlocker::Other(_) => Demand::Idle,
         });
         (self.demand, self.demand_hour) = (demands.max().unwrap_or_default(), current_hour());
-        // Behind a virtual machine's NAT, the gateway is the host's own browser.
+        // Behind a virtual machine's NAT, a visit from the gateway is the host's own browser and does not count.
         if let Some((visitor, own)) = report.last_visitor.zip(in_use)
             && !(own.router == Some(visitor) && own.nat_remedy().is_some())
         {
@@ -187,7 +193,8 @@ fn interfaces(folder: &Folder) -> Interfaces {
     Interfaces::read().including(folder.place.chosen_address)
 }
 
-/// `reported` is the node's demand, which `--address` may have raised for the choice.
+/// Builds the message that is shown while the servers wait for an address. `reported` is the node's own demand, whereas
+/// `--address` may have raised the demand in `choice`.
 fn waiting_message(
     folder: &Folder,
     choice: &AddressChoice<'_>,

@@ -1,4 +1,5 @@
-//! Keeps the coordinator, the node and the portal running. Each is started again when it ends or hangs, and the others go on meanwhile.
+//! Keeps the coordinator, the node and the portal running. A program that exits or hangs is restarted, while the others
+//! keep running.
 
 use std::{collections::BTreeMap, convert::Infallible, fs, io, path::Path, time::Duration};
 
@@ -19,7 +20,7 @@ use crate::{
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const RESTART_AFTER: Duration = Duration::from_secs(2);
 
-/// A longer log file is moved to `NAME.old.log`, in place of the one before.
+/// A log file that exceeds this size is rotated to `NAME.old.log`, replacing the previous one.
 const LOG_BYTES_MAX: u64 = 16 << 20;
 
 #[derive(Default)]
@@ -29,7 +30,8 @@ pub(super) struct Children {
 }
 
 impl Children {
-    /// Starts the coordinator, and the others once they are set up. Fails only if one cannot be started for the first time.
+    /// Starts the coordinator, and the node and portal once they are set up, and then keeps them running. Fails only if
+    /// a program cannot be started for the first time.
     pub(super) async fn supervise(&mut self, folder: &Folder) -> Result<Infallible> {
         folder.configure_coordinator()?;
         self.start(job(folder, "coordinator", Role::Coordinator))?;
@@ -50,7 +52,7 @@ impl Children {
                 if let Err(error) = self.keep_running(name, title, &log).await {
                     say(format_args!("{error:#}"));
                 }
-                // The next look tries again.
+                // A failed rotation is retried in the next round.
                 let _ = rotate(&log);
             }
             sleep(LOOK_EVERY).await;
@@ -95,7 +97,7 @@ impl Children {
         Ok(())
     }
 
-    /// Stops the node first, so that it can still deliver.
+    /// Stops all three programs. The node goes first, so that it can still deliver its answers to the coordinator.
     pub(super) async fn stop(&mut self) {
         for name in ["node", "coordinator", "portal"] {
             if let Err(error) = self.processes.stop(name).await {
@@ -116,11 +118,12 @@ fn job(folder: &Folder, name: &str, role: Role) -> Job {
     }
 }
 
-/// These settings stay out of `node.toml`, because an older program would refuse that file after a rollback.
+/// Builds the node's job. Its extra settings are passed in the environment, because an older program would refuse them
+/// in `node.toml` after a rollback.
 fn node_job(folder: &Folder) -> Job {
     Job {
         settings: vec![
-            // No relay stands between, so the node also dials coordinators that join later.
+            // Unlike in the demonstration there are no relays, so let the node also dial coordinators that join later.
             ("PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY", "true".to_owned()),
             (
                 "PARIKSHA_NODE_HTTP__PORTAL_ADDRESS",
@@ -132,7 +135,7 @@ fn node_job(folder: &Folder) -> Job {
     }
 }
 
-/// The child appends to the open file, so it is copied and truncated rather than renamed.
+/// Rotates `log` if it is too large. The child has the file open, so it is copied and truncated rather than renamed.
 fn rotate(log: &Path) -> io::Result<()> {
     if fs::metadata(log)?.len() > LOG_BYTES_MAX {
         let copied = fs::copy(log, log.with_extension("old.log"));

@@ -1,4 +1,4 @@
-//! Asks this PC's coordinator at its ops API, and this PC's node at its operator port.
+//! An HTTP client for the ops API of this PC's coordinator, and for the operator port of its node.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use super::{folder::Folder, network::ListenSettings};
 
 const ANSWER_MAX: Duration = Duration::from_secs(40);
 
-/// How long a program may take to start, and how often it is asked meanwhile.
+/// How long [`with_retry`] waits for a program to start. It retries every [`ASK_EVERY`].
 const START_MAX: Duration = Duration::from_mins(2);
 const ASK_EVERY: Duration = Duration::from_millis(250);
 
@@ -62,7 +62,7 @@ impl Client {
     }
 }
 
-/// An HTTP client that trusts only the CAs of this PEM text.
+/// Builds an HTTP client that trusts only the CAs in the PEM text `authorities`.
 pub(super) fn trusting(authorities: &str) -> Result<reqwest::Client> {
     let roots = Certificate::from_pem_bundle(authorities.as_bytes())?;
     Ok(reqwest::Client::builder()
@@ -72,7 +72,7 @@ pub(super) fn trusting(authorities: &str) -> Result<reqwest::Client> {
         .build()?)
 }
 
-/// Tries until a program that is starting has had its time, and then gives the last error.
+/// Retries `attempt` for up to [`START_MAX`], and then returns the last error.
 pub(super) async fn with_retry<T>(attempt: impl AsyncFn() -> Result<T>) -> Result<T> {
     let end = Instant::now() + START_MAX;
     loop {

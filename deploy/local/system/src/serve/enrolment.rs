@@ -1,5 +1,5 @@
-//! Registers this PC's node at this PC's address: it joins at the first start, and moves when the address has changed. Each step looks
-//! whether it was done, so an interrupted start goes on.
+//! Registers this PC's node at this PC's address. The node joins at the first start, and moves when the address has
+//! changed. Each step checks whether it was done, so an interrupted start resumes.
 
 use std::ffi::OsString;
 
@@ -20,12 +20,12 @@ use crate::{
 const DISTRICT: &str = "Campus";
 const NODE: &str = "pc-1";
 
-/// Gives the address that candidates typed until now, if that is another.
+/// Joins or moves the node as needed. If the address that candidates type has changed, it returns the previous one.
 pub(super) async fn enrol(folder: &Folder) -> Result<Option<String>> {
     let (client, place) = (Client::new(folder)?, folder.place);
     let before = with_retry(async || {
         let lan = client.get("lan").await?;
-        // The coordinator writes its address there once it has registered it.
+        // The coordinator writes its new address into `ops.json` once it has registered that address.
         ensure!(
             folder.context()?.contains(&place.url(place.ports.ops)),
             "it has not taken its address"
@@ -54,7 +54,8 @@ async fn join(folder: &Folder, client: &Client) -> Result<()> {
         Some(first) => first.clone(),
         None => client.post("districts", json!({ "name": DISTRICT })).await?,
     };
-    // A restored backup still lists the node of the PC that was lost. Its last answers may be missing, and its sittings go on waiting for them.
+    // A restored backup still lists the node of the PC that was lost, so remove it. Its last answers may be missing,
+    // and its sittings keep waiting for them.
     if row_with(&client.get("nodes").await?, "name", &NODE.into()).is_some()
         && let Err(error) = client
             .delete(&format!("nodes/{NODE}?undelivered=true&replacing=true"))

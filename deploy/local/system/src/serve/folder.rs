@@ -1,4 +1,5 @@
-//! The data directory of `serve`. `coordinator/`, `node/` and `portal/` in it are those programs' ordinary directories.
+//! The data directory of `serve`. Its subdirectories `coordinator/`, `node/` and `portal/` are those programs' ordinary
+//! data directories.
 
 use std::{
     ffi::OsString,
@@ -20,7 +21,8 @@ use crate::{
     role::{CONTEXT_FILE, Role},
 };
 
-/// Marks the directory as one of `serve`. It is written before any data.
+/// The file with the listen settings, which also marks the directory as belonging to `serve`. It is written before any
+/// data.
 const PLACE_FILE: &str = "serve.toml";
 const NAME_FILE: &str = "name";
 const KEY_FILE: &str = "cluster.key";
@@ -32,12 +34,12 @@ pub(super) struct Folder {
     pub(super) place: ListenSettings,
 }
 
-/// Whether `serve` has made this directory.
+/// Returns whether `data` is a directory that `serve` created.
 pub(crate) fn owns(data: &Path) -> bool {
     data.join(PLACE_FILE).exists()
 }
 
-/// What the demonstration's commands say of such a directory.
+/// Returns the error for running a command of the demonstration on a directory of `serve`.
 pub(crate) fn refusal_of_demonstration(data: &Path) -> anyhow::Error {
     anyhow::anyhow!(
         "{} holds a real installation, and this command is for the demonstration. Nothing was changed.\n  Start it:       {}\n  See how it is:  {}",
@@ -47,7 +49,7 @@ pub(crate) fn refusal_of_demonstration(data: &Path) -> anyhow::Error {
     )
 }
 
-/// What to add when `ctl` has failed, unless `serve` runs and so holds the directory's lock.
+/// Returns the advice to print after `ctl` has failed, or `None` if `serve` is running, as the directory's lock shows.
 pub(crate) fn advice_for_ctl(data: &Path) -> Option<String> {
     match fs::File::open(data.join("running")) {
         Ok(lock) if lock.try_lock_shared().is_err() => None,
@@ -62,7 +64,7 @@ pub(crate) fn advice_for_ctl(data: &Path) -> Option<String> {
 }
 
 impl Folder {
-    /// Locks the directory, and founds or restores the installation if there is none yet.
+    /// Locks the directory, and creates or restores the installation if there is none yet.
     pub(super) async fn open(data: &Path, options: &Options) -> Result<(Self, OwnData)> {
         refuse_foreign(data)?;
         preflight::make_private_directory(data)?;
@@ -96,7 +98,7 @@ impl Folder {
         Ok((folder, lock))
     }
 
-    /// Reads a directory on which `serve` may be running.
+    /// Reads the directory's settings without locking it, so `serve` may be running on it.
     pub(super) fn read(data: &Path) -> Result<Self> {
         let file = data.join(PLACE_FILE);
         let read = || anyhow::Ok(toml::from_str(&fs::read_to_string(&file)?)?);
@@ -131,14 +133,15 @@ impl Folder {
             let content = fs::read(copy).with_context(|| format!("{} cannot be read", copy.display()))?;
             flags.extend([copy.into(), std::path::absolute(backup)?.into()]);
             let printed = make(Role::Coordinator, &directory, "restore", flags).await?;
-            // The lines after the description and its warnings are advice for a board's engineer.
+            // Print only the backup's description and warnings. The remaining lines are advice for a board's engineer.
             for line in printed
                 .lines()
                 .take_while(|line| !line.starts_with("This machine"))
             {
                 say(format_args!("{line}"));
             }
-            // Only where the installation began on one PC does the key give the operators' token.
+            // `restore` can derive the operators' token from the key, and so write `ops.json`, only for an installation
+            // that began on one PC.
             if folder.context().is_err() {
                 fs::remove_dir_all(&directory)?;
                 bail!(
@@ -170,7 +173,8 @@ impl Folder {
         write_if_changed(&self.path.join(PLACE_FILE), &toml::to_string(&self.place)?)
     }
 
-    /// The installation's name as the coordinator last gave it. The node starts without waiting for the coordinator.
+    /// Returns the installation's name as the coordinator last reported it. It is cached, because the node starts
+    /// without waiting for the coordinator.
     pub(super) fn name(&self) -> String {
         fs::read_to_string(self.path.join(NAME_FILE)).unwrap_or_default()
     }
@@ -183,7 +187,7 @@ impl Folder {
         self.path.join(NODE_SETTINGS).exists()
     }
 
-    /// Writes address and ports into the coordinator's settings, where its own commands find them too.
+    /// Writes the address and ports into the coordinator's settings file, so that its own commands find them too.
     pub(super) fn configure_coordinator(&self) -> Result<()> {
         let (place, ports) = (self.place, self.place.ports);
         let key = self.path.join(KEY_FILE);
@@ -195,7 +199,7 @@ impl Folder {
             [
                 ("cluster_key_file", Some(key.into())),
                 ("link.address", Some(place.at(ports.coordinator_link).into())),
-                // TCP 443 is the exam page's.
+                // Disable links over TCP, because the exam page needs port 443.
                 ("link.tcp_port", Some(0_i64.into())),
                 ("ops.address", Some(place.at(ports.ops).into())),
                 ("console.address", Some(place.at(ports.console).into())),
@@ -221,7 +225,8 @@ impl Folder {
         )
     }
 
-    /// The shortest text that leads a browser to the exam page. Without a scheme, a browser may begin with plain HTTP.
+    /// Returns the shortest text that takes a browser to the exam page. `https://` is needed if a browser could try
+    /// plain HTTP on port 80 and find nothing there.
     pub(super) fn typed_address(&self) -> Result<String> {
         let settings = self.settings(NODE_SETTINGS)?;
         let has_port_80 = settings
@@ -237,7 +242,8 @@ impl Folder {
         })
     }
 
-    /// Gives `ctl` its own `ops.json`. It may write that file as root, after which the coordinator could not read it.
+    /// Makes a copy of the coordinator's `ops.json` for `ctl`. `ctl` may rewrite its file as root, after which the
+    /// coordinator could not read it.
     pub(super) fn copy_context(&self) -> Result<()> {
         write_if_changed(&self.path.join(CONTEXT_FILE), &self.context()?)
     }
@@ -253,7 +259,8 @@ impl Folder {
         read().with_context(|| format!("{} cannot be read", file.display()))
     }
 
-    /// Whatever else people have set in the file stays.
+    /// Sets dotted keys in the TOML `file`, removing those whose value is `None`. Everything else in the file is
+    /// preserved.
     fn set(&self, file: &str, values: impl IntoIterator<Item = (&'static str, Option<Value>)>) -> Result<()> {
         let mut document = self.settings(file)?;
         for (key, value) in values {
@@ -270,7 +277,8 @@ impl Folder {
     }
 }
 
-/// An ordinary start writes nothing here, so a full disk does not prevent it.
+/// Replaces `file` only if its content differs from `text`. So an ordinary start writes nothing, and works on a full
+/// disk.
 pub(super) fn write_if_changed(file: &Path, text: &str) -> Result<()> {
     if fs::read_to_string(file).is_ok_and(|held| held == text) {
         return Ok(());
@@ -290,7 +298,8 @@ fn refuse_foreign(data: &Path) -> Result<()> {
     };
     let names: Vec<_> = entries.flatten().map(|entry| entry.file_name()).collect();
     let has = |name: &str| names.iter().any(|held| held == name);
-    // A disk of its own has `lost+found`, and a refused start leaves its lock file.
+    // A directory counts as empty with only `lost+found`, which a dedicated disk has, and the lock file of a refused
+    // start.
     if has(PLACE_FILE) || names.iter().all(|name| name == "lost+found" || name == "running") {
         return Ok(());
     }

@@ -13,10 +13,12 @@ use super::{
 };
 use crate::invocation::to_type;
 
-/// A server that was given its own certificate never shows one of the LAN CA.
+/// How long to wait for the servers to present certificates from the LAN CA. The wait is limited, because a server that
+/// was given its own certificate never does.
 const CERTIFICATES_WITHIN: Duration = Duration::from_secs(30);
 
-/// `former` is the address that candidates typed before this start, if it was another.
+/// Builds the greeting, or fails if the installation is not ready. `former` is the address that candidates typed before
+/// this start, if it has changed. `last_words` ends the text.
 pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str) -> Result<String> {
     let (client, address) = (Client::new(folder)?, folder.typed_address()?);
     let lan = client.get("lan").await?;
@@ -25,7 +27,8 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
         "the exam server is not registered at {address} yet"
     );
     client.node_status().await?;
-    // Whoever accepted the warning of an earlier certificate would be warned again a moment later.
+    // Wait for the final certificates. Somebody who accepted the browser's warning for an earlier one would be warned
+    // again a moment later.
     if lan["certifies_address"] != false {
         let _ = tokio::time::timeout(CERTIFICATES_WITHIN, wait_for_certificates(folder, &lan)).await;
     }
@@ -35,7 +38,7 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
         format!("\n{} runs on this PC.\n", client::text(&installation, "name")?),
         format!("  Console:          {console}"),
     ];
-    // In strict mode the operators' token may not ask, and there are accounts then.
+    // In strict mode the operators' token may not make this request, but accounts already exist in that case.
     if let Some(path) = client.get("one-pc/first-link").await.unwrap_or_default()["path"].as_str() {
         lines.push(format!("  First account:    {console}{path}"));
     }

@@ -9,7 +9,7 @@ use ipnet::IpNet;
 use socket2::{Domain, Socket, Type};
 use upkeep::{machine, network::Routes};
 
-/// The names of cards that lead only to this PC's own containers and virtual machines begin like this.
+/// Name prefixes of the network cards that lead only to this PC's own containers and virtual machines.
 const HOST_ONLY: [&str; 7] = ["docker", "podman", "virbr", "lxcbr", "lxdbr", "vboxnet", "vmnet"];
 
 pub(super) struct Interfaces(pub(super) Vec<Interface>);
@@ -19,16 +19,16 @@ pub(super) struct Interfaces(pub(super) Vec<Interface>);
 pub(super) struct Interface {
     pub(super) address: IpAddr,
     pub(super) network: IpNet,
-    /// The card's name, unless no route shows it.
+    /// The network card's name, or `None` if no route reveals it.
     pub(super) card: Option<String>,
     /// The default gateway, if it is in this network.
     pub(super) router: Option<IpAddr>,
-    /// The card has a carrier, and is not one of [`HOST_ONLY`].
+    /// Whether the card has a carrier and is not one of [`HOST_ONLY`].
     pub(super) leads_outside: bool,
 }
 
 impl Interfaces {
-    /// Lists the networks of the default routes first, in the kernel's order.
+    /// Reads this PC's addresses. Those in the networks of the default routes come first, in the kernel's order.
     pub(super) fn read() -> Self {
         let routes = Routes::read();
         let addresses = local_addresses(&fs::read_to_string("/proc/net/fib_trie").unwrap_or_default());
@@ -45,7 +45,8 @@ impl Interfaces {
         Self(all)
     }
 
-    /// Adds an address of this PC that is not listed. Loopback and IPv6 are used only where somebody chose them.
+    /// Adds `address` if it belongs to this PC but is not listed. That is how loopback and IPv6 addresses are used, and
+    /// only if somebody chose them.
     pub(super) fn including(mut self, address: IpAddr) -> Self {
         if self.get(address).is_none() && is_own(address) {
             self.0.push(Interface {
@@ -63,12 +64,12 @@ impl Interfaces {
         self.0.iter().find(|one| one.address == address)
     }
 
-    /// The interfaces that `serve` may choose by itself.
+    /// Returns the interfaces that `serve` may choose by itself.
     pub(super) fn eligible(&self) -> impl Iterator<Item = &Interface> {
         self.0.iter().filter(|one| one.leads_outside)
     }
 
-    /// The interface in the router's network, or the only one.
+    /// Returns the first eligible interface that has a router, or else the only eligible interface.
     pub(super) fn likeliest(&self) -> Option<&Interface> {
         let only = self.eligible().next().filter(|_| self.eligible().count() == 1);
         self.eligible().find(|one| one.router.is_some()).or(only)
@@ -102,12 +103,13 @@ impl Interface {
         }
     }
 
-    /// Says what to do if this address is behind a virtual machine's NAT, where no other computer reaches it.
+    /// Returns advice if this address seems to be behind a virtual machine's NAT, where no other computer can reach it.
     pub(super) fn nat_remedy(&self) -> Option<&'static str> {
         self.nat_remedy_under(&fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default())
     }
 
-    /// WSL2 draws a network of 20 bits for its NAT. VirtualBox and QEMU give their guest 10.0.N.15, with the gateway 10.0.N.2.
+    /// Recognises a NAT by its addresses and the `kernel` release. WSL2 picks a random /20 network. VirtualBox and QEMU
+    /// give their guest 10.0.N.15, with the gateway 10.0.N.2.
     fn nat_remedy_under(&self, kernel: &str) -> Option<&'static str> {
         let (IpAddr::V4(own), IpAddr::V4(router)) = (self.address, self.router?) else {
             return None;
@@ -136,7 +138,7 @@ fn leads_outside(card: &str) -> bool {
     carrier.trim() != "0" && !HOST_ONLY.iter().any(|prefix| card.starts_with(prefix))
 }
 
-/// Asks the kernel which address a card has in a network. Connecting a UDP socket sends nothing.
+/// Asks the kernel which address `card` has in `network`. Connecting a UDP socket sends nothing.
 fn source_address(card: &str, network: IpNet) -> io::Result<IpAddr> {
     let socket = Socket::new(Domain::IPV4, Type::DGRAM, None)?;
     socket.bind_device(Some(card.as_bytes()))?;
@@ -145,7 +147,8 @@ fn source_address(card: &str, network: IpNet) -> io::Result<IpAddr> {
     Ok(UdpSocket::from(socket).local_addr()?.ip())
 }
 
-/// In `fib_trie`, each address has a line, and the lines below it say what it is to this machine.
+/// Extracts this machine's addresses from `/proc/net/fib_trie`, except loopback and link-local ones. There each address
+/// has a line, and a following `/32 host LOCAL` marks it as the machine's own.
 fn local_addresses(fib_trie: &str) -> Vec<IpAddr> {
     let (mut found, mut leaf) = (Vec::new(), None::<Ipv4Addr>);
     for line in fib_trie.lines().map(str::trim) {
@@ -167,7 +170,7 @@ fn local_addresses(fib_trie: &str) -> Vec<IpAddr> {
 pub(super) mod tests {
     use super::*;
 
-    /// Reads `CARD ADDRESS/BITS [ROUTER]`.
+    /// Parses `CARD ADDRESS/BITS [ROUTER]`.
     pub(in crate::serve) fn interface(text: &str) -> Interface {
         let words: Vec<_> = text.split(' ').collect();
         let network: IpNet = words[1].parse().unwrap();

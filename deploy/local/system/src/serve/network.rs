@@ -1,4 +1,5 @@
-//! The address and the ports that `serve` takes. The programs listen on that one address, so no other network of this PC reaches them.
+//! The address and ports of `serve`. The programs listen on that one address, so they cannot be reached from this PC's
+//! other networks.
 
 use std::{
     io::ErrorKind,
@@ -18,14 +19,14 @@ const HTTPS_WITHOUT_ROOT: u16 = 8443;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// How long the children of a killed `serve` may take to leave their ports.
+/// How long to wait for the children of a killed `serve` to release their ports.
 const LEAVING_MAX: Duration = Duration::from_secs(20);
 
 /// Where the installation listens. This is the content of `serve.toml`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ListenSettings {
-    /// The address of the first start, or of the last `--address`. Its network is the candidates'.
+    /// The address of the first start, or of the last `--address`. Its network is taken to be the candidates' network.
     pub(super) chosen_address: IpAddr,
     /// The address in use.
     pub(super) address: IpAddr,
@@ -44,7 +45,7 @@ pub(super) struct Ports {
 }
 
 impl ListenSettings {
-    /// The place of a new installation. Fails if a port is taken.
+    /// Chooses the address and ports for a new installation. Fails if a port is in use.
     pub(super) fn new(address: Option<IpAddr>, port: Option<u16>) -> Result<Self> {
         let own = Interfaces::read();
         let address = address
@@ -95,7 +96,8 @@ impl ListenSettings {
         format!("https://{}", self.at(port).trim_end_matches(":443"))
     }
 
-    /// Port 80, if an address without a port would lead there and no other program has it.
+    /// Returns the address of port 80, for a plain HTTP landing page, if the exam page is on port 443 and port 80 is
+    /// free.
     pub(super) fn landing(self) -> Option<String> {
         (self.ports.exam == HTTPS && TcpListener::bind((self.address, HTTP)).is_ok()).then(|| self.at(HTTP))
     }

@@ -2,7 +2,7 @@
 
 use std::{net::IpAddr, path::PathBuf};
 
-/// The longest name that the main server's state takes.
+/// The maximum length of an installation's name that the centre's state accepts.
 const NAME_BYTES_MAX: usize = 64;
 
 #[derive(Debug, clap::Args)]

@@ -1,4 +1,4 @@
-//! `pariksha setup`: founds the installation of the Debian package, and lets the package's service run `serve` on it.
+//! `pariksha setup`: creates the installation for the Debian package, and has the package's service run `serve` on it.
 
 use std::path::Path;
 
@@ -13,7 +13,8 @@ use crate::{
     role::Role,
 };
 
-/// While the service runs, this only prints its addresses again, and names the backup's drive.
+/// Creates the installation if necessary, starts the service and prints its addresses. If the service is already
+/// running, it leaves its settings alone. With `backup`, it also sets up backups to that drive.
 pub(crate) async fn setup(data: &Path, options: &Options, backup: Option<&Path>) -> Result<()> {
     ensure!(
         packaged_data().as_deref() == Some(data),
@@ -31,7 +32,7 @@ pub(crate) async fn setup(data: &Path, options: &Options, backup: Option<&Path>)
         );
     } else {
         let opened = Folder::open(data, options).await.map(drop);
-        // Also after a refusal: the service must be able to read whatever root has written.
+        // Do this even if opening failed: the service must be able to read whatever root has written.
         let given = give_to_user(data);
         opened.and(given)?;
         say(format_args!("The service starts …"));

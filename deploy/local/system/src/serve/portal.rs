@@ -17,7 +17,8 @@ use crate::{provision::make, role::Role};
 
 const METRICS_HOST: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 3);
 
-/// The operator port is unique among the installations on a machine, so `serve.toml` needs no further port.
+/// Returns the portal's loopback address. It reuses the number of the operator port, which is unique among the
+/// installations on a machine, so `serve.toml` needs no further port.
 pub(super) fn address(folder: &Folder) -> SocketAddr {
     (local_portal::HOST, folder.place.ports.operator).into()
 }
@@ -26,13 +27,13 @@ fn url(folder: &Folder) -> String {
     format!("http://{}", address(folder))
 }
 
-/// Whether the portal is set up for the present ports.
+/// Returns whether the portal is set up for the current ports.
 pub(super) fn is_set_up(folder: &Folder) -> bool {
     let settings = std::fs::read_to_string(folder.path.join("portal/portal.toml"));
     settings.is_ok_and(|text| text.contains(&format!("\"{}\"", address(folder))))
 }
 
-/// Does nothing the second time, so a portal that an officer has removed stays removed.
+/// Invites and sets up the portal, unless it is already set up. So a portal that an officer has removed stays removed.
 pub(super) async fn set_up(folder: &Folder) -> Result<()> {
     if is_set_up(folder) {
         return Ok(());
@@ -46,7 +47,7 @@ pub(super) async fn set_up(folder: &Folder) -> Result<()> {
             client.post("portals/remove", json!({ "url": other })).await?;
         }
     }
-    // Any user of this PC could read the invitation among a program's arguments.
+    // Pass the invitation in a file, because any user of this PC could read it among a program's arguments.
     let invitation = tempfile::NamedTempFile::new_in(&folder.path)?;
     std::fs::write(&invitation, text(&invited, "invitation")?)?;
     let flags = [

@@ -1,20 +1,22 @@
-//! Notices a child that hangs. It plays systemd's part in the `sd_notify` protocol, so a child is judged as in its own package.
+//! Detects a child that hangs. It takes systemd's part in the `sd_notify` protocol, so a child is monitored just as it
+//! is in its own package.
 
 use std::{io, os::unix::net::UnixDatagram, time::Duration};
 
 use tempfile::TempDir;
 use tokio::time::Instant;
 
-/// This equals `WatchdogSec` in the packages' units.
+/// The longest allowed silence of a child. It equals `WatchdogSec` in the packages' units.
 pub(super) const SILENCE_MAX: Duration = Duration::from_mins(1);
 
 const SOCKET: &str = "notify";
 
 pub(super) struct Watchdog {
     socket: UnixDatagram,
-    /// The data folder's path may be too long for a socket, and its file system may have none.
+    /// The temporary directory for the socket. The data folder is unsuitable, because its path may be too long for a
+    /// socket, and its file system may not support sockets.
     directory: TempDir,
-    /// This is `None` until the child is ready, because a start may take any time.
+    /// When the child last sent a message. It is `None` until the child is ready, because a start may take any time.
     last_heartbeat: Option<Instant>,
 }
 
@@ -30,7 +32,7 @@ impl Watchdog {
         })
     }
 
-    /// The variables that make a child send its heartbeats here.
+    /// Returns the environment variables that make a child send its heartbeats to this watchdog.
     pub(super) fn environment(&self) -> [(&'static str, String); 2] {
         [
             (
@@ -41,7 +43,7 @@ impl Watchdog {
         ]
     }
 
-    /// Returns true once when the child has been silent for too long.
+    /// Returns `true`, only once, when the child has been silent for longer than [`SILENCE_MAX`].
     pub(super) fn has_expired(&mut self, now: Instant) -> bool {
         let mut message = [0; 64];
         while let Ok(length) = self.socket.recv(&mut message) {
@@ -50,11 +52,11 @@ impl Watchdog {
             }
         }
         let expired = self.last_heartbeat.take_if(|last| now - *last > SILENCE_MAX);
-        // If somebody has cleaned the temporary folder, the child is not to blame.
+        // If somebody has deleted the socket from the temporary folder, the silence is not the child's fault.
         expired.is_some() && self.directory.path().join(SOCKET).exists()
     }
 
-    /// Forgets a child that has ended, and what it sent last.
+    /// Resets the watchdog after the child has exited, discarding its pending messages.
     pub(super) fn reset(&mut self) {
         while self.socket.recv(&mut [0]).is_ok() {}
         self.last_heartbeat = None;

@@ -128,6 +128,9 @@ impl Default for Settings {
 
 impl Settings {
     /// Returns the JSON of the texts that replace a board's wording on the pages, if this node serves a class.
+    ///
+    /// Known gap: the choice depends on the node, not on the exam. The pages speak of slips on the PC that runs
+    /// `pariksha serve`, and of admit cards everywhere else.
     fn class_words(&self) -> Option<&'static str> {
         self.portal_address.map(|_| ::page::CLASS_WORDS)
     }

@@ -222,6 +222,8 @@ impl Dialler {
         }
     }
 
+    /// Known gap: a working link is never moved. After all coordinators restart, most nodes can end up linked to the
+    /// same one. Papers then arrive later, because each coordinator limits the rate at which it sends them.
     async fn dial_loop(&self) {
         let mut backoff = Backoff::new(Duration::from_millis(50), Duration::from_millis(250), WAIT_MAX);
         let mut turn: usize = rand::random_range(0..usize::MAX);

@@ -5,6 +5,9 @@
 //! ready from the start. Cargo then compiles it just before `store` and `sd-notify`, which fail on other systems with
 //! errors that name no cause. Running the script has only the same priority as those crates, and a `compile_error!` in
 //! the library would come after them.
+//!
+//! Known gap: no build was tried on macOS or Windows. Cargo may compile many dependencies there before this script
+//! fails.
 
 use std::env;
 

@@ -1,4 +1,6 @@
 //! A system that a released version set up is upgraded machine by machine while people sit, goes back, and forward again.
+//!
+//! Known gap: no test has the hall page, or a paper with electives, beside a node older than 0.4.0.
 
 mod exam_day;
 mod old_clients;

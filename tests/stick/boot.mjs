@@ -1,4 +1,7 @@
 // The image of deploy/stick boots in qemu, and a candidate sits an exam on it through a power cut.
+//
+// Known gap: the stick ran only in qemu, and its drive was never opened on Windows or a phone. In an overloaded qemu,
+// Chromium once crashed during a sign-in, for an unknown reason. The watchdog brought the page back.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after } from "node:test";

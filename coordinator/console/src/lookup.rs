@@ -1,4 +1,7 @@
 //! Finds one exam or sitting. It searches the recent ones first, which nearly always avoids listing those of all years.
+//!
+//! Known gap: some pages still build the lists of all years: the pages of a candidate, a paper, an old exam and a term,
+//! and the check of a new exam's name.
 
 use ops_api::{
     SittingRow,

@@ -2,6 +2,9 @@
 //! The file is written to disk and verified completely before anything changes. The latest bundle is kept and offered
 //! to the district's other nodes. They verify the centre's signatures themselves, so no node trusts another for the
 //! feed.
+//!
+//! Known gap: the latest bundle is kept until the next one arrives, so a removed candidate's name stays in that file,
+//! encrypted.
 
 mod exchange;
 mod intake;

@@ -25,6 +25,9 @@ const TIDY_EVERY: Duration = Duration::from_mins(1);
 
 /// The number of buckets of one kind at which idle buckets are evicted early. If that frees none, the request that did
 /// the count is refused.
+///
+/// Known gap: this is no hard bound. The buckets are counted only once in `COUNTED_EVERY` requests, and the requests in
+/// between still add buckets.
 const BUCKETS_MAX: usize = 200_000;
 
 /// The number of requests between two counts of the buckets.

@@ -4,6 +4,9 @@
 //!
 //! The file is authenticated by its key, and each response by the token of the epoch ("stay") in which it was given. An
 //! expired token is accepted for some days more, because the file may have been found late.
+//!
+//! Known gap: if both nodes of a site are lost, nobody can import its candidates' answers files until a replacement
+//! node runs.
 
 mod report;
 mod stays;

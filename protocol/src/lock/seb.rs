@@ -3,6 +3,9 @@
 //!
 //! They depend only on the secret and on the address that SEB opens. So a file stays valid when the site's nodes
 //! change, and any node can check a page that another node served.
+//!
+//! Known gap: the settings follow the source code of SEB for Windows, and no real SEB has read them. The tests imitate
+//! its JavaScript interface in Chromium.
 
 use std::cmp::Reverse;
 

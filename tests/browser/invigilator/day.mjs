@@ -1,5 +1,7 @@
 // A hall of 60 through a whole day on a tablet, with the line cut from before the sign-in until after the end. After most steps, one of
 // the two nodes is killed; in the long form, one after the other.
+//
+// Known gap: the camera is a video file. No test uses the hall page with a real camera or with `BarcodeDetector`.
 import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,6 @@
 //! What the centre and a portal read from each other. The keys are those of the golden files, and results are as in [`crate::signed`].
+//!
+//! Known gap: the fuzzer changes a portal's records only in their encrypted form, and never their plaintext.
 
 use std::io::Write as _;
 

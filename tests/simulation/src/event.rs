@@ -1,5 +1,8 @@
 //! Everything that can happen in the simulated world, and what travels in it. The messages between nodes and the centre
 //! are the real ones; what candidates ask is what the HTTP handlers pass to the rules.
+//!
+//! Known gap: no event restores or clones a disk. Models replace the code that writes to the disk and the code that
+//! copies logs between nodes.
 
 use std::fmt::Write;
 

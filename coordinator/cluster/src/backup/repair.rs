@@ -1,4 +1,6 @@
 //! Repairs damaged archive files from the backup. The backup has no index, so this reads it from its beginning.
+//!
+//! Known gap: a lone coordinator has no other source, so nothing repairs its archive while its backup is stopped.
 
 use anyhow::Result;
 use daemon::CancellationToken;

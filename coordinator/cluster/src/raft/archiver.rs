@@ -1,4 +1,7 @@
 //! Decides when evicted frames move from the database to archive files (`docs/decisions/0063-past-frames-lie-in-files.md`).
+//!
+//! Known gap: a restored or replaced coordinator first puts all frames into its database, and archives them only
+//! afterwards.
 
 use std::time::Duration;
 

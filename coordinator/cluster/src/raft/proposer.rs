@@ -94,6 +94,9 @@ impl Centre {
 
     /// Proposes commands in order without waiting between them, and returns each one's result. If there are several,
     /// all must be idempotent. Together they must fit into one message.
+    ///
+    /// Known gap: `taken` reflects only the last attempt. After `Uncertain` and then `NotLeader`, the caller gets
+    /// `NoLeader`, which says that nothing was changed, although the idempotent commands may have been applied.
     pub async fn propose_all(
         &self,
         by: &str,

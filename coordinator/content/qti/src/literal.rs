@@ -6,6 +6,9 @@ use super::{
 };
 
 /// The maximum length of a value's text, measured in bytes. A longer text is rejected.
+///
+/// Known gap: the name says characters, but the limit is compared with bytes. A text in Devanagari is rejected at about
+/// a third of that many characters.
 pub(crate) const TEXT_CHARS_MAX: usize = 100_000;
 
 /// Parses `text` as type `base`. An empty text is NULL. Returns `None` if the text is not valid for the type.

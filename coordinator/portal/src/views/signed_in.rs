@@ -35,6 +35,9 @@ pub(crate) struct Declaration<'a> {
 impl Snapshot {
     /// Signs a candidate in to `exam`. Returns `None` for a wrong number or code, and before the exam's first
     /// publication is live.
+    ///
+    /// Known gap: a candidate whose record is damaged is told that their code is wrong, or sees the previous
+    /// publication. That lasts until `pariksha-portal doctor` has the file sent again.
     pub(crate) fn sign_in<'a>(
         &'a self,
         exam: &'a Exam,

@@ -1,6 +1,9 @@
 //! Lists, checks and imports the roster's candidates, in chunks. Access codes pass through here in plain text once,
 //! under TLS, and are immediately turned into keyed hashes. **An import never costs a candidate a running exam or any
 //! of its time**: a change of district is deferred until the exam is over.
+//!
+//! Known gap: a roster's access codes are hashed under one key for the whole cluster. Only the codes of exams have a
+//! key for each site.
 
 mod choices;
 mod concerned;

@@ -1,5 +1,8 @@
 //! Handlers that close an exam and export the files of its editions. [`crate::close::sheets`] writes the answer sheets
 //! once two officers have approved.
+//!
+//! Known gap: a closing's preview does not say that nobody sat a whole shift. The preview of a resit's closing counts
+//! no certificates; only the next publication's preview does.
 
 pub(crate) mod conditions;
 mod differences;

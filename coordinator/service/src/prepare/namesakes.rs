@@ -1,5 +1,7 @@
 //! Matches people across exams and applications, to find who is debarred, disqualified in another exam, or registered
 //! twice in one exam. The results are only ever warnings.
+//!
+//! Known gap: an innocent namesake of a debarred person cannot be marked as checked, so the warning about them stays.
 
 pub(crate) mod other_exams;
 mod sanctions;

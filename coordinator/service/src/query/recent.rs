@@ -1,5 +1,7 @@
 //! Decides what lists, pickers and the overview show unless all years are requested: everything that is still open, and
 //! the newest of the rest.
+//!
+//! Known gap: an exam that is never closed stays in every list of the console.
 
 use protocol::{
     exam::ExamId,

@@ -1,5 +1,8 @@
 //! The only check that a computer is locked down, and the entries about computers. Only a start or a move to another
 //! device can be refused. A save, an answers file and the device that already holds the attempt are never refused.
+//!
+//! Known gap: an attempt's token that is copied to an unlocked computer saves answers from there. The hall page shows
+//! that computer only if it also asks to start the exam.
 
 use protocol::{
     computer::{Computer, Lock},

@@ -1,5 +1,8 @@
 //! `POST /api/v1/receipts/check`: verifies a receipt's signature, and whether this node has its submission. It needs no
 //! sign-in.
+//!
+//! Known gap: once a node has deleted a log, it cannot show the receipts of that log's attempts. Only the centre has
+//! them then.
 
 use axum::{Json, extract::State};
 use protocol::receipt::Receipt;

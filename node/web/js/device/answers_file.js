@@ -1,6 +1,9 @@
 // The last resort: every answer that was given here to an attempt as an encrypted file, which an invigilator brings in on the
 // hall page. Whoever finds it learns nothing; nobody without the attempt's key can make one. The format is
 // that of docs/reference/protocol.md, "The answers file".
+//
+// Known gap: the file has room for 64 stays, and each change of node begins a new stay. Stays with unsent answers come
+// first. Texts that exceed the file's size remain only on the device.
 import { digest } from "../attempt/digest.js";
 
 /** @typedef {import("../attempt/attempt.js").Attempt} Attempt */

@@ -4,6 +4,9 @@
 // A module that failed to come is never asked for again by a browser until the page is loaded anew; so whatever is imported
 // after the start is fetched here first, as often as it takes, and compared with its hash: a filter may have put a page of its own in its
 // place, or cut it, and a browser would keep that for good.
+//
+// Known gap: a browser that does not trust the node's certificate loads the page's files twice, and again after each
+// reload.
 import { unreachable } from "../district/problems.js";
 import { toHex } from "../hex.js";
 import { jittered, wait } from "../waiting.js";

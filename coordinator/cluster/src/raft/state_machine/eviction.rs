@@ -1,5 +1,7 @@
 //! Evicts and loads sittings. Memory contains only current exams, and an exam that has ended is rebuilt from its frames
 //! on demand. Each coordinator does this independently, and the replicated state does not depend on it.
+//!
+//! Known gap: a sitting is loaded only as a whole, even to check one receipt or to correct one name.
 
 use std::sync::{Arc, PoisonError, atomic::Ordering};
 

@@ -46,6 +46,9 @@ pub(super) fn check_places(
 
 /// Reports a fault for each candidate who must be named as lacking answers, according to their sheet, and is not.
 /// Candidates for whom only the board's logs could tell are listed as unchecked.
+///
+/// Known gap: the published files do not say which venues a district's own nodes served, or where an absentee was due.
+/// So those candidates are among the unchecked.
 pub(super) fn check_missing_answers(report: &mut Report, decisions: &Decisions, table: &Table) {
     if decisions.undelivered.is_empty() {
         return;

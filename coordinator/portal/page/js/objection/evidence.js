@@ -1,4 +1,7 @@
 // Makes evidence of a file that a candidate chose. A phone's photo would take ten minutes on a weak signal, so it is drawn anew, smaller.
+//
+// Known gap: closing the tab stops a photo's upload. The photo can be sent later only from a browser that shrinks it to
+// exactly the same bytes.
 import { blake3 } from "../../../../../node/web/js/attempt/blake3.js";
 import { Refused } from "../requests.js";
 import { EVIDENCE_BYTES_MAX, isHeic, mediaTypeOf } from "./rules.js";

@@ -1,5 +1,8 @@
 //! Finds a paper's questions that were already used in an earlier shift, or whose key was unsealed in another paper.
 //! Plans, releases and closings warn about them.
+//!
+//! Known gap: a question that two shifts share raises no alarm. If all releases were approved beforehand, the closing
+//! is the first to name it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -153,6 +156,8 @@ fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
 
 /// Returns a paper's fingerprints, which are cached because a paper never changes. A paper that cannot be decrypted
 /// yields none, so that an old paper cannot block today's release.
+///
+/// Known gap: the cache is in memory, so the first plan or release after a start opens the papers of all years.
 pub(crate) fn questions(service: &Service, paper: PaperRef) -> Arc<[Fingerprints]> {
     let cache = || {
         service

@@ -40,6 +40,9 @@ pub(super) fn since_last_publication(service: &Service, exam: ExamId) -> Vec<Str
 }
 
 /// Returns one warning for each objection that somebody other than its candidate may have withdrawn or changed.
+///
+/// Known gap: on a portal without a line, somebody with a new access code can rewrite an objection before it is first
+/// collected. The centre then has no earlier version, and does not warn.
 pub(super) fn doubtful_changes(round: &Round) -> impl Iterator<Item = String> {
     round.objections_from(Bound::Unbounded).filter_map(|(id, one)| {
         let makers: BTreeSet<_> = round.service.centre.read(|state| state.new_codes(round.exam, id..=id).map(|(_, code)| code.by.clone()).collect());

@@ -90,6 +90,9 @@ fn list_sites(
 
 /// Adds a candidate to `not_received` or `incomplete`, if answers that may be missing from this sitting would count for
 /// them.
+///
+/// Known gap: an attempt that was handed in, and then reopened behind a cut line, looks complete until that log
+/// arrives. The publication names only its site.
 fn flag_if_answers_missing(
     state: &State,
     (original, missing): (SittingId, &Missing),

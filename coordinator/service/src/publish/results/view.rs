@@ -64,6 +64,9 @@ impl View {
     }
 
     /// Returns the result's statistics, and everything that blocks its publication.
+    ///
+    /// Known gap: `keep_keys` names a question, not its keys. If a later correction makes the keys differ in another
+    /// way, that is only a warning.
     pub(super) fn summary(&self, service: &Service) -> Result<Summary, ServiceError> {
         let districts = &self.sheets.manifest().districts;
         let mut summary = Summary::new(&self.sheets.table, &self.results, &self.inputs, districts);

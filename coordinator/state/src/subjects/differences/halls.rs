@@ -2,6 +2,9 @@
 //! single officer can print a hall's code, so a second officer must review these just like the centre's commands.
 //!
 //! This module reads only records and replicated tables, because each coordinator evicts attempts independently.
+//!
+//! Known gap: a photo that is replaced on a node's own command line, or first added during the exam, is not recorded as
+//! a difference.
 
 use exams::difference::{Difference, FieldChange, Origin, field};
 use protocol::{

@@ -1,6 +1,9 @@
 //! Enforces that nobody sits two exams at once and that no seat has two people at once, with extra time included. The
 //! seat of a candidate who is named in a resit is their seat for that resit, so somebody else may have had it in the
 //! original sitting.
+//!
+//! Known gap: a new seat for a resit's candidate is checked only at the resit's time, even while the candidate's
+//! original sitting still runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 

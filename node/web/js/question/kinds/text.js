@@ -1,5 +1,7 @@
 // A text: kept half a second after the last key, when the field is left, and now and then while somebody types on. What stands in
 // the field is the candidate's: nothing is ever taken out of it. While it is too long, the last text that fitted is what is kept.
+//
+// Known gap: an essay is saved as a whole each time its writer pauses, so essays fill a log much faster than choices.
 import { h, setText } from "../../dom.js";
 import { charsOf, excess, plainText, text } from "./responses.js";
 

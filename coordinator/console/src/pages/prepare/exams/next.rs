@@ -173,6 +173,9 @@ impl Next {
     }
 
     /// Returns the status mark and name of each main step, for the list of exams.
+    ///
+    /// Known gap: the list of exams ticks the step for admit cards even when some cards are outdated. Only the exam's
+    /// own page counts those.
     pub(super) fn track(&self, exam: &ExamRow) -> impl Iterator<Item = (&'static str, Text)> {
         let steps = if exam.has_slips() {
             vec![

@@ -2,6 +2,9 @@
 //!
 //! Every row is checked before the first is planned. Rows that are planned already are skipped, so the form is safe to
 //! send again.
+//!
+//! Known gap: the rows are planned one after another. If the service refuses a row, the earlier rows stay planned, and
+//! sending the form again plans the rest.
 
 use std::collections::BTreeMap;
 

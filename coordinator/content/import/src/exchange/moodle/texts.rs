@@ -64,6 +64,8 @@ fn written(text: &Element, markup: Markup) -> String {
 }
 
 /// Reads the feedback element `name`. Returns `None` if it is absent or empty.
+///
+/// Known gap: feedback that cannot be read makes the import refuse the question, although feedback is never shown.
 pub(super) fn feedback(element: &Element, name: &str) -> Result<Option<Passage>, Reason> {
     let Some(element) = element.first(name) else {
         return Ok(None);

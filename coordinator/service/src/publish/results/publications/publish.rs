@@ -1,5 +1,8 @@
 //! Publishes a result. The first officer's request fixes a root hash. The second officer approves that root, which is
 //! possible only while the exam's data still produces it.
+//!
+//! Known gap: two officers can approve a publication a moment before a marker's last mark arrives. The next publication
+//! lists that mark.
 
 use exams::Stage;
 use ops_api::publish::{

@@ -23,8 +23,7 @@ use crate::{
     time::Instant,
 };
 
-/// The limit on how long the board can delay a start, and on how much time it can add. An exam that starts later than
-/// this is a resit.
+/// The most that the board can delay a start by, and the most time that it can add. A longer delay needs a resit.
 pub const BOARD_TIME_MS_MAX: u32 = 12 * 3_600_000;
 
 /// The high bits of the id of a [`Notice::receipt`]. They are stored in logs, so never change them.
@@ -33,14 +32,15 @@ const NOTICE_RECEIPTS: u64 = 0x4e4f << 48;
 /// The sum of all changes to one sitting in one district.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Amendment {
-    /// When the latest move was decided, and by how many milliseconds it shifts the planned window.
+    /// When the sitting was last rescheduled, and by how many milliseconds that shifts the planned window.
     pub moved: Option<(Instant, i64)>,
-    /// The delay of the opening. A late start that is decided after the sitting has opened does not change it, so that
-    /// nobody is locked out.
+    /// The delay of the window's opening. A late start that is ordered after the sitting has opened does not change
+    /// this, so that nobody is locked out.
     pub opens_late_ms: u32,
     /// The time that the board adds to deadlines.
     pub time: BoardTime,
-    /// The reserve sitting, once it is activated. Candidates who have not begun sit it instead of the original.
+    /// The reserve sitting (the same exam on another paper), once it is activated. Candidates who have not begun sit it
+    /// instead of the planned one.
     pub reserve: Option<SittingId>,
     /// The reason for cancelling, or `None` if the sitting is not cancelled. The text may be empty, because a telephone
     /// code carries no reason.
@@ -84,7 +84,8 @@ pub struct Message {
 /// An amendment as it travels between the centre and a district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingAmendment {
-    /// The amended sitting. It is never a reserve, because a reserve shares the amendment of its original.
+    /// The amended sitting. It is never a reserve sitting, because a reserve shares the amendment of the sitting that
+    /// it replaces.
     pub sitting: SittingId,
     /// The sitting's [`Sitting::order_secret`]. It identifies the sitting even if a restored centre reuses its number.
     pub order_secret: Hash,
@@ -135,7 +136,7 @@ impl Amendment {
         notices: BTreeSet::new(),
     };
 
-    /// Merges two amendments. Each field takes the greater value, and the notices are united.
+    /// Merges two amendments. Each field takes the greater value, and `notices` the union.
     #[must_use]
     pub fn join(&self, other: &Self) -> Self {
         Self {
@@ -201,9 +202,9 @@ impl Amendment {
 }
 
 impl BoardTime {
-    /// Returns an [amended](Amendment::apply) sitting with the close that it had before its late start. The deadline in
-    /// an attempt's first record is always computed from this sitting, so that deadline shows how much extra time the
-    /// attempt began with.
+    /// Returns an [amended](Amendment::apply) sitting with its closing time as it was before the late start. An
+    /// attempt's first record always computes its deadline from this sitting, so the deadline reveals how much extra
+    /// time the attempt began with.
     pub fn without_late_start(self, amended: &Sitting) -> Sitting {
         Sitting {
             closes: amended.closes.plus_ms(-i64::from(self.late_ms)),
@@ -211,8 +212,9 @@ impl BoardTime {
         }
     }
 
-    /// Returns the time that an attempt begun at `started` would have lost to the close before the late start. This is
-    /// the amount of its [`GrantId::LATE_START`] grant.
+    /// Returns the time that a late start gives back to an attempt begun at `started`: the part of its duration that
+    /// the earlier closing time would have cut off, at most `late_ms`. This is the amount of its
+    /// [`GrantId::LATE_START`] grant.
     pub fn restored_ms(self, amended: &Sitting, started: Instant) -> u32 {
         let earlier_close = amended.closes.plus_ms(-i64::from(self.late_ms));
         let cut_ms = started
@@ -221,9 +223,9 @@ impl BoardTime {
         cut_ms.clamp(0, self.late_ms.into()) as u32
     }
 
-    /// Returns the grants that a begun attempt still lacks, and its deadline once it has them. Returns `None` if a
-    /// person has handed the attempt in, or if it is over even with those grants. Nodes write these grants, and the
-    /// centre's preview shows this deadline.
+    /// Returns the board's time grants that a begun attempt still lacks, and its deadline once it has them. Returns
+    /// `None` if a person has handed the attempt in, or if it is over even with those grants. Nodes write these grants,
+    /// and the centre's preview shows this deadline.
     ///
     /// `first` is the attempt's first start. It is `None` at a node that took the attempt over without knowing when it
     /// began. In that case the late-start grant is left to the first node.

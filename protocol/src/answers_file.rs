@@ -43,7 +43,7 @@ pub const PLAIN_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// The maximum number of responses in one file, which is several times the number of items in the largest paper.
 pub const RESPONSES_MAX: usize = 2_000;
 
-/// The maximum number of tokens in one file. There is one token for each stay (epoch).
+/// The maximum number of tokens in one file. There is one token for each epoch of the attempt.
 pub const TOKENS_MAX: usize = 64;
 
 const MAGIC: [u8; 4] = *b"PKA1";
@@ -59,12 +59,12 @@ const KEY_CONTEXT: &str = "pariksha 2026-11 answers file v1";
 pub struct AnswersFile {
     /// The version of this JSON format.
     pub version: u8,
-    /// The attempt's token for each stay, by epoch number.
+    /// The attempt's tokens, by epoch number.
     pub tokens: BTreeMap<u16, String>,
     /// All responses given at this device, whether or not a node has confirmed them.
     pub responses: Vec<LocalResponse>,
-    /// The responses of other stays that a node had sent to this device, each with its own epoch. Older pages omit this
-    /// field, and older nodes ignore it.
+    /// The responses of the attempt's other epochs, which a node had sent to this device. Older pages omit this field,
+    /// and older nodes ignore it.
     #[serde(default)]
     pub told: Vec<RemoteResponse>,
     /// The id of the submission, if the candidate has confirmed the hand-in.
@@ -82,7 +82,7 @@ pub struct AnswersFile {
 /// A response that was given at the device which created the file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LocalResponse {
-    /// The epoch number of the stay in which the response was given.
+    /// The number of the epoch in which the response was given.
     pub epoch: u16,
     /// The item that was answered.
     pub item: ItemNo,
@@ -95,15 +95,15 @@ pub struct LocalResponse {
     pub marked: bool,
 }
 
-/// A response from another stay, which a node had sent to this device.
+/// A response from another epoch of the attempt, which a node had sent to this device.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoteResponse {
-    /// The stay in which the response was given. It must not be later than the last stay for which the file has a
+    /// The epoch in which the response was given. It must not be later than the last epoch for which the file has a
     /// token.
     pub epoch: Epoch,
     /// The item that was answered.
     pub item: ItemNo,
-    /// The response's sequence number at the device of that stay.
+    /// The response's sequence number at the device where it was given.
     pub seq: ResponseSeq,
     /// The response, or `None` if the candidate cleared the answer.
     pub response: Option<Response>,
@@ -265,7 +265,7 @@ fn not_understood(error: impl ToString) -> AnswersFileError {
     AnswersFileError::NotUnderstood(error.to_string())
 }
 
-/// Accepts fractional milliseconds, which a page's clock produces.
+/// Deserialises an optional time, accepting the fractional milliseconds that a page's clock produces.
 fn any_milliseconds<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Instant>, D::Error> {
     let ms = Option::<f64>::deserialize(deserializer)?;
     Ok(ms.map(|ms| Instant(ms as i64)))

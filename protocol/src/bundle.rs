@@ -108,8 +108,7 @@ pub struct Recipient {
 pub enum Part {
     /// A document of the feed.
     Document(Box<FeedEntry>),
-    /// A document of a kind that a later version added. It is skipped, just as a link would not send it to this
-    /// version.
+    /// A document of a kind that a later version added. It is skipped, as it would be over a link.
     Unknown,
     /// A sealed paper.
     Paper(Bytes),
@@ -164,7 +163,7 @@ pub enum BundleError {
     /// The bundle would exceed [`FILE_BYTES_MAX`] or [`HEAD_BYTES_MAX`].
     #[error("the bundle would be larger than the {FILE_BYTES_MAX} bytes that an exam server takes")]
     TooLarge,
-    /// The directory has an invalid public key for the node with this name.
+    /// The node with this name has an invalid public key in the feed's list of nodes.
     #[error("nothing can be encrypted to the key of exam server {0}; replace that exam server")]
     BadKey(String),
 }
@@ -192,7 +191,6 @@ impl fmt::Display for Contents {
     }
 }
 
-/// Returns the bytes that a piece's signature covers.
 fn signed_text(head: Hash, index: u32, encrypted: &[u8]) -> Vec<u8> {
     let hash = Hash::blake3(encrypted);
     [&head.as_bytes()[..], &index.to_be_bytes(), hash.as_bytes()].concat()

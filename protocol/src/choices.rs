@@ -22,10 +22,9 @@ pub const NOTE_ID: GrantId = GrantId(0x454c_4543_0000);
 /// The maximum number of electives of one candidate.
 pub const ELECTIVES_MAX: usize = 8;
 
-/// The maximum length of an elective's name in bytes.
 const NAME_BYTES_MAX: usize = 100;
 
-/// The maximum length of an elective's name in characters, chosen so that all names of one candidate fit into a note.
+/// Low enough that all of a candidate's elective names fit into one incident note.
 const NAME_CHARS_MAX: usize = 50;
 
 /// An elective's name, in lower case with single spaces. A paper labels its optional sections with it, and a candidate
@@ -116,8 +115,8 @@ pub fn listed(electives: &Electives) -> String {
         .join(", ")
 }
 
-/// Returns the event that fixes the electives of an attempt. The text begins with the start time, and a merge keeps the
-/// lesser of two texts, so the earlier start wins.
+/// Returns the incident note that records the electives with which an attempt begins. The text begins with the start
+/// time, and a merge keeps the lesser of two texts, so the earlier start wins.
 pub fn note(electives: &Electives, started: Instant) -> Event {
     Event::Incident {
         id: NOTE_ID,

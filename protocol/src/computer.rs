@@ -1,5 +1,5 @@
-//! The computer at which a candidate sits, and the lock that it reports. A node cannot verify the report, so this
-//! catches mistakes but proves nothing. See decision 49.
+//! The computer at which a candidate sits, and the lock (kiosk software) that it reports. A node cannot verify the
+//! report, so this catches mistakes but proves nothing. See decision 49.
 
 use std::{fmt, net::IpAddr};
 
@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::DeviceTag;
 
-/// The prefix of an exam stick's number in its browser's `User-Agent`.
+/// The prefix of the number of an exam stick (a bootable, locked-down USB drive) in its browser's `User-Agent`.
 const STICK_PRODUCT: &str = "ParikshaStick/";
 const STICK_CHARS_MAX: usize = 32;
 
-/// The lock that a computer reports. Its JSON names are a stored format.
+/// The kiosk software that a computer reports running. Its JSON names are a stored format.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "lock", rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -22,7 +22,7 @@ pub enum Lock {
     OtherSeb,
     /// Safe Exam Browser with the exam's settings file.
     Seb,
-    /// The exam stick.
+    /// The exam stick, a bootable USB drive with a locked-down browser.
     Stick {
         /// The stick's number, chosen at random when it first boots.
         stick: String,
@@ -53,7 +53,7 @@ impl Lock {
         is_number.then(|| Self::Stick { stick: number.into() })
     }
 
-    /// Returns whether this satisfies an exam that requires a lock.
+    /// Returns whether this satisfies an exam that requires locked-down computers.
     pub fn is_locked(&self) -> bool {
         match self {
             Self::None | Self::OtherSeb => false,

@@ -1,10 +1,10 @@
-//! An attempt's deadline. It is fixed at the start, from the sitting and the candidate's extra time, and only grants
-//! can move it.
+//! An attempt's deadline. It is fixed at the start, from the sitting and the candidate's extra time. Only later time
+//! grants and pauses can move it.
 
 use crate::{sitting::Sitting, time::Instant};
 
-/// The grace period after the deadline, in which the page can flush its queue. A response that arrives within it is not
-/// late, and the node waits for its end before it submits the attempt itself.
+/// The grace period after the deadline, in which the page can send its queued responses. A response that arrives within
+/// it is not late. The node submits the attempt automatically only after it.
 pub const GRACE_MS: i64 = 10_000;
 
 /// Returns the deadline of an attempt that starts at `started`. The attempt lasts for the sitting's duration plus extra

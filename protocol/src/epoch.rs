@@ -17,7 +17,7 @@ pub struct Epoch {
 }
 
 impl Epoch {
-    /// The epoch for an answer that a device attributes to another stay without any node's confirmation. It sorts
+    /// The epoch for an answer that a device attributes to another epoch, when no node vouches for that epoch. It sorts
     /// before all other epochs, so such an answer counts only if its item has no other answer.
     pub const UNPROVED: Self = Self {
         number: 0,
@@ -39,16 +39,17 @@ impl Epoch {
     }
 }
 
-/// The maximum number of runs that [`Stays`] keeps. An attempt has one run for each change of device.
+/// The maximum number of runs of consecutive epochs that [`Stays`] keeps. An attempt has one run for each change of
+/// device.
 const RUNS_MAX: usize = 16;
 
-/// A compact set of one attempt's epochs. A device that moves from node to node has a stay at each, with consecutive
-/// numbers, so these are stored as one run.
+/// A compact set of one attempt's epochs. A device that moves from node to node gets a new epoch at each, with
+/// consecutive numbers, so these are stored as one run.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Stays(Vec<Run>);
 
-/// Consecutive stays of one device: the first epoch number, the last epoch number, and the device.
+/// Consecutive epochs of one device: the first number, the last number, and the device.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Run(u16, u16, DeviceTag);
 

@@ -8,11 +8,13 @@ use crate::{
     sitting::Sitting,
 };
 
-/// The prefix of the `batch` field in an exam's sittings. No version accepts a control character in a candidate's
-/// batch, so a version that predates exams admits nobody to these sittings.
+/// The prefix of [`Sitting::batch`] that marks a sitting as part of an exam. The exam's name follows it. No version
+/// accepts a control character in a candidate's batch, so a version that predates exams admits nobody to these
+/// sittings.
 const BATCH_PREFIX: char = '\u{1f}';
 
-/// The maximum number of entrants in one document. That many entrants of the maximum size fill two thirds of a message.
+/// The maximum number of registrations in one feed document. At their maximum size, that many fill two thirds of a
+/// message.
 pub const ENTRANTS_PAGE_MAX: usize = 250;
 
 /// An exam's id in storage keys. It is derived from the exam's name, so a restored centre cannot reuse it for another
@@ -21,7 +23,7 @@ pub const ENTRANTS_PAGE_MAX: usize = 250;
 #[serde(transparent)]
 pub struct ExamId(pub u64);
 
-/// A registration as the nodes of its district get it.
+/// A candidate's registration for an exam, as the nodes of their district receive it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Entrant {
@@ -37,11 +39,11 @@ pub struct Entrant {
     pub needs: Needs,
 }
 
-/// One page of an exam's entrants in one district.
+/// One page of an exam's registrations in one district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EntrantsPage {
-    /// The exam that the entrants are registered for.
+    /// The exam that the registrations are for.
     pub exam: ExamId,
     /// The page's number, counted from 0.
     pub page: u32,
@@ -49,8 +51,8 @@ pub struct EntrantsPage {
     pub entrants: Vec<Entrant>,
 }
 
-/// Identifies a signed edition of an exam's answer sheets. It is the feed key of an [`EditionNotice`], so a node lists
-/// it at each connection, and a restored centre learns from it which editions it had signed.
+/// Identifies a signed edition (version) of an exam's answer sheets. It is the feed key of an [`EditionNotice`], so a
+/// node lists it each time it connects. A centre restored from a backup thus learns which editions it had signed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SignedEdition {
@@ -62,14 +64,14 @@ pub struct SignedEdition {
     pub mac: Hash,
 }
 
-/// Tells a district that an exam was closed, or that an exception changed its answer sheets.
+/// Tells a district that an exam was closed, or that its answer sheets were changed by an exception after the close.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EditionNotice {
     /// The edition that the centre has signed.
     pub edition: SignedEdition,
-    /// The district's sittings that the edition closes, or none for an exception. Each comes with its
-    /// [`Sitting::order_secret`], because a restored centre may reuse a sitting's number.
+    /// The district's sittings that the edition closes. Empty if the edition only changes the sheets of a closed exam.
+    /// Each sitting comes with its [`Sitting::order_secret`], because a restored centre may reuse a sitting's number.
     pub sittings: Vec<(SittingId, Hash)>,
 }
 
@@ -127,12 +129,13 @@ impl EntrantsPage {
 }
 
 impl Sitting {
-    /// Returns the name of the exam that this sitting, reserve or resit belongs to, or `None` for a sitting by batch.
+    /// Returns the name of the exam that this sitting, reserve or resit belongs to, or `None` if it belongs to no exam
+    /// and admits candidates by their roster batch.
     pub fn exam_name(&self) -> Option<&str> {
         name_in(&self.batch)
     }
 
-    /// Returns the id of the exam that this sitting belongs to, or `None` for a sitting by batch.
+    /// Returns the id of the exam that this sitting belongs to, or `None` if it belongs to no exam.
     pub fn exam(&self) -> Option<ExamId> {
         self.exam_name().map(ExamId::of)
     }
@@ -148,8 +151,8 @@ pub fn name_in(batch: &str) -> Option<&str> {
     batch.strip_prefix(BATCH_PREFIX)
 }
 
-/// Returns the sitting for entrants who were assigned none: the exam's only live sitting in their district. Returns
-/// `None` if several are live, and the sitting with the highest id if all are stopped.
+/// Returns the sitting for registered candidates who were assigned none: the exam's only live sitting in their
+/// district. Returns `None` if several are live, and the sitting with the highest id if all are stopped.
 ///
 /// `sittings` are the exam's sittings in that district, without reserves and resits. Each comes with whether it is
 /// stopped, that is, cancelled or with its paper withdrawn.

@@ -130,7 +130,7 @@ pub enum ExportError {
     Key(&'static str),
 }
 
-/// How far a file's frames go.
+/// The number of frames in an exported file, and where they end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Extent {
     /// The number of frames.

@@ -119,7 +119,8 @@ pub enum Document {
     Paper(PaperNotice) = 4,
     /// The key of a released paper.
     Release(Release) = 5,
-    /// What a node must have before it may serve a sitting. Sent since link version [`GATES_SINCE`].
+    /// The hashes of the data that a node must have, and the program versions that may serve a sitting. Sent since link
+    /// version [`GATES_SINCE`].
     Gate(SittingGate) = 6,
     /// The check value by which a node recognises a paper's key.
     Check(KeyCheck) = 7,
@@ -157,7 +158,7 @@ pub enum Document {
     ExamTitle(ExamId, String) = 21,
     /// A signed edition of an exam's answer sheets, with the sittings that it closes.
     Edition(EditionNotice) = 22,
-    /// Which of the district's hall codes were replaced.
+    /// How often each hall's invigilator sign-in code was replaced.
     HallCodes(HallCodes) = 23,
     /// The site that the node serves.
     Site(SiteInfo) = 24,
@@ -187,9 +188,9 @@ pub enum DocumentKey {
     Paper(PaperRef) = 4,
     /// A paper's key.
     Release(PaperRef) = 5,
-    /// A sitting's gate.
+    /// What a node needs before it may serve a sitting.
     Gate(SittingId) = 6,
-    /// A paper's check value.
+    /// The check value for a paper's key.
     Check(PaperRef) = 7,
     /// A paper that must not be sat any more.
     Withdrawal(PaperRef) = 8,
@@ -221,9 +222,9 @@ pub enum DocumentKey {
     HallCodes = 21,
     /// The site's document.
     Site = 22,
-    /// The list of what was retired.
+    /// The sittings and papers that the nodes no longer need.
     Retired = 23,
-    /// An exam's lock.
+    /// Whether an exam needs locked computers.
     Lock(ExamId) = 24,
     /// A paper's languages.
     Languages(PaperRef) = 25,
@@ -339,7 +340,7 @@ pub struct Directory {
     pub coordinators: Vec<CoordinatorEntry>,
 }
 
-/// A node's entry in the directory.
+/// A node's addresses and key, as the [`Directory`] lists them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeEntry {
     /// The node's id, which is also part of the ids of its logs.
@@ -356,7 +357,7 @@ pub struct NodeEntry {
     pub signing_key: PublicKey,
 }
 
-/// A coordinator's entry in the directory.
+/// A coordinator's address, as the [`Directory`] lists it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CoordinatorEntry {
     /// The coordinator's id. The id of a removed coordinator is never reused.
@@ -393,7 +394,7 @@ pub struct PaperNotice {
     pub blob: Hash,
     /// The length of the sealed paper, in bytes.
     pub bytes: u32,
-    /// The paper's outline, against which a node checks the form of responses.
+    /// The paper's item numbers and response kinds, against which a node validates responses.
     pub outline: Outline,
 }
 
@@ -406,8 +407,8 @@ pub struct Release {
     pub key: [u8; 32],
 }
 
-/// The check value by which a node recognises a paper's key when officers bring it in shares ([`crate::shares`]). It
-/// reveals nothing about the key.
+/// The check value by which a node recognises a paper's key when officers rebuild it from key shares
+/// ([`crate::shares`]). It reveals nothing about the key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyCheck {
     /// The paper whose key is to be recognised.

@@ -29,8 +29,8 @@ const MAGIC: [u8; 4] = *b"PKF\x01";
 const HEADER_BYTES: usize = 60;
 const HASH_BYTES: usize = 32;
 
-/// The initial buffer size for encoding a record. It fits the record of a chosen option, for which an empty buffer
-/// would be allocated four times.
+/// The initial buffer size for encoding a record. It fits a single-choice answer, for which an empty buffer would need
+/// four allocations.
 const USUAL_RECORD_BYTES: usize = 64;
 
 /// A frame whose bytes were verified: header, length and hash. Cheap to clone.
@@ -307,7 +307,7 @@ pub enum EncodeRecordError {
     /// The codec refused the record.
     #[error(transparent)]
     Codec(#[from] CodecError),
-    /// The encoded record does not fit into a frame.
+    /// The encoded record exceeds the size limit for one record.
     #[error(transparent)]
     Frame(#[from] FrameError),
 }

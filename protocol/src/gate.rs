@@ -13,10 +13,11 @@ use crate::{
     sitting::Sitting,
 };
 
-/// A sitting's gate in one district.
+/// What a node in one district needs before it may serve a sitting: data with these hashes, and an allowed program
+/// version.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingGate {
-    /// The sitting that the gate guards.
+    /// The sitting that these requirements apply to.
     pub sitting: SittingId,
     /// The BLAKE3 hash of the sealed paper.
     pub blob: Hash,

@@ -28,8 +28,8 @@ use crate::{hash::Hash, ids::CandidateId, india, time::Instant};
 
 const DAY_MS: i64 = 86_400_000;
 
-/// The number of generations beyond its latest known one for which a node also accepts a hall's code, so that a new
-/// code can be given by telephone.
+/// How many generations a hall's sign-in code may be ahead of the latest one that a node knows. This lets the board
+/// give out a replacement code by telephone.
 pub const GENERATIONS_AHEAD: u32 = 3;
 
 /// A room in a district. The default value is the hall of everybody for whom the roster names neither a venue nor a
@@ -66,11 +66,12 @@ pub struct SeatsPage {
     pub candidates: Vec<(CandidateId, Seat)>,
 }
 
-/// How often the board has replaced the codes of a district's halls.
+/// How often the board has replaced the invigilators' sign-in codes for a district's halls.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct HallCodes {
-    /// The generation of each hall's code on each day. A pair that is not listed has generation 0.
+    /// The generation (number of replacements) of each hall's code on each day. A pair that is not listed has
+    /// generation 0.
     pub generations: BTreeMap<(HallId, Day), u32>,
 }
 

@@ -6,7 +6,6 @@ use std::{borrow::Cow, fmt, str::FromStr};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
-/// The number of hexadecimal digits in a fingerprint.
 const FINGERPRINT_DIGITS: usize = 20;
 
 /// A 32-byte hash value. The type is also used for 32-byte secrets.

@@ -100,8 +100,9 @@ id! {
 }
 
 impl GrantId {
-    /// The grant for the total time that staff gave at nodes for lost time. The greatest value wins, so nothing is
-    /// added twice if a grant is retried, or if two nodes that cannot reach each other grant the same minutes.
+    /// The grant for the total time that staff gave at nodes to make up for lost time. The greatest value wins, so
+    /// nothing is added twice if a grant is retried, or if two nodes that cannot reach each other grant the same
+    /// minutes.
     pub const EXTRA_TIME: Self = Self(0);
     /// The grant for the total entitled time beyond what the attempt began with, for a disability that was registered
     /// or declared after the start. It is separate from [`GrantId::EXTRA_TIME`], so that the two add up. Here too the
@@ -111,8 +112,8 @@ impl GrantId {
     /// The grant for the total time that the board added to the sitting. It adds to the time given in the hall.
     pub const BOARD_TIME: Self = Self(2);
 
-    /// The grant that restores the time which the planned close would cut off an attempt in a sitting that starts late.
-    /// It is not extra time: it brings the attempt up to the normal duration at most.
+    /// The grant that gives an attempt in a delayed sitting the time that the planned closing time would cut off. It is
+    /// not extra time: it brings the attempt up to the normal duration at most.
     pub const LATE_START: Self = Self(3);
 }
 

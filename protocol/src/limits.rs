@@ -1,8 +1,8 @@
 //! The limits that nodes and the centre share, each with its reason. A limit that only one component enforces is
 //! defined in that component.
 
-/// The maximum size of a frame (one group commit), including header and hash. It is under a quarter of a sled page's
-/// budget, so sled never stores a frame in a separate blob file.
+/// The maximum size of a frame (one group commit), including header and hash. It is under a quarter of the size that
+/// sled allows for a page, so sled never stores a frame in a separate blob file.
 pub const FRAME_BYTES_MAX: usize = 60 * 1024;
 
 /// The maximum size of an encoded record. It fits the longest answer, and still fits into a frame. Programs from before
@@ -54,8 +54,8 @@ pub const TEXT_CHARS_MAX: u16 = 4_500;
 /// The maximum number of characters in a typed number.
 pub const NUMBER_CHARS_MAX: usize = 40;
 
-/// The maximum number of conflicting contents that are kept for one (epoch, seq). It is enough for a person to review,
-/// and bounds what a flooding client can store.
+/// The maximum number of conflicting answers that are kept for one item under the same epoch and sequence number. It is
+/// enough for a person to review, and bounds what a flooding client can store.
 pub const VERSIONS_MAX: usize = 8;
 
 /// The maximum number of characters in an incident's note.

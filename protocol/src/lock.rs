@@ -9,13 +9,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::{exam::ExamId, hash::Hash};
 
-/// An exam's lock setting, as a site's nodes receive it. An exam without this document requires no lock.
+/// Whether an exam requires locked-down computers, as a site's nodes receive it. An exam without this document does
+/// not.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ExamLock {
     /// The exam. The setting applies to all its sittings, reserves and resits.
     pub exam: ExamId,
-    /// Whether a start or a move requires a locked computer, unless the invigilator waives it.
+    /// Whether starting or moving an attempt requires a locked-down computer, unless the invigilator waives it.
     pub is_required: bool,
     /// The secret that makes the [`seb::Settings`] of this exam and site unique.
     pub secret: Hash,

@@ -86,7 +86,7 @@ pub struct Submitted {
 }
 
 impl Submitted {
-    /// Returns the id of the reopening that undoes this submission explicitly, regardless of their timestamps.
+    /// Returns the id under which a reopening undoes this particular submission, regardless of their timestamps.
     pub fn undoing(&self) -> GrantId {
         GrantId(u128::from_be_bytes(self.submission.id) as u64)
     }
@@ -193,7 +193,7 @@ impl MergedAttempt {
 
     fn hand_in(&mut self, part: &HandedInPart) {
         let handed_in = HandedIn::of(part);
-        // Merge the handed-in answers into the items too, in case the log with their own records is delayed or lost.
+        // Merge the handed-in answers into the items too, in case the log that first recorded them is delayed or lost.
         for (item, given) in handed_in.answers() {
             self.change(item, |state| state.join(given.clone()));
         }
@@ -252,7 +252,8 @@ impl MergedAttempt {
         }
     }
 
-    /// Merges a hand-in. `theirs` must be in expanded form, and its answers must already be merged into `self.items`.
+    /// Merges a hand-in. `theirs` must be [expanded](HandedIn::expanded), and its answers must already be merged into
+    /// `self.items`.
     fn join_handed_in(&mut self, key: (SubmissionId, Hash), theirs: HandedIn) {
         let mut joined = match self.handed_in.remove(&key) {
             Some(ours) => {
@@ -320,7 +321,7 @@ impl MergedAttempt {
         self.granted_ms(GrantId::EXTRA_TIME)
     }
 
-    /// Returns the entitled time that was granted beyond what the attempt began with.
+    /// Returns the extra time for a disability that was granted after the attempt began.
     pub fn entitled_ms(&self) -> u32 {
         self.granted_ms(GrantId::ENTITLED_TIME)
     }
@@ -338,8 +339,8 @@ impl MergedAttempt {
     }
 
     /// Returns the submission in force, if any. It ignores submissions that a reopening undid, and automatic
-    /// submissions made before a deadline that has since been extended. Among the rest, a person's submission wins over
-    /// an automatic one, and then the earliest wins.
+    /// submissions that precede the extended deadline. Among the rest, a manual submission wins over an automatic one,
+    /// and then the earliest wins.
     pub fn submission(&self) -> Option<&Submitted> {
         let reopened = self.reopened.values().max();
         self.submissions
@@ -361,8 +362,8 @@ impl MergedAttempt {
             .max()
     }
 
-    /// Returns whether a reopening names `submitted` by its id. A reopening normally undoes only earlier submissions,
-    /// so it must name a submission that a wrong clock dated later.
+    /// Returns whether a reopening names `submitted` by its id. A reopening undoes all earlier submissions anyway, so
+    /// this matters when a wrong clock dated the submission after the reopening.
     fn is_undone_by_name(&self, submitted: &Submitted) -> bool {
         self.reopened.contains_key(&submitted.undoing())
     }

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{ids::GrantId, merge::MergedAttempt, record::Event};
 
-/// The id of the first need's note. It is stored in logs, so never change it. The notes of overtaken answers have
-/// greater ids.
+/// The id of the first need's note. It is stored in logs, so never change it. The notes of [`crate::merge::Overtaken`]
+/// have greater ids.
 const FIRST_NOTE: u64 = 0x4e45_4544_0000;
 
 /// An accommodation that a candidate with a disability is granted.
@@ -31,7 +31,7 @@ pub enum Need {
     Reader = 4,
 }
 
-/// The needs of one candidate.
+/// The accommodations of one candidate.
 pub type Needs = BTreeSet<Need>;
 
 impl Need {
@@ -76,7 +76,7 @@ pub fn listed(needs: &Needs) -> String {
         .join(", ")
 }
 
-/// Returns every need that the roster listed at some time while the attempt was open.
+/// Returns every accommodation that the roster listed at some time while the attempt was open.
 pub fn noted(attempt: &MergedAttempt) -> Needs {
     let is_noted = |need: &Need| attempt.incidents.contains_key(&need.id());
     Need::ALL.into_iter().filter(is_noted).collect()

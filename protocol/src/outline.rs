@@ -105,13 +105,13 @@ impl<Parts> KindOf<Parts> {
 /// One item of the outline.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemOutline {
-    /// The number by which responses and keys refer to the item.
+    /// The number by which responses and answer keys refer to the item.
     pub no: ItemNo,
     /// How the item is answered.
     pub kind: ResponseKind,
 }
 
-/// A paper without its text.
+/// A paper's item numbers and response kinds, without its text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outline {
     /// The paper and version that is outlined.

@@ -63,7 +63,7 @@ pub enum PaperOrder {
 /// One question as candidates see it, without its answer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
-    /// The number by which responses and keys refer to the item.
+    /// The number by which responses and answer keys refer to the item.
     pub no: ItemNo,
     /// The name of the item's section. Empty if the paper has no sections.
     #[serde(default)]
@@ -73,7 +73,7 @@ pub struct Item {
     /// The question as plain text.
     pub stem: Text,
     /// The formatted question. Empty if `stem` is all there is. It may contain placeholders for parts, gaps and
-    /// hottexts. Parts without a placeholder are shown after it, in order.
+    /// selectable words. Parts without a placeholder are shown after it, in order.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub body: Flow,
     /// The index in [`Paper::stimuli`] of the shared text or picture that the item is about.

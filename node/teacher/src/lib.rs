@@ -20,10 +20,8 @@ use protocol::{
 use rand::{Rng, RngCore};
 use serde::{Deserialize, Serialize};
 
-/// The response to starting an attempt.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Started {
-    /// The token for this attempt.
     pub token: String,
     /// The deadline, in milliseconds since 1970.
     pub deadline: i64,
@@ -31,7 +29,6 @@ pub struct Started {
     pub key: String,
     /// Items and options in the candidate's order.
     pub order: Vec<Place>,
-    /// The responses that the attempt already has.
     pub responses: Vec<Given>,
     /// The sequence number to use for the next response.
     pub next_seq: u32,
@@ -46,7 +43,6 @@ pub struct Given {
     pub seq: u32,
     /// The response, or `None` to clear the answer.
     pub response: Option<Response>,
-    /// Whether the item is marked for review.
     pub marked: bool,
 }
 
@@ -59,7 +55,7 @@ pub struct Acknowledgement {
     pub seq: u32,
     /// The log that contains the response.
     pub log: String,
-    /// The sequence of its record in that log, or 0 if the response was superseded and needed no record.
+    /// The sequence number of the response's record in `log`, or 0 if the response was superseded and needed no record.
     pub sequence: u64,
     /// `saved`, `already-saved` or `superseded`.
     pub state: String,
@@ -67,7 +63,6 @@ pub struct Acknowledgement {
     pub late: bool,
 }
 
-/// A response that the node refused.
 #[derive(Debug, Clone, Deserialize)]
 pub struct RefusedResponse {
     /// The `item` of the [`Given`] that was sent.
@@ -87,14 +82,12 @@ pub struct Saved {
     pub durability: String,
     /// The responses that are now durable.
     pub acknowledged: Vec<Acknowledgement>,
-    /// The responses that were refused.
     pub refused: Vec<RefusedResponse>,
 }
 
-/// The response to handing in.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Submitted {
-    /// The reference that a person can read out.
+    /// The short form of the receipt, which a person can read out.
     pub reference: String,
     /// The signed receipt, as the node returned it.
     pub receipt: serde_json::Value,
@@ -107,7 +100,6 @@ pub struct Submitted {
 /// A sitting as the candidate sees it.
 #[derive(Debug, Clone, Deserialize)]
 pub struct SittingView {
-    /// The id to pass to [`Client::start`].
     pub id: SittingId,
     /// `waiting`, `open`, `started`, `submitted` or `closed`.
     pub state: String,

@@ -18,7 +18,7 @@ pub struct Acknowledged {
     pub given: Given,
     /// The log that contains the response.
     pub log: String,
-    /// The sequence of its record in that log.
+    /// The sequence number of the response's record in `log`.
     pub sequence: u64,
     /// `node` if only one node had the response when it was acknowledged, or `district` if two had.
     pub durability: String,
@@ -38,14 +38,12 @@ pub struct Memory {
     /// Acknowledged responses that a node lacked at the submission, and that were therefore sent again.
     #[serde(default)]
     pub lacking: Vec<Acknowledged>,
-    /// The receipt, once there is one.
     pub receipt: Option<serde_json::Value>,
     /// The short form of the receipt, which a person can read out.
     pub reference: Option<String>,
 }
 
 impl Memory {
-    /// Records the acknowledgements in `saved` for the responses that were `sent`.
     pub fn note(&mut self, sent: &[Given], saved: &Saved) {
         for told in &saved.acknowledged {
             let Some(given) = sent
@@ -69,7 +67,6 @@ impl Memory {
         }
     }
 
-    /// Records that a node lacked the acknowledged response `given`.
     pub(super) fn note_lacking(&mut self, given: &Given) {
         let told = self
             .acknowledged

@@ -30,7 +30,6 @@ pub const BROWSERS: &str = include_str!("../browsers.txt").trim_ascii_end();
 /// describes it.
 pub const CLASS_WORDS: &str = include_str!("../class_words.json");
 
-/// The name of the file that contains all styles.
 pub const STYLE: &str = "app.css";
 
 /// The name of the service worker's source. It is served at the site's root, with the version and the list of files
@@ -41,7 +40,6 @@ pub fn file(name: &str) -> Option<&'static File> {
     FILES.iter().find(|file| file.name == name)
 }
 
-/// Returns the uncompressed contents of the file `name`.
 pub fn plain(name: &str) -> Option<&'static [u8]> {
     file(name).map(|file| file.plain)
 }

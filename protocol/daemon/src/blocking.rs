@@ -8,7 +8,6 @@ use tokio::task::{JoinError, JoinHandle};
 
 type AnyOutput = Box<dyn Any + Send>;
 
-/// The error that ends a [`blocking_stream`].
 pub type ChunkError = Box<dyn std::error::Error + Send + Sync>;
 
 /// Like [`tokio::task::spawn_blocking`], but tokio's task code is compiled once instead of once for each closure.

@@ -18,7 +18,6 @@ pub trait Clock: fmt::Debug + Send + Sync + 'static {
     /// Returns the system time in milliseconds since 1970-01-01 UTC, negative before that date. The value may jump.
     fn wall_ms(&self) -> i64;
 
-    /// Returns the milliseconds since the same origin as [`Clock::monotonic_us`].
     fn monotonic_ms(&self) -> u64 {
         self.monotonic_us() / 1_000
     }
@@ -63,7 +62,6 @@ pub struct SystemClock;
 /// The origin of the monotonic clock, set when the process first reads that clock.
 static MONOTONIC_ORIGIN: OnceLock<Instant> = OnceLock::new();
 
-/// The file in which Linux exposes the boot id, a UUID.
 const BOOT_ID_FILE: &str = "/proc/sys/kernel/random/boot_id";
 
 fn boot_id() -> Option<u128> {
@@ -115,7 +113,6 @@ struct Readings {
 }
 
 impl ManualClock {
-    /// Creates a clock with monotonic time 0 and wall time `wall_ms`.
     pub fn at_wall_ms(wall_ms: i64) -> Self {
         let clock = Self::default();
         clock.set_wall_ms(wall_ms);

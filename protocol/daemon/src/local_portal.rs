@@ -11,7 +11,7 @@ pub const HOST: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
 /// public routes.
 pub const PREFIX: &str = "/marks";
 
-/// Returns whether `url`, with which a portal was invited, points to the local portal's address.
+/// Returns whether a portal's `url` points to [`HOST`].
 pub fn is_url(url: &str) -> bool {
     url.starts_with(&format!("http://{HOST}:"))
 }

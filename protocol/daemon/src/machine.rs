@@ -20,10 +20,8 @@ const RUNNING_FILE: &str = "running";
 /// Only the owner may enter a data directory, because it contains answers and keys.
 const DIRECTORY_MODE: u32 = 0o700;
 
-/// Why a daemon cannot lock its data directory.
 #[derive(Debug, thiserror::Error)]
 pub enum DataError {
-    /// Another process holds the lock.
     #[error(
         "{data} is in use: {program} runs on it already{process}; stop that one first, or give this one another data directory"
     )]
@@ -34,7 +32,6 @@ pub enum DataError {
         /// The lock holder's process id, formatted as ` (process 1234)`. Empty if it could not be read.
         process: String,
     },
-    /// The directory does not exist or cannot be accessed.
     #[error(
         "{data}: {source}; check that the directory exists and belongs to the user that runs the service"
     )]

@@ -30,7 +30,6 @@ pub const LATENCY_SECONDS: [f64; 15] = [
     0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.0, 2.0, 4.0, 8.0,
 ];
 
-/// A family of histograms, one for each set of labels, all with the same buckets.
 pub type HistogramFamily<L> = Family<L, Histogram, Buckets>;
 
 /// The bucket bounds from which a [`HistogramFamily`] creates each new histogram.
@@ -84,17 +83,14 @@ impl Metrics {
         self.register(name, help, Gauge::default())
     }
 
-    /// Registers a family with one counter for each set of labels.
     pub fn counters<L: LabelSet>(&self, name: &str, help: &str) -> Family<L, Counter> {
         self.register(name, help, Family::default())
     }
 
-    /// Registers a family with one gauge for each set of labels.
     pub fn gauges<L: LabelSet>(&self, name: &str, help: &str) -> Family<L, Gauge> {
         self.register(name, help, Family::default())
     }
 
-    /// Registers a family with one histogram for each set of labels.
     pub fn histograms<L: LabelSet>(&self, name: &str, help: &str, buckets: &[f64]) -> HistogramFamily<L> {
         self.register(name, help, Family::new_with_constructor(Buckets(buckets.into())))
     }

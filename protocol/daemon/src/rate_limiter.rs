@@ -18,7 +18,6 @@ pub struct RateLimiter<K> {
 }
 
 impl<K: Eq + Hash> RateLimiter<K> {
-    /// Creates a limiter in which each call counts against its key for `window_ms`.
     pub fn new(window_ms: u64) -> Self {
         Self {
             window_ms,

@@ -39,15 +39,13 @@ pub use show::Shown;
 /// secret, since a file name may be shown.
 pub const SECRET_SUFFIXES: [&str; 4] = ["token", "secret", "key", "password"];
 
-/// The maximum size of a configuration file. A larger file is probably the wrong file, and is refused.
+/// A larger configuration file is probably the wrong file, and is refused.
 pub const FILE_BYTES_MAX: u64 = 1024 * 1024;
 
 /// The source of a setting's value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Origin {
-    /// The built-in default.
     Default,
-    /// The configuration file at this path.
     File(PathBuf),
     /// The environment variable with this name.
     Environment(String),
@@ -89,7 +87,6 @@ impl Settings {
         Ok(self)
     }
 
-    /// Adds a TOML file if it exists.
     pub fn file_if_present(self, path: &Path) -> Result<Self, SettingsError> {
         // An unreadable file is an error. Treating it as absent would silently drop its settings.
         match std::fs::metadata(path) {

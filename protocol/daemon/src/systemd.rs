@@ -22,8 +22,8 @@ const PROGRESS_BYTES_MIN: u64 = 64 << 10;
 /// Each report of progress extends systemd's start timeout to at least ten minutes from then.
 const EXTENSION_US: u32 = 600_000_000;
 
-/// Detects that a thread is stuck in one piece of work. The counter is odd while work is in progress, and clones share
-/// it.
+/// Detects that a thread is stuck in one piece of work. Clones share the counter, which is incremented before and after
+/// each piece, and so is odd during one.
 #[derive(Debug, Clone, Default)]
 pub struct LivenessProbe(Arc<AtomicU64>);
 

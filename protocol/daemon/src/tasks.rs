@@ -205,7 +205,8 @@ impl Tasks {
         self.join(grace).await
     }
 
-    /// Takes a boxed future, so that tokio's task code is compiled once instead of once for each caller.
+    /// Spawns a supervised task. The future is boxed, so that tokio's task code is compiled once instead of once for
+    /// each caller.
     #[expect(
         clippy::disallowed_methods,
         reason = "this is the place that the ban points to"

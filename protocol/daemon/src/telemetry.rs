@@ -21,7 +21,6 @@ use self::{journal::Levelled, lines::Lines};
 /// The process's log writer, set once logging has started.
 static LINES: OnceLock<Lines> = OnceLock::new();
 
-/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
@@ -52,20 +51,13 @@ impl Default for LogSettings {
     }
 }
 
-/// Why the log could not be started.
 #[derive(Debug, thiserror::Error)]
 pub enum TelemetryError {
-    /// The filter cannot be parsed.
     #[error(
         "the log filter {filter:?} cannot be understood ({source}); give a level (error, warn, info, debug, \
          trace) or levels by module such as \"info,node::ship=debug\""
     )]
-    Filter {
-        /// The filter's text, as it was configured.
-        filter: String,
-        source: ParseError,
-    },
-    /// The operating system could not create the writer thread.
+    Filter { filter: String, source: ParseError },
     #[error("the thread that writes the log cannot be started: {0}")]
     Thread(#[from] io::Error),
 }

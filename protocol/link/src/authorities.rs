@@ -37,7 +37,6 @@ impl Authorities {
         })
     }
 
-    /// Returns the original PEM text.
     pub fn pem(&self) -> &str {
         &self.pem
     }
@@ -69,7 +68,7 @@ impl Authorities {
     }
 
     /// Returns whether `self` is newer than `others`: its issuing CA is newer, or it has since dropped the previous CA.
-    /// A lagging coordinator may report an older set, and no member must go back to that.
+    /// A lagging coordinator may report an older set, and a member must never revert to it.
     pub fn are_later_than(&self, others: &Self) -> bool {
         let step = |of: &Self| (of.validity.not_before, !of.overlap());
         step(self) > step(others)
@@ -99,8 +98,8 @@ impl Authorities {
         format!("{}\n{}", leaf_pem.trim_end(), certificate::to_pem(above))
     }
 
-    /// Returns an updated trust file for a tool that now trusts `held_pem`, or `None` unless these CAs are newer than
-    /// the cluster's CAs in that file. Unrelated CAs in the file are kept.
+    /// Returns the client trust file `held_pem` with the cluster's CAs replaced by `self`, keeping unrelated CAs.
+    /// Returns `None` unless the file has older CAs of this cluster.
     pub fn in_place_of(&self, held_pem: &str) -> Option<String> {
         let subject = |one| anchor_from_trusted_cert(one).ok().map(|anchor| anchor.subject);
         let held = certificate::all_from_pem(held_pem).ok()?;

@@ -8,7 +8,6 @@ use std::time::Duration;
 /// The bound on doublings, which prevents overflow. The ceiling is reached long before it.
 const DOUBLINGS_MAX: u32 = 32;
 
-/// The backoff state for retrying one operation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Backoff {
     floor: Duration,

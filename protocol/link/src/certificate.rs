@@ -16,13 +16,10 @@ use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 use crate::name::{NameError, PeerName};
 use crate::validity::Validity;
 
-/// What is wrong with a certificate.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum CertificateError {
-    /// The text is not PEM, or contains no certificate.
     #[error("no certificate can be read from the PEM text: {0}")]
     Pem(String),
-    /// The certificate cannot be parsed.
     #[error("the certificate cannot be read: {0}")]
     Unreadable(webpki::Error),
     /// The CA did not sign the certificate, or it is not valid at this time or for this use.
@@ -48,7 +45,6 @@ pub(crate) fn from_pem(pem: &str) -> Result<CertificateDer<'static>, Certificate
     CertificateDer::from_pem_slice(pem.as_bytes()).map_err(|error| CertificateError::Pem(error.to_string()))
 }
 
-/// Reads all certificates of a PEM text.
 pub(crate) fn all_from_pem(pem: &str) -> Result<Vec<CertificateDer<'static>>, CertificateError> {
     let read: Result<_, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
     read.map_err(|error| CertificateError::Pem(error.to_string()))

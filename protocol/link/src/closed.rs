@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use quinn::ConnectionError;
 
-/// The maximum time that a shutdown waits for peers to learn of the close.
+/// The maximum time that a shutdown waits for peers to learn that their links are closed.
 pub const SHUTDOWN_WAIT: Duration = Duration::from_secs(3);
 
 /// The codes with which we close a link.
@@ -31,28 +31,23 @@ const NO_APPLICATION_PROTOCOL: u64 = 120;
 /// Why a link ended.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Closed {
-    /// This side closed the link.
     #[error("closed by this side")]
     Here,
-    /// The peer closed the link, with this reason.
     #[error("closed by the peer: {0}")]
     ByPeer(String),
     /// The peer reports that this side is no longer a member of the cluster.
     #[error("dismissed by the peer: {0}")]
     Dismissed(String),
-    /// The peer did not admit this side, for this reason.
     #[error("refused by the peer: {0}")]
     RefusedByPeer(String),
     /// This side refused the peer during the handshake.
     #[error("the peer was refused: {0}")]
     RefusedHere(String),
-    /// The two sides have no protocol version in common.
     #[error("no protocol version in common: one side is more than one version older than the other")]
     NoCommonVersion,
     /// Nothing was received for longer than the idle timeout.
     #[error("nothing was heard from the peer for too long")]
     TimedOut,
-    /// The peer has restarted and no longer knows this link.
     #[error("the peer does not know this link any more: it was restarted")]
     PeerRestarted,
     #[error("the transport failed: {0}")]

@@ -13,7 +13,7 @@ use zstd::{
 
 use crate::framing::FramingError;
 
-/// The base-2 logarithm of zstd's window size. The window fits the latest answers of 12,000 candidates.
+/// The base-2 logarithm of zstd's window size. The window is large enough for the latest answers of 12,000 candidates.
 const WINDOW_LOG: u32 = 20;
 
 /// The size of zstd's window, which is the history that each compressed stream keeps.

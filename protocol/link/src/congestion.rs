@@ -24,7 +24,6 @@ const WINDOW_FLOOR_BYTES: u64 = 8 * 1024;
 /// The fraction of the window that is kept after a loss. Halving it would leave a line with a short queue idle.
 const AFTER_LOSS: f32 = 0.7;
 
-/// Creates the congestion controller for each link.
 #[derive(Debug)]
 pub(crate) struct ShortQueueFactory;
 
@@ -76,8 +75,8 @@ impl Controller for ShortQueue {
     }
 
     fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {
-        // Ignore the loss of packets sent before the first acknowledgement. After an outage they went into a dead line,
-        // and their loss would end slow start before it begins.
+        // Ignore the loss of packets sent before the first acknowledgement. After an outage, they may have been sent
+        // while the line was still down, and their loss would end slow start before it begins.
         if self.first_ack.is_some_and(|first| sent >= first) {
             self.reno
                 .on_congestion_event(now, sent, is_persistent, lost_bytes);

@@ -29,7 +29,6 @@ pub enum MemberError {
     NoProtocol,
 }
 
-/// Why a datagram was not sent.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DatagramError {
     /// The datagram is too large for the path, or the peer accepts no datagrams.

@@ -32,19 +32,13 @@ pub(crate) struct Call<'a> {
     pub(crate) limits: &'a Limits,
 }
 
-/// Why connecting to a peer failed.
 #[derive(Debug, thiserror::Error)]
 pub enum ConnectError {
     /// The QUIC handshake could not even be started, for example because the TCP tunnel could not be opened.
     #[error("{address} cannot be dialled: {reason}")]
     NotDialled { address: SocketAddr, reason: String },
-    /// The peer did not answer in time.
     #[error("{address} did not answer within {milliseconds} ms: it is down, or UDP does not get through")]
-    Unanswered {
-        address: SocketAddr,
-        /// The timeout that expired.
-        milliseconds: u64,
-    },
+    Unanswered { address: SocketAddr, milliseconds: u64 },
     /// The link ended before the peer had admitted this side.
     #[error("{address}: {reason}")]
     Refused {
@@ -131,7 +125,8 @@ impl Call<'_> {
     }
 }
 
-/// Dials, completes the handshake and waits for the admission byte, all within the handshake timeout.
+/// Dials, completes the handshake and waits for the peer's admission byte, which confirms that it accepts us. All of it
+/// must fit within the handshake timeout.
 pub(crate) async fn dial(
     socket: &quinn::Endpoint,
     config: quinn::ClientConfig,

@@ -35,18 +35,14 @@ const TUNNELLED_MAX: usize = 64;
 /// The pause after a failed TCP accept, which usually means that the system is out of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
-/// Why an endpoint could not be bound.
 #[derive(Debug, thiserror::Error)]
 pub enum BindError {
-    /// The UDP address cannot be bound.
     #[error(
         "UDP {address} cannot be bound: {source}; another process may use it, or the address is not this machine's"
     )]
     Address { address: SocketAddr, source: io::Error },
-    /// The limits contradict each other.
     #[error(transparent)]
     Limits(#[from] LimitsError),
-    /// The identity cannot be used.
     #[error(transparent)]
     Tls(#[from] TlsError),
 }
@@ -237,7 +233,6 @@ impl Endpoint {
         renewal_connect(address, &self.identity(), self.times.clone(), &self.limits).await
     }
 
-    /// Returns the endpoint's current identity.
     pub fn identity(&self) -> Identity {
         self.identity
             .read()

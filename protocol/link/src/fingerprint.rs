@@ -16,7 +16,6 @@ const FINGERPRINT_BYTES: usize = 32;
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Fingerprint([u8; FINGERPRINT_BYTES]);
 
-/// The error for text that cannot be parsed as a fingerprint.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a CA fingerprint: expected 64 hexadecimal digits, with or without colons")]
 pub struct FingerprintError(pub String);

@@ -13,7 +13,6 @@ pub const MESSAGE_VERSION: u8 = 1;
 /// protocol version 2 and later.
 pub(crate) const MESSAGE_VERSION_PACKED: u8 = 2;
 
-/// The versions of messages that we read: plain and packed ones.
 pub const MESSAGE_VERSIONS: &[u8] = &[MESSAGE_VERSION, MESSAGE_VERSION_PACKED];
 
 /// The size of the header before each payload.
@@ -25,7 +24,6 @@ const VERSION_BYTES: usize = 1;
 /// A violation of the message framing. A stream that received such bytes cannot be read any further.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FramingError {
-    /// The message exceeds the stream's size limit.
     #[error("a message of {bytes} bytes is refused: this stream takes {bytes_max} at most")]
     TooLong {
         /// The payload's declared or actual size.
@@ -35,7 +33,6 @@ pub enum FramingError {
     /// The declared length is 0, which leaves no room for the version byte.
     #[error("a message without a version byte is refused: the other side does not speak this protocol")]
     NoVersion,
-    /// The message has an unknown version byte.
     #[error(
         "message version {version} is refused: this side reads versions {MESSAGE_VERSIONS:?}; update the older side"
     )]
@@ -48,7 +45,6 @@ pub enum FramingError {
 /// How a message's payload is encoded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Form {
-    /// Uncompressed.
     Plain,
     /// Compressed with the stream's zstd context.
     Packed,

@@ -8,7 +8,6 @@ use crate::closed::Closed;
 /// The value of the admission byte. It admits the peer under the protocol version that ALPN negotiated.
 const ADMITTED: u8 = 1;
 
-/// Tells the dialling side that it is admitted.
 pub(crate) async fn admit(connection: &quinn::Connection) -> Result<(), Closed> {
     let mut stream = connection.open_uni().await?;
     // A failure here means that the connection is gone, and its close reason is more useful than the stream's error.

@@ -38,7 +38,7 @@ pub const PROBE_PROTOCOLS: &[&str] = &["pariksha-probe/1"];
 pub(crate) enum Protocol {
     /// The protocol between members, in this version.
     Member(u16),
-    /// A guest's link, for a machine that wants to join.
+    /// A guest's link for joining the cluster.
     Join,
     /// A guest's link for renewing a certificate.
     Renewal,

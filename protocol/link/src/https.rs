@@ -18,18 +18,14 @@ use webpki::EndEntityCert;
 
 use crate::tls::provider;
 
-/// Why HTTPS cannot be served with this certificate and key.
 #[derive(Debug, thiserror::Error)]
 pub enum HttpsError {
-    /// The chain cannot be read.
     #[error("the HTTPS certificate chain cannot be read: {0}")]
     Chain(rustls_pki_types::pem::Error),
-    /// The chain is empty.
     #[error(
         "the HTTPS certificate chain has no certificate: the server's own is expected, then those above it"
     )]
     NoCertificate,
-    /// The key cannot be read.
     #[error("the HTTPS private key cannot be read: {0}")]
     Key(rustls_pki_types::pem::Error),
     /// rustls refuses the certificate and key, usually because they do not belong together.
@@ -95,7 +91,6 @@ struct ByName {
 }
 
 impl Trusted {
-    /// Parses a certificate chain and its key, both in PEM.
     pub fn of(chain_pem: &str, key_pem: &str) -> Result<Self, HttpsError> {
         let (chain, key) = read(chain_pem.as_bytes(), key_pem.as_bytes())?;
         let names = crate::certificate::https_names(chain_pem).unwrap_or_default();

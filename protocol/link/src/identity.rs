@@ -30,15 +30,12 @@ pub const CA_FILE: &str = "ca.crt";
 
 const DIRECTORY_MODE: u32 = 0o700;
 
-/// Why an identity cannot be used or saved.
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
-    /// A file of the identity is missing, usually because the machine never joined.
     #[error(
         "{0} is missing: this machine has not joined a cluster yet, or its identity was moved; join it first"
     )]
     Missing(PathBuf),
-    /// A file cannot be read or written.
     #[error(
         "{path}: {source}; check that the directory exists and belongs to the user that runs the service"
     )]
@@ -142,7 +139,6 @@ impl Identity {
         self.name
     }
 
-    /// Returns the certificate's validity period.
     pub fn validity(&self) -> Validity {
         self.validity
     }
@@ -161,7 +157,6 @@ impl Identity {
         &self.certificate_pem
     }
 
-    /// Returns the CAs that this member trusts.
     pub fn authorities(&self) -> &Authorities {
         &self.authorities
     }

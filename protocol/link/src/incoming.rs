@@ -32,20 +32,14 @@ pub enum Accepted {
     Guest(Guest),
 }
 
-/// Why a dialling peer was not admitted.
 #[derive(Debug, thiserror::Error)]
 pub enum AcceptError {
     /// The handshake failed, for example because of another cluster's certificate, an expired certificate, or no common
     /// version.
     #[error("{remote} was not let in: {reason}")]
     Handshake { remote: SocketAddr, reason: Closed },
-    /// The handshake took too long.
     #[error("{remote} was not let in: its handshake took longer than {milliseconds} ms")]
-    TimedOut {
-        remote: SocketAddr,
-        /// The handshake timeout that expired.
-        milliseconds: u64,
-    },
+    TimedOut { remote: SocketAddr, milliseconds: u64 },
     /// The certificate is missing or names no member.
     #[error("{remote} was not let in: {source}")]
     NotAMember { remote: SocketAddr, source: MemberError },

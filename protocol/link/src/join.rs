@@ -30,17 +30,15 @@ use crate::verifier::{Expect, Trust, pinned};
 /// certificate.
 pub const GUEST_MESSAGE_BYTES_MAX: usize = 64 * 1024;
 
-/// The total time that a guest and its coordinator wait for each other after the handshake. The longest message needs
-/// 35 s at 16 kbit/s.
+/// The total time that a guest (a machine without a certificate) and its coordinator wait for each other after the
+/// handshake. The longest message needs 35 s at 16 kbit/s.
 pub const GUEST_TIME_MAX: Duration = Duration::from_secs(45);
 
 /// The maximum number of streams that a guest may have open at once. Joining needs one.
 pub const GUEST_STREAMS_MAX: u8 = 4;
 
-/// Why a guest connects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GuestPurpose {
-    /// To become a member.
     Join,
     /// To replace a certificate that is expiring or has expired.
     Renewal,
@@ -72,8 +70,8 @@ pub struct Joining {
     authority_pem: String,
 }
 
-/// Dials a coordinator from a new socket, in order to join. Returns once a coordinator under the CA with `fingerprint`
-/// has answered.
+/// Dials a coordinator from a new socket, in order to join. Returns once a coordinator has answered with a certificate
+/// from the CA that has `fingerprint`.
 pub async fn join_connect(
     address: SocketAddr,
     fingerprint: Fingerprint,

@@ -17,7 +17,6 @@ const FIRST_ANSWER_MIN: Duration = Duration::from_secs(10);
 /// The default TCP port for tunnels. Office firewalls leave the HTTPS port open.
 pub const TCP_PORT: u16 = 443;
 
-/// A link's limits and timeouts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Limits {
@@ -27,9 +26,9 @@ pub struct Limits {
     /// The link counts as lost if nothing is received for this long. Default 30 s. Must be at least twice
     /// `keep_alive_ms`.
     pub idle_timeout_ms: u64,
-    /// The time allowed from the first packet to the peer's admission byte. Default 30 s, which is enough for several
-    /// handshakes at once at 16 kbit/s. If the peer does not answer at all, the dial fails after a third of this time
-    /// or 10 s, whichever is longer.
+    /// The time allowed from the first packet until the peer admits us. Default 30 s, which is enough for several
+    /// handshakes at once at 16 kbit/s. If the peer does not answer at all, the dial fails early: after a third of this
+    /// time, but not before 10 s.
     pub handshake_timeout_ms: u64,
     /// The maximum number of open links. Further links are refused. Default 2048.
     pub connections_max: usize,
@@ -50,7 +49,6 @@ pub struct Limits {
     pub tcp_port: u16,
 }
 
-/// The error for limits that are out of range or contradict each other.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the link's limits cannot work: {0}")]
 pub struct LimitsError(&'static str);

@@ -23,7 +23,6 @@ pub enum PeerName {
     Coordinator(u64),
 }
 
-/// The error for text that is not a member's name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a member's name: expected n<number>.{NODE_DOMAIN} or c<number>.{COORDINATOR_DOMAIN}")]
 pub struct NameError(pub String);

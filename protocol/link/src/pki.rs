@@ -25,28 +25,23 @@ use crate::validity::Validity;
 /// The maximum size of a signing request. A longer request is refused without parsing. Ours have about 400 bytes.
 pub const SIGNING_REQUEST_BYTES_MAX: usize = 16 * 1024;
 
-/// The most names one HTTPS certificate may carry.
 pub const HTTPS_NAMES_MAX: usize = 64;
 
 const SERIAL_BYTES: usize = 16;
 
-/// Why a CA could not be created or loaded, or refused to issue a certificate.
 #[derive(Debug, thiserror::Error)]
 pub enum PkiError {
     #[error(transparent)]
     Key(#[from] KeyError),
     #[error(transparent)]
     Certificate(#[from] CertificateError),
-    /// The CA's private key does not match its certificate.
     #[error("the CA's private key does not belong to the CA's certificate: take both from the same backup")]
     KeyMismatch,
     /// The signing request is malformed, wrongly signed, or otherwise not acceptable.
     #[error("the certificate signing request is refused: {0}")]
     BadRequest(String),
-    /// A name that an HTTPS certificate may not carry.
     #[error("an HTTPS certificate cannot carry `{name}`: {reason}")]
     HttpsName { name: String, reason: &'static str },
-    /// rcgen could not sign the certificate.
     #[error("the certificate could not be signed: {0}")]
     NotSigned(rcgen::Error),
 }
@@ -70,8 +65,9 @@ impl CertificateAuthority {
 
     /// Creates the CA that replaces this CA. It has a new key, and its list of trusted CAs still includes this CA.
     ///
-    /// `cluster` must be the original name. A CA created by an earlier version allows no intermediate CA, but most
-    /// verifiers do not count the handover certificate as an intermediate if it has the same subject.
+    /// `cluster` must be the original name, so that the handover certificate (the new key, signed by this CA) has this
+    /// CA's subject. Most verifiers then do not count it as an intermediate, which CAs created by earlier versions
+    /// forbid.
     pub fn successor(&self, cluster: &str, now: SystemTime) -> Result<Self, PkiError> {
         let key = PrivateKey::generate()?;
         let mut validity = Validity::authority(now);
@@ -102,7 +98,6 @@ impl CertificateAuthority {
         Ok(Self { authorities, issuer })
     }
 
-    /// Returns the CA certificates that members trust.
     pub fn authorities(&self) -> &Authorities {
         &self.authorities
     }
@@ -213,8 +208,8 @@ impl CertificateAuthority {
     }
 
     fn leaf_params(&self, validity: Validity) -> Result<CertificateParams, PkiError> {
-        // `not_after` is deliberately not capped at the CA's. Coordinators whose CA has expired must still be able to
-        // link in order to replace it.
+        // `not_after` is deliberately not capped at the CA's expiry. Coordinators must still be able to connect to each
+        // other to replace an expired CA.
         let not_before = validity.not_before.max(self.authorities.validity().not_before);
         let mut params = params_for(Validity {
             not_before,
@@ -268,8 +263,8 @@ fn authority_params(cluster: &str, validity: Validity) -> Result<CertificatePara
     let mut params = params_for(validity)?;
     let name = DnValue::Utf8String(format!("Pariksha CA {cluster}"));
     params.distinguished_name.push(DnType::CommonName, name);
-    // Allow one intermediate, for the handover certificate. Go and Firefox count it, although RFC 5280 exempts a
-    // certificate that has its issuer's subject.
+    // Allow one intermediate, for the certificate with which this CA will sign its successor's key. Go and Firefox
+    // count it, although RFC 5280 exempts a certificate that has its issuer's subject.
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(1));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     Ok(params)

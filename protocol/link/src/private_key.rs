@@ -8,10 +8,8 @@ use std::fmt;
 use rcgen::{CertificateParams, DistinguishedName, KeyPair, PKCS_ECDSA_P256_SHA256};
 use rustls_pki_types::{PrivateKeyDer, PrivatePkcs8KeyDer};
 
-/// Why a key or signing request could not be created or parsed.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
-    /// The text is not a PKCS #8 P-256 key in PEM.
     #[error("the private key cannot be read (PKCS #8 PEM with an ECDSA P-256 key is expected): {0}")]
     Unreadable(rcgen::Error),
     #[error("a private key could not be made: {0}")]

@@ -18,7 +18,8 @@ const POLL_EVERY: Duration = Duration::from_millis(250);
 const FULL_PACKET_BYTES: u64 = 1_100;
 
 /// The number of round trips added to the allowed silence: one for the request and response, and 1 + 2 + 4 for QUIC's
-/// probes after consecutive losses. With three, a line that loses a tenth of its packets timed out every minute.
+/// probes after consecutive losses. With only three round trips, a line that lost a tenth of its packets timed out
+/// every minute.
 const ROUND_TRIPS: u32 = 8;
 
 /// Observes the traffic on a link. Clones observe the same link.
@@ -61,7 +62,6 @@ impl Progress {
         Self { link }
     }
 
-    /// Returns the link's current counters.
     pub fn traffic(&self) -> Traffic {
         let stats = self.link.stats();
         Traffic {
@@ -100,7 +100,6 @@ impl Progress {
 // === impl Traffic ===
 
 impl Traffic {
-    /// Returns the traffic since the snapshot `earlier`.
     #[must_use]
     pub fn since(self, earlier: Self) -> Self {
         Self {

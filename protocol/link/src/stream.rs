@@ -25,7 +25,6 @@ const STREAM_REFUSED: VarInt = VarInt::from_u32(1);
 /// The error code for resetting a stream that was dropped with a message only partly sent.
 const STREAM_ABANDONED: VarInt = VarInt::from_u32(2);
 
-/// Why a message was not sent or received.
 #[derive(Debug, thiserror::Error)]
 pub enum StreamError {
     #[error(transparent)]
@@ -33,22 +32,16 @@ pub enum StreamError {
     /// The payload cannot be decoded as the expected type, or a value cannot be encoded.
     #[error(transparent)]
     Codec(#[from] protocol::codec::CodecError),
-    /// The peer ended the stream in the middle of a message.
     #[error("the peer ended the stream within a message, after {bytes} bytes of it")]
-    Truncated {
-        /// The number of bytes received of the incomplete message.
-        bytes: usize,
-    },
+    Truncated { bytes: usize },
     /// An earlier send was cancelled or failed half-way.
     #[error("an earlier message was sent only in part: this stream cannot be used any more, open another")]
     Torn,
     /// This side has already finished or abandoned the stream.
     #[error("this side has ended the stream")]
     Ended,
-    /// The peer has stopped reading, with this error code.
     #[error("the peer reads no more of this stream (code {0})")]
     StoppedByPeer(u64),
-    /// The peer has reset the stream, with this error code.
     #[error("the peer abandoned the stream (code {0})")]
     AbandonedByPeer(u64),
     #[error(transparent)]

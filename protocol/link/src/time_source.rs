@@ -1,5 +1,5 @@
 //! The times at which certificates are validated. A member that was switched off, or whose clock is wrong, learns the
-//! time over a link, so it must be able to link before it knows the time.
+//! time over a link, so it must be able to connect before it knows the time.
 
 use std::{fmt, sync::Arc, time::SystemTime};
 

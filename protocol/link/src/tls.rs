@@ -22,8 +22,8 @@ use crate::limits::Limits;
 use crate::time_source::TimeSource;
 use crate::verifier::{ClientVerifier, Expect, PeerVerifier, Trust};
 
-/// The number of unidirectional streams that a server may open. It needs one for the admission byte, and a client may
-/// open none.
+/// The number of unidirectional streams that a server may open. It needs one to tell the client that it is admitted. A
+/// client may open none.
 const GREETING_STREAMS_MAX: u8 = 1;
 
 /// The round-trip time that a dial assumes until it has measured one. This is QUIC's default. The first packet is
@@ -43,10 +43,8 @@ pub enum Guests {
     Welcome,
 }
 
-/// Why a TLS configuration cannot be built.
 #[derive(Debug, thiserror::Error)]
 pub enum TlsError {
-    /// rustls refuses the certificate or key.
     #[error("TLS cannot be set up with this identity: {0}")]
     Rustls(#[from] rustls::Error),
     /// The CA's certificate cannot be used as a trust root.
@@ -57,7 +55,6 @@ pub enum TlsError {
     Quic(#[from] NoInitialCipherSuite),
 }
 
-/// Returns the crypto provider for all our TLS configurations.
 pub(crate) fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::aws_lc_rs::default_provider())
 }

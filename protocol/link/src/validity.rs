@@ -14,8 +14,8 @@ pub const LEAF_VALIDITY: Duration = Duration::from_secs(400 * DAY.as_secs());
 /// The lifetime of a CA certificate: ten years. Members pin the CA and ignore its expiry, but browsers do not.
 pub const CA_VALIDITY: Duration = Duration::from_secs(3650 * DAY.as_secs());
 
-/// Certificates are backdated by 30 days, so that a machine whose clock is behind by less than that can still link, and
-/// then learn the time over the link.
+/// Certificates are backdated by 30 days, so that a machine whose clock is behind by less than that can still connect,
+/// and then learn the time over the link.
 pub const CLOCK_BEHIND_ALLOWED: Duration = Duration::from_secs(30 * DAY.as_secs());
 
 /// A certificate's validity period, in whole seconds, with both ends included.

@@ -22,11 +22,8 @@ use crate::time_source::TimeSource;
 /// The peer that the caller expects to reach.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Expect {
-    /// Exactly this member.
     Exactly(PeerName),
-    /// Any coordinator of the cluster.
     AnyCoordinator,
-    /// Any district node of the cluster.
     AnyNode,
 }
 
@@ -47,12 +44,12 @@ pub(crate) enum Refusal {
 /// The policy for verifying the server's certificate.
 #[derive(Debug)]
 pub(crate) enum Trust {
-    /// The server must be a member under one of `authorities`, and match `expect`.
+    /// The server must have a member's certificate from one of `authorities`, and match `expect`.
     Member {
         authorities: Authorities,
         expect: Expect,
     },
-    /// The server must be a coordinator under a CA that it presents and that has this fingerprint.
+    /// The server must be a coordinator, and its chain must include the issuing CA, which has this fingerprint.
     Pinned(Fingerprint),
     /// The inner policy, ignoring the current time. A probe uses it to tell a machine how wrong its clock is.
     Whenever(Box<Trust>),
@@ -70,7 +67,6 @@ pub(crate) struct PeerVerifier {
 // === impl Expect ===
 
 impl Expect {
-    /// Returns whether the member `name` matches this expectation.
     pub fn admits(self, name: PeerName) -> bool {
         match self {
             Self::Exactly(expected) => expected == name,
@@ -124,7 +120,6 @@ fn check_member(
     }
 }
 
-/// Finds the certificate in `chain` that has the pinned `fingerprint`.
 pub(crate) fn pinned<'a, 'b>(
     chain: &'a [CertificateDer<'b>],
     fingerprint: Fingerprint,
@@ -136,7 +131,7 @@ pub(crate) fn pinned<'a, 'b>(
 
 fn refuse(refusal: Refusal) -> rustls::Error {
     let reason = match &refusal {
-        // A foreign CA must reach the other side as "unknown CA", so that its log names the cause.
+        // Report a foreign CA with the TLS alert "unknown CA", so that the peer's log names the cause.
         Refusal::Certificate(CertificateError::NotUnderAuthority(webpki::Error::UnknownIssuer)) => {
             rustls::CertificateError::UnknownIssuer
         }

@@ -33,8 +33,8 @@ pub struct Snapshot {
     pub made: Instant,
     /// The centre's revision when the feed was read.
     pub revision: Revision,
-    /// All documents, in the order of their revisions. The directory document among them determines the bundle's
-    /// recipients.
+    /// All documents, in the order of their revisions. The [`Document::Directory`] among them lists the nodes, and so
+    /// determines the bundle's recipients.
     pub entries: Vec<FeedEntry>,
     /// The sealed papers that the documents announce.
     pub papers: Vec<Bytes>,

@@ -1,5 +1,5 @@
-//! Which items of a paper belong to an elective. Like the outline, this reveals nothing of their text, and nodes
-//! receive it before the paper is released.
+//! Which items of a paper belong to an elective. Like the paper's outline, this reveals nothing of the items' text, and
+//! nodes receive it before the paper is released.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -96,7 +96,6 @@ fn nonce(index: u64) -> Nonce {
     Nonce::assume_unique_for_key(nonce)
 }
 
-/// Returns the bytes that a piece's signature covers.
 pub(super) fn signed_text(header: Hash, index: u64, piece: &[u8]) -> Vec<u8> {
     [&header.as_bytes()[..], &index.to_be_bytes(), piece].concat()
 }

@@ -12,12 +12,12 @@ use crate::ids::{PaperRef, SittingId};
 /// deletes them once its logs of those sittings are gone. Their candidates leave the feed's pages like any removed
 /// candidate.
 ///
-/// This applies only to documents with an older revision than its own. A document that is needed again returns with a
-/// higher revision.
+/// The list applies only to documents whose revision is older than the list's. A document that is needed again returns
+/// with a higher revision.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Retired {
-    /// The retired sittings. This covers their amendments and gates too.
+    /// The retired sittings. This covers their [`DocumentKey::Amendment`] and [`DocumentKey::Gate`] documents too.
     pub sittings: BTreeSet<SittingId>,
     /// The retired papers. This covers their sealed bytes, keys and check values too.
     pub papers: BTreeSet<PaperRef>,

@@ -1,4 +1,4 @@
-//! A fast path that decodes the record of a single chosen option without serde. Nearly every record in a log is of this
+//! A fast path that decodes the record of a single-choice answer without serde. Nearly every record in a log is of this
 //! kind.
 //!
 //! It must never accept bytes that the codec refuses or decodes differently, or coordinators of different versions
@@ -18,7 +18,8 @@ const ANSWERED: u8 = 2;
 const SOME: u8 = 1;
 const CHOICE: u8 = 0;
 
-/// Decodes the record of a chosen option. Returns `None` for any other bytes, which the caller must pass to the codec.
+/// Decodes the record of a single-choice answer. Returns `None` for any other bytes, which the caller must pass to the
+/// codec.
 pub(super) fn decode(mut bytes: &[u8]) -> Option<Record> {
     let rest = &mut bytes;
     let zigzag: u64 = take(rest)?;

@@ -3,7 +3,7 @@
 
 use serde::Serialize;
 
-/// A disagreement between attendance and the exam, which staff must look into.
+/// A disagreement between a candidate's attendance mark and their attempt, which staff must look into.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -29,9 +29,9 @@ pub enum Progress {
 }
 
 impl DoorCase {
-    /// Returns the case for one candidate, if there is one. `present` is the result of [`super::is_present`].
-    /// `takes_attendance` returns whether anybody in the hall has a mark in this sitting, and is called only if that
-    /// matters.
+    /// Returns the disagreement for one candidate, if there is one. `present` is the result of [`super::is_present`].
+    /// `takes_attendance` returns whether anybody in the hall was marked present or absent in this sitting, and is
+    /// called only if that matters.
     pub fn of(
         present: Option<bool>,
         progress: Progress,

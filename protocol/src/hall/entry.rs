@@ -38,7 +38,7 @@ pub struct Entry {
     pub act: Act,
 }
 
-/// What an entry records. An act that names a hall is stored under [`hall_key`]. All others are stored in their
+/// What an entry records. A variant with a `hall` field is stored under [`hall_key`]. All others are stored in their
 /// candidate's attempt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "kebab-case")]
@@ -58,14 +58,15 @@ pub enum Act {
         hall: HallId,
         what: String,
     },
-    /// The candidate is marked present. Attendance is stored under the original sitting, even for a candidate who sits
-    /// a reserve.
+    /// The candidate is marked present. Attendance is stored under the planned sitting, even if a reserve sitting
+    /// replaces it.
     Present,
     Absent,
     Reseated {
         seat: String,
     },
-    /// Allows one move away from the stay `from`: to `device`, or to the first device that asks if that is `None`.
+    /// Allows the attempt to move once from the epoch `from`: to `device`, or to the first device that asks if that is
+    /// `None`.
     Unlocked {
         from: Epoch,
         device: Option<DeviceTag>,
@@ -239,8 +240,8 @@ impl fmt::Display for Entry {
     }
 }
 
-/// Returns the attempt key under which a sitting's entries about whole halls are stored. It uses the number 0, which no
-/// candidate has.
+/// Returns the attempt key under which a sitting's entries about whole halls are stored. It uses the candidate number
+/// 0, which nobody has.
 pub fn hall_key(original: SittingId) -> AttemptKey {
     AttemptKey {
         sitting: original,

@@ -1,5 +1,6 @@
-//! Hall entries with all their details. [`Act`] is released and cannot gain variants or fields, so newer acts are
-//! [`Deed`]s. An older program reads the fields that it knows, and stores the rest like any other note.
+//! Hall entries with all their details. [`Act`] is part of a released API and cannot gain variants or fields, so newer
+//! kinds of entry are [`Deed`]s. An older program reads the fields that it knows, and stores the rest like any other
+//! note.
 //!
 //! **No text is truncated.** An entry that is too long for one note is stored in parts, followed by a short head note
 //! that names the parts.
@@ -27,10 +28,10 @@ pub const WITNESSES_MAX: usize = 10;
 /// The maximum length of one witness's name and position together.
 pub const WITNESS_CHARS_MAX: usize = 200;
 
-/// The prefix of a part's note. It is stored in logs, so never change it.
+/// The prefix of a note that contains one part of a long entry. It is stored in logs, so never change it.
 const PART: &str = "continued: ";
-/// The number of characters of a reason that a head note keeps, for older programs. This fits into a note even if JSON
-/// escapes every character.
+/// The number of characters of a reason that a long entry's head note keeps, for older programs. This fits into a note
+/// even if JSON escapes every character.
 const HEAD_CHARS_MAX: usize = 30;
 
 /// One action or measurement in a hall, with all its details. Its JSON names are a stored format.
@@ -74,10 +75,10 @@ pub enum Deed {
         /// How far the deadline moved.
         added_ms: u32,
     },
-    /// A correction of the registration. Like attendance, it is stored under the original sitting.
+    /// A correction of the registration. It is stored under the planned sitting, even if a reserve sitting replaces it.
     Corrected(Correction),
-    /// Somebody signed in with a replacement code, which invalidates the codes of all earlier generations. It is stored
-    /// under [`super::hall_key`].
+    /// Somebody signed in with a hall's replacement code, which invalidates its earlier codes for that day. It is
+    /// stored under [`super::hall_key`].
     CodeReplaced {
         /// The hall that the code is for.
         hall: HallId,
@@ -88,9 +89,10 @@ pub enum Deed {
     },
     /// The attempt was begun at this computer, or moved to it.
     ComputerUsed(Computer),
-    /// This computer was refused, because the exam requires a lock and the computer had none.
+    /// This computer was refused, because the exam requires kiosk software and the computer reported none that is
+    /// accepted.
     ComputerRefused(Computer),
-    /// Staff allowed one device to run this attempt without a lock.
+    /// Staff allowed one device to run this attempt without kiosk software.
     LockWaived {
         /// The only device that the waiver applies to.
         device: DeviceTag,
@@ -100,10 +102,10 @@ pub enum Deed {
     /// The page reports that it lost the screen or the keyboard focus for some seconds. A system dialogue can also
     /// cause this.
     PageLeft,
-    /// Staff have replaced the photo by which the hall recognises the candidate. It is stored under the original
-    /// sitting.
+    /// Staff have replaced the photo by which they recognise the candidate. It is stored under the planned sitting,
+    /// even if a reserve sitting replaces it.
     PhotoReplaced,
-    /// Any other act, in its released form.
+    /// Any other kind of entry, in the older [`Act`] form.
     #[serde(untagged)]
     Act(Act),
 }
@@ -161,8 +163,8 @@ impl FullEntry {
         }
     }
 
-    /// Encodes the entry as log events, which must be logged in this order. The head comes last, so a log that has the
-    /// head also has all parts.
+    /// Encodes the entry as log events, which must be logged in this order. A long entry becomes several parts and then
+    /// a head note that names them, so a log that has the head also has all parts.
     pub fn events(&self, id: EntryId) -> Vec<Event> {
         let record = |id: EntryId, note| Event::Incident {
             id: id.record_id(),
@@ -299,7 +301,7 @@ impl Deed {
         }
     }
 
-    /// Returns the shortened act for a head note, or `None` if older programs have no such act.
+    /// Returns the shortened [`Act`] for a long entry's head note, or `None` if older programs have no equivalent.
     fn short_act(&self) -> Option<Act> {
         let mut act = match self.clone() {
             Self::Incident { kind, .. } => Act::Incident { kind },

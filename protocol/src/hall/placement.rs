@@ -6,8 +6,8 @@ use super::{Act, Deed, EntryId, FullEntry, Seat};
 use crate::choices::Choices;
 
 /// Returns a registration's seat and choices after applying the hall's `entries`, which must be sorted oldest first. A
-/// corrected place applies only while the registration names the same venue, so that a candidate whom the board moves
-/// to another venue is listed there.
+/// corrected hall and seat apply only while the registration names the same venue, so that a candidate whom the board
+/// moves to another venue is listed there.
 ///
 /// An attempt that has begun keeps the questions of its [`crate::choices::fixed`] electives.
 pub fn corrected(mut seat: Seat, mut choices: Choices, entries: &[(EntryId, FullEntry)]) -> (Seat, Choices) {

@@ -54,7 +54,8 @@ impl TimeParts {
         let plain = deadline::at_start(&board.without_late_start(sitting), start.at, 0);
         let at_start_ms = unsigned(start.deadline.since_ms(plain));
         let entitled_ms = at_start_ms.saturating_add(attempt.entitled_ms());
-        // Entitled time that the roster adds after the start shares one grant with entitled time from the hall.
+        // One grant covers both kinds of disability time added after the start, from the roster and from the hall.
+        // Split it here.
         let roster_ms = due_ms.clamp(at_start_ms, entitled_ms);
         let began_with_ms = start.deadline.since_ms(start.at) - i64::from(at_start_ms);
         Self {
@@ -76,7 +77,7 @@ impl TimeParts {
             .saturating_sub(self.cut_ms)
     }
 
-    /// Rounds entitled time down to whole minutes for display, if the excess is only a rounding error. Extra time is
+    /// Rounds disability time down to whole minutes for display, if the excess is only a rounding error. Extra time is
     /// stored in thousandths of the duration, rounded up, so 20 minutes per hour come out 2 seconds too long. The hall
     /// page's `timeParts` does the same.
     fn rounded(self) -> Self {

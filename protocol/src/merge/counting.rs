@@ -6,7 +6,8 @@ use super::{HandedIn, ItemState, LatePolicy, MergedAttempt, Register, Version};
 use crate::{digest, hash::Hash, ids::ItemNo, record::SubmittedBy, response::Response};
 
 /// A view of the answers of an attempt that count under a policy. While the attempt is open, or if it was submitted at
-/// the deadline, each item's greatest register counts. If a person handed it in, the answers that they handed in count.
+/// the deadline, each item's highest-ranked answer counts. If a person handed it in, the answers that they handed in
+/// count.
 #[derive(Debug, Clone, Copy)]
 pub struct Counting<'a> {
     attempt: &'a MergedAttempt,
@@ -27,7 +28,8 @@ pub struct SetAside {
 
 impl MergedAttempt {
     /// Returns the answers that a person handed in with the submission in force. Returns `None` if there is no such
-    /// submission, or if an older node did not record its answers. In that case each item's greatest register counts.
+    /// submission, or if an older node did not record its answers. In that case each item's highest-ranked answer
+    /// counts.
     pub fn handed_in(&self) -> Option<&HandedIn> {
         let current = &self.submission()?.submission;
         match current.by {
@@ -63,7 +65,7 @@ impl MergedAttempt {
     }
 }
 
-/// Returns the answers to an item that the node which accepted the hand-in had not received.
+/// Returns an item's answers that had not reached the node when it accepted the hand-in.
 fn unheard<'a>(handed_in: &HandedIn, state: &'a ItemState) -> impl Iterator<Item = &'a Version> {
     let versions = state
         .registers()
@@ -82,7 +84,7 @@ impl<'a> Counting<'a> {
         }
     }
 
-    /// Returns the register that counts for `item`.
+    /// Returns the answer that counts for `item`, with all its versions if devices disagree.
     pub fn register(&self, item: ItemNo) -> Option<&'a Register> {
         self.register_in(item, self.attempt.items.get(&item)?)
     }
@@ -108,8 +110,8 @@ impl<'a> Counting<'a> {
         })
     }
 
-    /// Returns the items that count although the hand-in did not include them, because another node had acknowledged
-    /// them earlier.
+    /// Returns the items that count although the hand-in did not include them, because their answers had been
+    /// acknowledged before it.
     pub fn besides(self) -> impl Iterator<Item = ItemNo> {
         let is_besides = move |item: &ItemNo| self.handed_in.is_some_and(|handed_in| !handed_in.has(*item));
         self.responses().map(|(item, _)| item).filter(is_besides)

@@ -20,7 +20,7 @@ use crate::{
 pub struct HandedIn {
     /// When the attempt was handed in, in district time.
     pub at: Instant,
-    /// The greatest seq from each device that the node had received when it accepted the submission.
+    /// The greatest answer sequence number from each device that the node had received when it accepted the submission.
     pub heard: BTreeMap<DeviceTag, ResponseSeq>,
     /// The items whose handed-in answer equals the attempt's current answer, in ascending order.
     as_held: Vec<ItemNo>,
@@ -44,7 +44,7 @@ impl HandedIn {
             let state = otherwise.entry(answer.item).or_default();
             state.take((answer.epoch.number, answer.seq), answer.late, version);
         }
-        // A hand-in keeps only `latest` and `in_time`, not the registers of earlier stays.
+        // A hand-in keeps only `latest` and `in_time`, not the answers of earlier epochs.
         for state in otherwise.values_mut() {
             state.left.clear();
         }
@@ -131,9 +131,9 @@ impl HandedIn {
         self.is_as_held(item) || self.otherwise.contains_key(&item)
     }
 
-    /// Returns the register that counts for `item`, which is the handed-in answer. If the hand-in has none, it is the
-    /// greatest answer that was acknowledged before the hand-in, even though the node that accepted the hand-in had not
-    /// received it.
+    /// Returns the answer that counts for `item`, normally the handed-in one. If the hand-in has none, the
+    /// highest-ranked answer recorded before the hand-in counts, even if it was recorded at another node. `held` is the
+    /// attempt's current state of the item.
     pub(super) fn register<'a>(
         &'a self,
         item: ItemNo,

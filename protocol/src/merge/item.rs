@@ -15,7 +15,7 @@ use crate::{
     time::Instant,
 };
 
-/// The maximum number of earlier stays for which an item's answer is kept. No attempt has been at that many devices
+/// The maximum number of earlier epochs for which an item's answer is kept. No attempt has been at that many devices
 /// between two hand-ins.
 const LEFT_MAX: usize = 8;
 
@@ -26,13 +26,13 @@ pub struct ItemState {
     pub latest: Option<Register>,
     /// The highest-ranked answer that was not late. At scoring, the late policy chooses between this and `latest`.
     pub in_time: Option<Register>,
-    /// The highest-ranked answer that was not late from each earlier stay, by epoch number. They are kept because a
-    /// hand-in may not have known of the later stays.
+    /// The highest-ranked answer that was not late from each earlier epoch, by epoch number. They are kept because the
+    /// node that accepts a hand-in may not know of the later epochs.
     #[serde(default)]
     pub left: BTreeMap<u16, Register>,
 }
 
-/// The contents seen for one (epoch number, seq). There is one content, unless devices disagree.
+/// The answer seen under one (epoch number, seq). It has one version, unless devices disagree.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Register {
     /// The epoch's number.
@@ -43,7 +43,7 @@ pub struct Register {
     pub versions: Vec<Version>,
 }
 
-/// One content of a register, with the earliest time at which it was recorded.
+/// One version of the answer in a [`Register`], with the earliest time at which it was recorded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Version {
     /// The answer.
@@ -175,7 +175,7 @@ impl ItemState {
             .for_each(|register| self.join_in_time(register));
     }
 
-    /// Merges a register that was not late. One register is kept per stay: the latest stay's in `in_time`, and the
+    /// Merges a register that was not late. One register is kept per epoch: the latest epoch's in `in_time`, and the
     /// earlier ones in `left`.
     fn join_in_time(&mut self, mut theirs: Register) {
         match &mut self.in_time {

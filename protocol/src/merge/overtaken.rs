@@ -1,6 +1,6 @@
 //! Overtaken answers. An answer is overtaken if it arrives after the exam has ended, and a later device has given a
-//! different answer to the item. No register keeps such an answer, so the node writes a note beside its record, from
-//! which the centre lists it. The note is an [`Event::Incident`], so every version can read it, and it never changes
+//! different answer to the item. The merge discards such an answer, so the node logs a note with it, from which the
+//! centre lists it for review. The note is an [`Event::Incident`], so every version can read it, and it never changes
 //! what counts.
 
 use std::collections::BTreeSet;
@@ -17,7 +17,7 @@ const NOTE_BEGINS: &str = "an earlier device's answer does not count: ";
 /// The bit position of the item number in a note's id.
 const ITEM_SHIFT: u32 = 48;
 
-/// Identifies an overtaken answer.
+/// Identifies an answer that arrived after the exam had ended, and lost to a different answer from a later device.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Overtaken {
     /// The item that was answered.

@@ -18,17 +18,17 @@ use crate::{
     time::Instant,
 };
 
-/// The packed items of one attempt. Every record of the attempt must go through [`Self::apply`], always with the same
-/// remainder.
+/// The packed items of one attempt. The rest of the attempt is the *remainder*, a [`MergedAttempt`] without items.
+/// Every record of the attempt must go through [`Self::apply`], always with the same remainder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PackedItems {
     /// The answered items. `None` means that the item's state is in [`Spilled::states`].
     items: ItemMap<Option<Plain>>,
     /// `None` rather than empty, so that equal attempts compare equal.
     spilled: Option<Box<Spilled>>,
-    /// The remainder's greatest epoch while nothing has been handed in, and otherwise [`Epoch::UNPROVED`]. An answer
-    /// from this epoch is merged without reading the remainder. That avoids a cache miss, since consecutive answers
-    /// come from different candidates.
+    /// The attempt's greatest epoch while nothing has been handed in, and otherwise [`Epoch::UNPROVED`]. An answer from
+    /// this epoch is merged without reading the rest of the attempt. That avoids a cache miss, since consecutive
+    /// answers come from different candidates.
     open_epoch: Epoch,
 }
 
@@ -52,7 +52,7 @@ impl Default for PackedItems {
 // === merging ===
 
 impl PackedItems {
-    /// Moves the items out of `attempt` and packs them. `attempt` is then their remainder.
+    /// Moves the items out of `attempt` and packs them. Pass `attempt` as `remainder` to the other methods.
     pub fn take_from(attempt: &mut MergedAttempt) -> Self {
         let mut packed = Self::default();
         packed.pack(attempt);
@@ -231,8 +231,8 @@ impl PackedItems {
     }
 
     /// Returns the responses that count, in item order, for the common case: every item has a single answer that was
-    /// not late and, after a hand-in, was handed in unchanged. Both policies then agree, and nothing is under review or
-    /// set aside. Returns `None` for any other attempt, which the caller must unpack.
+    /// not late and, after a hand-in, was handed in unchanged. Both late policies then agree, and nothing needs review.
+    /// Returns `None` for any other attempt, which the caller must unpack.
     pub fn ordinary_responses(&self, remainder: &MergedAttempt) -> Option<Vec<(ItemNo, Response)>> {
         let handed_in = remainder.handed_in();
         let mut responses = Vec::new();

@@ -1,5 +1,5 @@
-//! A paper's opening instructions. They are stored as an entry of [`Paper::stimuli`] that no item refers to, because a
-//! new field would be lost by released programs that read and rewrite a paper.
+//! A paper's opening instructions. They are stored as an entry of [`Paper::stimuli`] that no item refers to, because
+//! older versions would drop a new field when they read and rewrite a paper.
 
 use super::{Element, Node, Paper, Text};
 

@@ -78,7 +78,7 @@ fn is_zero(number: &u8) -> bool {
 pub struct Select {
     /// The options to choose from.
     pub options: Vec<Choice>,
-    /// The minimum number that the item asks for. It is shown, but never enforced.
+    /// The minimum number of options or pairs that the item asks for. It is shown, but never enforced.
     #[serde(default)]
     pub min: u8,
     /// The maximum number of options, or of pairs, that may be chosen.
@@ -193,7 +193,7 @@ pub struct Part {
     /// The part's name for screen readers. Empty if only its position identifies it.
     #[serde(default)]
     pub label: Text,
-    /// The formatted prompt, which also contains the part's gaps and hottexts.
+    /// The formatted prompt, which also contains the part's gaps and selectable words.
     #[serde(default, skip_serializing_if = "Flow::is_empty")]
     pub body: Flow,
     /// Whether the options are shown in the paper's order, unshuffled.

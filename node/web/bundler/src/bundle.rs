@@ -15,9 +15,9 @@ use std::{
 pub struct Plan {
     /// The entry point, which the HTML document loads.
     pub start: &'static str,
-    /// The module of the second step. It must also import every module that several on-demand files share.
+    /// The root module of the second loading step. It must also import every module that several on-demand files share.
     pub parts: &'static str,
-    /// Whether the files for all other `import()` calls depend on the second step.
+    /// Whether the bundles for all other `import()` calls depend on `parts`.
     pub later: Later,
     /// Modules that are bundled with all their imports, for use without the page.
     pub standalone: &'static [&'static str],
@@ -26,12 +26,12 @@ pub struct Plan {
     pub own_prefix: &'static str,
 }
 
-/// Whether a file that is loaded on demand depends on the second step.
+/// When a bundle that is loaded on demand also loads [`Plan::parts`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Later {
-    /// The file always loads [`Plan::parts`].
+    /// Always.
     AfterParts,
-    /// The file loads [`Plan::parts`] only if it imports a module from there.
+    /// Only if it imports a module that is bundled in [`Plan::parts`].
     AfterPartsIfNeeded,
 }
 
@@ -46,7 +46,6 @@ pub(crate) struct Bundle {
     pub(crate) lines: Vec<Line>,
 }
 
-/// A line of a bundle.
 #[derive(Debug)]
 pub(crate) struct Line {
     pub(crate) text: String,
@@ -54,7 +53,6 @@ pub(crate) struct Line {
     pub(crate) source: Option<(String, usize)>,
 }
 
-/// A parsed module.
 #[derive(Default)]
 struct Module {
     /// The module's lines with their numbers. Imports are rewritten to read from `pageModules`, and export syntax is
@@ -101,7 +99,7 @@ pub(crate) fn bundle(plan: &Plan, sources: &Sources) -> Result<Vec<Bundle>, Stri
 
 struct Page<'a> {
     modules: BTreeMap<&'a str, Module>,
-    /// The root modules of the first two steps, on which later files may depend.
+    /// [`Plan::start`] and [`Plan::parts`], the bundles on which later ones may depend.
     steps: [&'a str; 2],
 }
 
@@ -114,8 +112,8 @@ impl<'a> Page<'a> {
         Ok(Self { modules, steps })
     }
 
-    /// Bundles the module `name` with those of its imports that are not in an earlier step. `before` is the bundle from
-    /// which it imports `pageModules`. `places` maps each module to its bundle, and is updated.
+    /// Bundles the module `name` with its imports, except those that are already in one of `self.steps`. The new bundle
+    /// imports `pageModules` from the bundle `before`. `places` maps each module to its bundle, and is updated.
     fn file(
         &'a self,
         name: &'a str,
@@ -301,7 +299,7 @@ fn is_of_name(one: char) -> bool {
 
 // === Addresses relative to a module
 
-/// A path in a line that is relative to its module, as in `import("./other.js")` or
+/// A module-relative path in a line of source, as in `import("./other.js")` or
 /// `new URL("./other.css", import.meta.url)`.
 struct Address {
     /// The byte range of the path within the line.
@@ -351,7 +349,6 @@ fn moved(line: &str, module: &str, file: &str) -> String {
     moved
 }
 
-/// Resolves `path` relative to `module`.
 fn resolved(module: &str, path: &str) -> String {
     let mut parts: Vec<&str> = module.split('/').collect();
     parts.pop();

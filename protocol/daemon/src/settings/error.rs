@@ -7,13 +7,10 @@ use figment::error::Kind;
 
 use super::{FILE_BYTES_MAX, Origin};
 
-/// Why the settings could not be loaded.
 #[derive(Debug, thiserror::Error)]
 pub enum SettingsError {
-    /// The file is missing or unreadable.
     #[error("cannot read the configuration file {}: {source}", path.display())]
     Unreadable { path: PathBuf, source: io::Error },
-    /// The file is too large to be a configuration file.
     #[error("the configuration file {} is larger than {FILE_BYTES_MAX} bytes; is it the right file?", path.display())]
     TooLarge { path: PathBuf },
     /// The file is not valid TOML. The offending line is not quoted, because it may contain a secret.
@@ -24,16 +21,13 @@ pub enum SettingsError {
         line: usize,
         /// The column in characters, counted from 1.
         column: usize,
-        /// The TOML parser's message.
         problem: String,
     },
-    /// A variable's value is not UTF-8.
     #[error("the environment variable {variable} is not valid UTF-8")]
     NotText {
         /// The variable's name; its value is left out, as it may be a secret.
         variable: String,
     },
-    /// There is no such setting.
     #[error("unknown setting \"{key}\" ({origin}); the settings there are: {}", known.join(", "))]
     UnknownKey {
         /// The setting's full name, with dots between its sections.
@@ -42,13 +36,11 @@ pub enum SettingsError {
         /// The keys that are valid in the same section.
         known: Vec<String>,
     },
-    /// A setting without a default is not set.
     #[error("the setting \"{key}\" has no default and must be set")]
     Missing {
         /// The setting's full name, with dots between its sections.
         key: String,
     },
-    /// A value has the wrong type or is otherwise invalid for its setting.
     #[error("the setting \"{key}\" ({origin}) is not valid: {problem}")]
     Invalid {
         /// The setting's full name, with dots between its sections.

@@ -137,7 +137,6 @@ fn nest(key: &str, value: Value) -> Dict {
     Dict::from([(first.to_owned(), value)])
 }
 
-/// Returns the origin of the layer that carries `metadata`.
 pub(super) fn origin(metadata: &Metadata) -> Origin {
     match &metadata.source {
         Some(Source::File(path)) => Origin::File(path.clone()),

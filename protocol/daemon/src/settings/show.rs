@@ -36,8 +36,8 @@ impl fmt::Display for Origin {
     }
 }
 
-/// Calls `each` with the key, the displayed value and the tag of every leaf, in key order. The recursion depth is
-/// bounded by the nesting of the settings struct and by the TOML parser's own limit.
+/// Calls `each` with the key, the displayed value and the figment tag (which identifies the layer) of every leaf, in
+/// key order. The recursion depth is bounded by the nesting of the settings struct and by the TOML parser's own limit.
 pub(super) fn flatten(
     value: &Value,
     key: &str,

@@ -23,10 +23,8 @@ impl<E: fmt::Display + Send + 'static> TaskResult for Result<(), E> {
     }
 }
 
-/// How a task ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Ended {
-    /// The task finished without an error.
     Returned,
     /// The task returned an error with this text.
     Failed(String),
@@ -37,7 +35,6 @@ pub enum Ended {
 }
 
 impl Ended {
-    /// Returns whether the task returned an error or panicked.
     pub fn is_failure(&self) -> bool {
         match self {
             Self::Failed(_) | Self::Panicked(_) => true,
@@ -57,10 +54,8 @@ impl fmt::Display for Ended {
     }
 }
 
-/// A task and how it ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TaskEnd {
-    /// The name with which the task was spawned.
     pub name: String,
     pub ended: Ended,
 }
@@ -113,10 +108,8 @@ pub enum TasksError {
         "{0}; nothing else could go on without it. Start the daemon again and look at the log lines before this one"
     )]
     Lost(TaskEnd),
-    /// A critical task failed during shutdown.
     #[error("{0} while the daemon stopped; the next start checks what is on disk")]
     FailedWhileStopping(TaskEnd),
-    /// Some tasks did not end in time.
     #[error("did not stop within the grace time: {}", .0.join(", "))]
     Stragglers(Vec<String>),
 }

@@ -46,7 +46,6 @@ impl Lines {
         Ok(Self { queue, dropped })
     }
 
-    /// Returns the number of lines dropped so far.
     pub(super) fn dropped(&self) -> u64 {
         self.dropped.load(Ordering::Relaxed)
     }

@@ -37,7 +37,7 @@ pub(super) enum Inline {
 /// A response that is [`Inline::Spilled`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum SpilledResponse {
-    /// The encoded response, padded with zeros, so that a number, a word or an order needs no allocation of its own.
+    /// The encoded response, padded with zeros, so that a number, a word or an ordering needs no allocation of its own.
     Short([u8; SHORT_BYTES]),
     Long(Box<Response>),
 }

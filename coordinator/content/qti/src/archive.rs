@@ -28,7 +28,6 @@ pub struct ArchiveLimits {
 /// Entries up to this inflated size may have any compression ratio, because a page of spaces is not a zip bomb.
 pub const RATIO_FREE_BYTES: usize = 1024 * 1024;
 
-/// The maximum length of an entry's path.
 const PATH_BYTES_MAX: usize = 400;
 
 impl Default for ArchiveLimits {

@@ -11,7 +11,6 @@ use crate::{
     xml::{Element, Node},
 };
 
-/// The maximum number of interactions in one item.
 const INTERACTIONS_MAX: usize = 200;
 
 /// A QTI interaction: an element of the item's body through which the candidate answers.

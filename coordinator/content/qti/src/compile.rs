@@ -26,7 +26,6 @@ use super::{
 use crate::{test_query::ItemReference, xml::Element};
 use rules::Processing;
 
-/// The maximum number of remarks kept for one file.
 const REMARKS_MAX: usize = 100;
 
 /// Compiles an assessment item or an assessment test of QTI 2.1, 2.2 or 3.0.
@@ -94,7 +93,6 @@ fn is_known(namespace: &str) -> bool {
     .any(|known| namespace.contains(known))
 }
 
-/// The state of compiling one file.
 struct Compiler {
     is_test: bool,
     is_version_3: bool,

@@ -195,7 +195,8 @@ fn differences(expect: &Expect, normalised: &Normalised, outcomes: &Outcomes) ->
     found.extend(
         missing.map(|expected| difference("itemBodyContains", expected.clone(), text.trim().to_owned())),
     );
-    // These codes belong to the engine that the cases were made with, so they cannot be reproduced here.
+    // `unsupported` and `warnings` list diagnostic codes of the engine that the cases were written for. This engine
+    // cannot produce them, so each counts as a difference.
     let codes = expect.unsupported.iter().chain(&expect.warnings);
     found.extend(codes.map(|code| difference("a code of another engine", code.clone(), "not known here")));
     found

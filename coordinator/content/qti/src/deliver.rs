@@ -58,18 +58,14 @@ use super::{
 };
 use crate::xml::Element;
 
-/// The context in which an item is converted.
 #[derive(Clone, Copy)]
 pub(crate) struct DeliveryOptions<'a> {
-    /// The paper's language.
     pub(crate) language: &'a str,
-    /// Where the item's pictures are loaded from.
     pub(crate) source: Source<'a>,
     /// The item's weight in the test.
     pub(crate) weight: Real,
 }
 
-/// An item that was converted for delivery.
 pub(crate) struct Delivered {
     /// The item as candidates see it. It has no number yet.
     pub(crate) item: Item,
@@ -77,17 +73,16 @@ pub(crate) struct Delivered {
     pub(crate) judged: Judged,
     /// The pictures that the item shows, by the names that its content uses.
     pub(crate) pictures: BTreeMap<String, Picture>,
-    /// The pictures that the item names, if its source has no files to load them from.
+    /// The paths of the item's pictures, when the item is checked without its package and they cannot be loaded.
     pub(crate) references: BTreeSet<String>,
     /// The `href` and line of each shared stimulus that the item references.
     pub(crate) stimuli: Vec<(String, u32)>,
     /// Remarks about pictures that lack an alternative text.
     pub(crate) wordless: Vec<Remark>,
-    /// Remarks for a person to review.
     pub(crate) remarks: Vec<Remark>,
 }
 
-/// Converts a QTI assessment item for delivery.
+/// Converts a QTI assessment item into the item that candidates see and its scoring key.
 pub(crate) fn item(normalised: &Normalised, wanted: DeliveryOptions<'_>) -> Result<Delivered, Faults> {
     let root = &normalised.root;
     let program = compile_normalised(normalised)?;
@@ -141,7 +136,6 @@ pub(crate) fn item(normalised: &Normalised, wanted: DeliveryOptions<'_>) -> Resu
     })
 }
 
-/// Who marks an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Marking {
     ByRules,
@@ -239,7 +233,6 @@ pub(crate) struct Content {
 }
 
 impl Content {
-    /// Appends `more`.
     pub(crate) fn add(&mut self, more: Self) {
         self.nodes.extend(more.nodes);
         self.pictures.extend(more.pictures);

@@ -13,7 +13,6 @@ use super::{
 };
 use crate::xml::{self, Element};
 
-/// The maximum number of files that one manifest may list.
 const RESOURCES_MAX: usize = 5000;
 
 /// The description of a supported QTI file.

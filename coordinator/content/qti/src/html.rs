@@ -159,7 +159,6 @@ const BLOCKS: [&str; 24] = [
     "br",
 ];
 
-/// The maximum number of columns or rows that a cell may span.
 const SPAN_MAX: u16 = 100;
 
 /// Returns the element that `name` is renamed to, if it is in [`SYNONYMS`].

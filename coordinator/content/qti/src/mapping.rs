@@ -9,7 +9,6 @@ use super::{
 };
 use crate::{shape::Shape, typed::comparable};
 
-/// The maximum number of entries in one table.
 pub(crate) const ENTRIES_MAX: usize = 2000;
 
 /// A QTI `mapping`, which assigns a score to each response value.
@@ -80,18 +79,17 @@ impl Bounds {
     }
 }
 
-/// The number of table entries that can be scanned for the cost of one step.
+/// The number of table entries that can be scanned for one step of the evaluation's budget, `STEPS_MAX`.
 const ENTRIES_A_STEP: usize = 16;
 
 impl Mapping {
-    /// Returns the cost of looking up all members of `response`, in steps.
+    /// Returns how many evaluation steps it costs to look up all members of `response`.
     pub(crate) fn cost(&self, response: &Value) -> usize {
         response.size().saturating_mul(self.entries.len()) / ENTRIES_A_STEP
     }
 
     /// Returns the mapped sum of `response`. A duplicate member of a container counts each time. QTI says to count it
-    /// once, but the engines that files are tested with count each, and a candidate cannot give the same choice twice
-    /// anyway.
+    /// once, but the engines that authors test with count each. A candidate cannot give the same choice twice anyway.
     pub(crate) fn worth(&self, response: &Value, cardinality: Cardinality) -> Option<Real> {
         if response.is_null() && cardinality == Cardinality::Single {
             return Some(self.bounds.clamp(self.default));
@@ -126,7 +124,8 @@ impl MapEntry {
 }
 
 impl AreaMapping {
-    /// Returns the cost of looking up all points of `response`, in steps. A shape costs in proportion to its corners.
+    /// Returns how many evaluation steps it costs to look up all points of `response`. A shape costs in proportion to
+    /// its corners.
     pub(crate) fn cost(&self, response: &Value) -> usize {
         let corners: usize = self.entries.iter().map(|(shape, _)| shape.corners()).sum();
         response.size().saturating_mul(corners) / ENTRIES_A_STEP
@@ -157,7 +156,7 @@ impl AreaMapping {
 }
 
 impl Table {
-    /// Returns the cost of one lookup, in steps.
+    /// Returns how many evaluation steps one lookup costs.
     pub(crate) fn cost(&self) -> usize {
         let entries = match self {
             Self::Match { entries, .. } => entries.len(),

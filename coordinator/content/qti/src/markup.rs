@@ -163,7 +163,7 @@ impl Restyler<'_> {
         let line = element.line;
         let at = |loss| Lost { line, loss };
         let style = self.style(element, outer, is_root).map_err(at)?;
-        // Removing a hidden field, option or formula would change the question, so that is refused.
+        // Refuse to remove a hidden answer field, option or formula, because that would change the question.
         let is_essential = Kind::of(element) == Kind::Other || Kind::of(element) == Kind::Math;
         if style.is_hidden && (is_essential || has_field(element)) {
             return Err(at(style::loss(element, "display", "none")));

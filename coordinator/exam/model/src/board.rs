@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::portal::text_refusal;
 
-/// The codes of the languages of the portal's page.
+/// The language codes that the portal's page supports.
 pub const LANGUAGES: [&str; 4] = ["mr", "hi", "en", "ur"];
 
 /// The maximum length of a privacy notice in one language. Every admit card prints it in full, and every visitor of a

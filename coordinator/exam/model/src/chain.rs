@@ -1,5 +1,5 @@
-//! Checks that each edition of an exam continues the previous one. The verifiers of a closing's folder and of a
-//! publication both use this, and each words the faults for its own reader.
+//! Checks that each edition of an exam's answer sheets continues the previous one. Both verifiers, for a closing's
+//! folder and for a publication, use this, and each writes its own messages for the faults.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,6 @@ pub struct Chain<'a> {
     closed: BTreeSet<SittingId>,
 }
 
-/// The reasons why an edition does not fit its position in a [`Chain`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChainFault {
     /// Another key signed the edition.
@@ -72,7 +71,6 @@ mod tests {
     use super::*;
     use crate::edition::{ClosedSitting, Edition, FORMAT, Heads, Manifest};
 
-    /// Builds edition `number`, which closes the sitting with the same number.
     fn closing(number: u8) -> Proof {
         let sitting = SittingId(number.into());
         let closed = ClosedSitting {

@@ -94,7 +94,7 @@ impl Corrections {
             )+};
         }
         each_field!(protect);
-        // If the patch assigns a venue, keep its district too, because a seat is useless without it.
+        // If the patch assigns a venue, keep its `preferences` too, because they give the venue's district.
         if patch.venue.as_ref().is_some_and(|venue| !venue.is_empty()) {
             patch.preferences.clone_from(&given.preferences);
         }

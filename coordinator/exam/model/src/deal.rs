@@ -1,18 +1,18 @@
-//! Deals a bank's questions out to papers, as a pure function of a seed. It is greedy: the scarcest row chooses first.
+//! Deals a question bank out to papers, as a pure function of a seed. It is greedy: the blueprint row with the fewest
+//! fitting questions is filled first.
 
 use std::cmp::Reverse;
 
 use protocol::hash::Hash;
 
-/// The number of attempts that use a plain shuffle. Later attempts save the questions that other rows need, and place
-/// passages first.
+/// The number of attempts that use a plain shuffle. Later attempts prefer groups that fit few blueprint rows, and then
+/// large groups.
 const PLAIN_TRIES: u8 = 4;
 const TRIES: u8 = 12;
 
 /// One question, or all questions of one passage.
 #[derive(Debug, Clone)]
 pub struct Group {
-    /// The number of questions in the group.
     pub size: usize,
     /// The indices of the blueprint rows that the group fits.
     pub rows: Vec<usize>,
@@ -23,8 +23,8 @@ pub struct Group {
 /// The indices of the dealt groups, by paper and then by row.
 pub type Hands = Vec<Vec<Vec<usize>>>;
 
-/// Deals `counts[row]` questions of each row to each of `papers` papers, using no group twice. On failure, returns how
-/// many questions each row lacks.
+/// Gives each of `papers` papers `counts[row]` questions for each blueprint row, using no group twice. On failure,
+/// returns how many questions each row lacks.
 pub fn deal(groups: &[Group], counts: &[usize], papers: usize, seed: &[u8]) -> Result<Hands, Vec<usize>> {
     let mut least: Vec<usize> = counts.iter().map(|count| count * papers).collect();
     for attempt in 0..TRIES {

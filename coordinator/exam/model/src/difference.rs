@@ -28,7 +28,7 @@ pub mod field {
     pub const ATTEMPT: &str = "attempt";
     /// The photo by which the hall recognises the candidate.
     pub const PHOTO: &str = "photo";
-    /// A marker that accompanies a change to the personal details of a candidate who is named in an order.
+    /// A marker added when a candidate's personal details change after a withholding or similar order has named them.
     pub const ORDER: &str = "named in an earlier order";
 }
 
@@ -63,7 +63,6 @@ pub struct Difference {
     pub at: Instant,
     /// The caller as the audit log names them, or the invigilator and the node.
     pub by: String,
-    /// Whether the change was made by one person, approved by two officers, or reported by a node.
     pub origin: Origin,
     /// The candidate concerned, or `None` for a change to a sitting or to the exam.
     pub candidate: Option<CandidateId>,
@@ -106,9 +105,10 @@ pub struct FieldChange {
 pub enum Attention {
     /// The change was made after the candidate had begun.
     AfterStart,
-    /// The candidate may have begun, because their exam centre has not delivered.
+    /// The candidate may have begun: their exam centre has not delivered its answers yet.
     StartUnknown,
-    /// The candidate began after getting a new access code, name, photo or registration, or got other details after an order.
+    /// The candidate began after getting a new access code, name, photo or registration. Or their details changed after
+    /// an order, such as a withholding, had named them.
     NewIdentity,
     /// A sitting or the exam itself changed.
     Exam,
@@ -131,7 +131,6 @@ pub enum FirstStart {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Summary {
-    /// The number of differences in the list.
     pub count: u64,
     /// The number of differences that change each field.
     pub fields: BTreeMap<String, u64>,
@@ -139,7 +138,6 @@ pub struct Summary {
     pub hash: Hash,
 }
 
-/// The reasons why a file is not a closing's list of differences.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ListError {
     /// The line with this number, counted from 1, is not a difference.
@@ -151,7 +149,6 @@ pub enum ListError {
 }
 
 impl Difference {
-    /// Returns whether `field` is among the changes.
     pub fn has(&self, field: &str) -> bool {
         self.changes.iter().any(|one| one.field == field)
     }
@@ -222,7 +219,6 @@ impl FieldChange {
         all.filter(|one| one.old != one.new).collect()
     }
 
-    /// Formats several changes on one line.
     pub fn joined(all: &[Self]) -> String {
         all.iter().map(Self::to_string).collect::<Vec<_>>().join("; ")
     }

@@ -15,11 +15,12 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The latest format version of the manifest and its sheets. Format 2 adds [`Manifest::undelivered`] and the place at
-/// which each attempt was sat.
+/// The latest format version of the manifest and its sheets. Format 2 adds [`Manifest::undelivered`] and where each
+/// attempt was sat.
 pub const FORMAT: u16 = 2;
 
-/// A closing or an exception, as two officers approved it.
+/// One signed version of an exam's answer sheets, approved by two officers: a closing, or a later exception that amends
+/// it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Edition {
     /// The edition's number within its exam, from 1.
@@ -91,15 +92,14 @@ pub struct Manifest {
     pub sheets: u32,
     /// All sittings that this or an earlier edition closed.
     pub sittings: BTreeMap<SittingId, ClosedSitting>,
-    /// The names of the districts.
     pub districts: BTreeMap<DistrictId, String>,
     /// The board's public key, as a C2SP verifier key.
     pub key: String,
     /// The sites that had not delivered a closed sitting when the edition was approved. Always empty in format 1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub undelivered: Vec<UndeliveredSite>,
-    /// The candidates whose sheets an exception writes [outside its scope](Scope::is_outside). Always empty in
-    /// format 1.
+    /// The candidates whose sheets an exception rewrites although they are [outside its district](Scope::is_outside).
+    /// Always empty in format 1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outside_scope: Vec<CandidateId>,
     /// A summary of what changed in the exam before this closing, or in the records that this exception admits. `None`
@@ -112,7 +112,7 @@ pub struct Manifest {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct UndeliveredSite {
-    /// An original sitting. The entry covers its reserves too.
+    /// The sitting, which is never a reserve sitting. The entry covers its reserve sittings too.
     pub sitting: SittingId,
     /// The district's id. Its name is in the manifest.
     pub district: DistrictId,
@@ -142,7 +142,6 @@ pub enum Undelivered {
     NotAdmitted = 2,
 }
 
-/// A sitting in a [`Manifest`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClosedSitting {
     pub title: String,
@@ -236,7 +235,6 @@ impl Basis {
         })
     }
 
-    /// Returns the edition that closed the sitting.
     pub fn closing(&self) -> &Edition {
         &self.closing
     }
@@ -256,12 +254,11 @@ impl Basis {
         ends
     }
 
-    /// Returns whether a record of the sitting counts.
     pub fn admits(&self, log: &LogId, sequence: Sequence, record: &Record) -> bool {
         self.admits_at((log, sequence), record.attempt.candidate, record.when.at)
     }
 
-    /// Returns whether a candidate's record with this log position and time counts.
+    /// Returns whether a record counts towards the sheets, given its log position, its candidate and its time.
     pub fn admits_at(
         &self,
         (log, sequence): (&LogId, Sequence),

@@ -24,8 +24,8 @@ pub enum Hold {
     Reinstate = 2,
 }
 
-/// The order that is in force for each candidate. Results, cases and warnings all use this type, each with its own way
-/// `T` of referring to an order.
+/// The withholding, disqualification or reinstatement in force for each candidate. `T` is the caller's reference to an
+/// order, which differs between results, cases and warnings.
 #[derive(Debug, Clone)]
 pub struct StandingOrders<T>(BTreeMap<CandidateId, (Hold, T)>);
 
@@ -59,7 +59,6 @@ impl<T: Copy> StandingOrders<T> {
         self.0.get(&candidate).map(|(_, order)| *order)
     }
 
-    /// Returns the kind of the order in force.
     pub fn kind(&self, candidate: CandidateId) -> Option<Hold> {
         self.0.get(&candidate).map(|(kind, _)| *kind)
     }

@@ -32,7 +32,7 @@ pub enum Topic {
 }
 
 impl Topic {
-    /// Returns the command level from which a meaning of this topic can be stored.
+    /// Returns the lowest command level at which the cluster can store a [`Meaning`] with this topic.
     pub fn level(self) -> u16 {
         if self > Self::Electives { 10 } else { 9 }
     }

@@ -21,7 +21,6 @@ pub struct Sibling {
 }
 
 impl RootHasher {
-    /// Adds the hash of the next leaf.
     pub fn push(&mut self, hash: Hash) {
         let (mut height, mut right) = (0, hash);
         while let Some((_, left)) = self.subtrees.pop_if(|(other, _)| *other == height) {

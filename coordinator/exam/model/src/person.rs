@@ -42,7 +42,6 @@ impl PersonKey {
         Some(Self(words(&comparable(name)).reduce(u64::wrapping_add)? ^ born))
     }
 
-    /// Returns the key of a registration's name and date of birth.
     pub fn of(one: &Registration) -> Option<Self> {
         Self::new(&one.name, &one.details.date_of_birth)
     }

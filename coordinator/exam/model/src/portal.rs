@@ -20,13 +20,11 @@ use serde::{Deserialize, Serialize};
 /// The maximum length of an objection's text, an answer, or a notice in one language.
 pub const TEXT_CHARS_MAX: usize = 2_000;
 
-/// The maximum size of one evidence file.
 pub const EVIDENCE_BYTES_MAX: usize = 2 << 20;
 
 /// The maximum size of the canonical text of the answer that an objection proposes.
 pub const PROPOSED_BYTES_MAX: usize = 1_000;
 
-/// The maximum size of a paper's name or a medium's code.
 const NAME_BYTES_MAX: usize = 64;
 
 /// When the portals show a publication.
@@ -60,7 +58,6 @@ pub struct Objection {
     pub ground: Ground,
     /// The answer that the candidate believes is right, or says that they gave. Options have the paper's own ids.
     pub proposed: Option<Response>,
-    /// The objection in the candidate's own words.
     pub text: String,
     /// A reference to an attached file. The file's contents are stored separately.
     pub evidence: Option<Evidence>,
@@ -119,7 +116,6 @@ pub struct Evidence {
     pub bytes: u32,
 }
 
-/// The file types that are accepted as evidence.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
@@ -287,7 +283,6 @@ impl EvidenceKind {
         }
     }
 
-    /// Returns the file name extension for a download.
     pub fn extension(self) -> &'static str {
         match self {
             Self::Pdf => "pdf",

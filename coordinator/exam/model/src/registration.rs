@@ -32,7 +32,6 @@ pub struct Registration {
     pub sitting: Option<SittingId>,
     /// The assigned seat, or `Seat::default()` while there is none.
     pub seat: Seat,
-    /// The candidate's medium and electives.
     pub choices: Choices,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
@@ -158,7 +157,8 @@ impl Patch {
     fn place(&self, preferences: &[DistrictId], new: &mut Registration) {
         let first = preferences.first().copied();
         let names_venue = first.is_some() && self.venue.as_ref().is_some_and(|venue| !venue.is_empty());
-        // An exported list shows the seat's district, which is not a change of preferences.
+        // A list exported from Pariksha has only the seat's district. Importing it again must not replace the
+        // preferences.
         if names_venue && new.district == first && preferences.len() == 1 {
             return;
         }
@@ -184,8 +184,9 @@ impl Registration {
         !self.seat.label.is_empty()
     }
 
-    /// Returns whether this registration needs a seat or a time that `held` did not. Only then is it checked for
-    /// clashes, so that a clash caused by a late start does not prevent importing the same list again.
+    /// Returns whether the district, sitting or seat differs from `held`, or the extra time has grown. Only then is the
+    /// registration checked for clashes. Otherwise a clash caused by a late start would prevent importing the same list
+    /// again.
     pub fn may_clash_unlike(&self, held: &Self) -> bool {
         (self.district, self.sitting, &self.seat) != (held.district, held.sitting, &held.seat)
             || self.extra_permille > held.extra_permille
@@ -201,9 +202,9 @@ impl Registration {
         }
     }
 
-    /// Returns whether `name` and `date_of_birth` clearly belong to this person: the same words in any order, or the
-    /// same date. Records on the portal are tied to the candidate number, so this much is required to keep a number
-    /// from a closed exam.
+    /// Returns whether `name` and `date_of_birth` clearly belong to this person: the name has the same words in any
+    /// order, or the date is the same. Reusing a candidate number from a closed exam requires this, because the
+    /// portal's records are tied to the number.
     pub fn confirms(&self, name: &str, date_of_birth: &str) -> bool {
         words(&self.name) == words(name)
             || (!date_of_birth.is_empty() && self.details.date_of_birth == date_of_birth)

@@ -24,10 +24,8 @@ use crate::{Patch, Registration};
 const RADIX: u32 = 36;
 const NO_CHOICE: char = '-';
 
-/// The answer sheet of one registration in a closed exam.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sheet {
-    /// The number on the admit card.
     pub candidate: CandidateId,
     /// Prevents others from guessing this sheet's contents from its hash in a proof.
     pub salt: Hash,
@@ -61,7 +59,6 @@ pub struct SheetAttempt {
     pub electives: Electives,
     /// The start time, and the deadline including all extra time. `None` if the log with the start had not arrived.
     pub time: Option<[Instant; 2]>,
-    /// The hand-in, or `None` if the attempt was not handed in.
     pub receipt: Option<SheetReceipt>,
     /// One character for each item from 1 on: the chosen option in base 36, or `-`.
     pub choices: String,
@@ -83,7 +80,6 @@ pub struct SheetAttempt {
     pub place: Option<SheetPlace>,
 }
 
-/// Where an attempt was sat.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SheetPlace {
     /// The district's id. Its name is in the manifest.
@@ -97,7 +93,6 @@ pub struct SheetPlace {
 pub struct SheetReceipt {
     /// When a node recorded the hand-in.
     pub at: Instant,
-    /// Whether a person or the deadline ended the attempt.
     pub by: SubmittedBy,
     /// The digest of the answers on the receipt.
     pub digest: Hash,
@@ -106,11 +101,9 @@ pub struct SheetReceipt {
 /// The identity of a sheet's candidate. The board keeps these lines separate from the sheets.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity {
-    /// The number on the admit card.
     pub candidate: CandidateId,
     /// Prevents a reader of the sheets from finding a name by hashing guesses.
     pub salt: Hash,
-    /// The name as it appeared in the exam's list.
     pub name: String,
     /// The application number from the application website.
     pub application: String,
@@ -122,7 +115,6 @@ pub struct Identity {
     pub mothers_name: String,
 }
 
-/// The two salts of one registration.
 #[derive(Debug, Clone, Copy)]
 pub struct Salts {
     /// The salt that is stored in the [`Sheet`].
@@ -218,8 +210,8 @@ impl Sheet {
         }
     }
 
-    /// Applies a hall's corrections to the seat and the medium. Electives are not corrected here, because each attempt
-    /// records those that it began with.
+    /// Applies the corrections of seat and medium that hall staff recorded in `entries`. Electives are not corrected
+    /// here, because each attempt records those that it began with.
     pub fn correct(&mut self, entries: &[(EntryId, FullEntry)]) {
         let [centre, name, label] = std::mem::take(&mut self.seat);
         let (hall, mut chosen) = (Hall { centre, name }, Choices::default());
@@ -232,8 +224,8 @@ impl Sheet {
         self.attempts.iter().find(|one| one.sitting == sitting)
     }
 
-    /// Gives each attempt without a place, as in format 1, the sheet's district and seat, so that a later change of
-    /// seat does not move it.
+    /// Copies the sheet's district and seat into each attempt that has no `place`, as in format 1. A later change of
+    /// seat then leaves the attempt where it was sat.
     pub fn fix_places(&mut self) {
         for attempt in &mut self.attempts {
             attempt.place.get_or_insert_with(|| SheetPlace {
@@ -252,7 +244,7 @@ impl Sheet {
 }
 
 impl SheetPlace {
-    /// Builds the place from `seat` and the hall's `entries`, which may have moved the candidate.
+    /// Starts from the registered `seat`, and applies any change of seat that hall staff recorded in `entries`.
     pub fn new(district: DistrictId, seat: Seat, entries: &[(EntryId, FullEntry)]) -> Self {
         let (Seat { hall, label }, _) = hall::corrected(seat, Choices::default(), entries);
         Self {
@@ -263,7 +255,8 @@ impl SheetPlace {
 }
 
 impl SheetAttempt {
-    /// Extracts what counts of a merged attempt under `policy`. Returns `None` for a candidate who only signed in.
+    /// Builds the sheet's record of a merged attempt, with the answers that count under `policy`. Returns `None` for a
+    /// candidate who only signed in.
     pub fn new(sitting: SittingId, attempt: &MergedAttempt, policy: LatePolicy) -> Option<Self> {
         if attempt.started.is_none() && attempt.items.is_empty() {
             return None;

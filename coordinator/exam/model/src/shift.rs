@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 pub struct Shift {
     /// An original sitting, never a reserve or a resit.
     pub sitting: SittingId,
-    /// The district to which these times apply.
     pub district: DistrictId,
     /// The earliest time at which an attempt may begin.
     pub opens: Instant,
@@ -32,7 +31,7 @@ pub struct Stay {
 }
 
 impl Shift {
-    /// Returns the stay of a candidate with `extra_permille` extra time.
+    /// Returns the period during which a candidate with `extra_permille` extra time may need their seat.
     pub fn stay(&self, extra_permille: u16) -> Stay {
         let extra_ms = i64::from(self.duration_ms) * i64::from(extra_permille) / 1000;
         Stay {
@@ -43,7 +42,7 @@ impl Shift {
 }
 
 impl Stay {
-    /// Returns whether two stays overlap. One may begin at the instant at which the other ends.
+    /// Returns whether the two periods overlap. One may begin at the instant at which the other ends.
     pub fn overlaps(self, other: Self) -> bool {
         self.from < other.until && other.from < self.until
     }

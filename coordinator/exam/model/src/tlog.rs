@@ -15,7 +15,6 @@ const BOARD_KEY_NAME: &str = "pariksha";
 /// The signed note format's algorithm identifier for Ed25519.
 const ED25519: u8 = 1;
 
-/// The reasons why a proof file or a key cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TlogError {
     /// The input is of another kind, or is damaged.
@@ -26,7 +25,6 @@ pub enum TlogError {
     Signature,
 }
 
-/// The board's signing key.
 pub struct BoardKey(SigningKey);
 
 /// An RFC 6962 tree with its leaves.
@@ -105,7 +103,6 @@ impl Tree {
         self.hashes.last().copied().unwrap_or_else(|| Hash::sha256(b""))
     }
 
-    /// Returns a checkpoint with the tree's size and root, named `origin`.
     pub fn checkpoint(&self, origin: String) -> Checkpoint {
         Checkpoint {
             origin,

@@ -11,13 +11,10 @@ use crate::{
     tlog::{BoardKey, ProofFile, TlogError, Tree},
 };
 
-/// The reasons why an edition fails verification.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TreeError {
-    /// The file is of another kind, or damaged.
     #[error("this is not the proof of a closing: {0}")]
     Malformed(String),
-    /// The edition has a format that only a later version can read.
     #[error("the closing has format {0}, which this version cannot read; use a newer one")]
     Format(u16),
     /// The root is not signed by the key in the manifest.
@@ -28,12 +25,7 @@ pub enum TreeError {
     Manifest,
     /// The sheets do not match the remaining leaves of the signed tree.
     #[error("these {found} sheets are not the {signed} that were signed: one was changed, added or left out")]
-    Sheets {
-        /// The number of sheets that were supplied.
-        found: u64,
-        /// The number of sheets that the root covers.
-        signed: u64,
-    },
+    Sheets { found: u64, signed: u64 },
 }
 
 /// An observer's file whose signature and manifest were verified against each other. The caller must still check that

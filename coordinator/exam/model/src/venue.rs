@@ -72,7 +72,6 @@ impl Venue {
         }
     }
 
-    /// Returns the total number of computers in all halls.
     pub fn seats(&self) -> u32 {
         self.halls.iter().map(|hall| u32::from(hall.seats)).sum()
     }

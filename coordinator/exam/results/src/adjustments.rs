@@ -1,5 +1,5 @@
-//! The orders that annul attempts, award marks, or revoke one such order. They are numbered from 1 by their position in
-//! the list.
+//! The orders that annul attempts, award extra marks, or revoke one such order. They are numbered from 1 by their
+//! position in the list.
 //!
 //! Unlike the orders that withhold or disqualify, adjustments accumulate: a later adjustment never replaces an earlier
 //! one, and only a revocation ends one.
@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use crate::{Error, Points, json::json};
 
-/// An annulment, an award or a revocation that two officers approved.
+/// An order that two officers approved: an annulment of attempts, an award of extra marks, or a revocation of either.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Adjustment {
@@ -24,18 +24,16 @@ pub struct Adjustment {
     pub reason: String,
     /// The officers who approved the order, or `ops` for the operators' token.
     pub by: String,
-    /// When the second officer approved.
     pub at: Instant,
 }
 
-/// What an [`Adjustment`] does.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub enum Effect {
     /// Annuls the attempts of `candidates` in a sitting and in its reserves, so that they no longer count for anybody's
     /// result.
     Annul {
-        /// An original sitting or a resit, and never a reserve.
+        /// A regular sitting or a resit, never a reserve sitting.
         sitting: SittingId,
         /// A description of the venue or hall, or empty if the officers listed candidate numbers instead. No result
         /// depends on it.
@@ -60,7 +58,6 @@ pub struct Adjustments {
     revoked: BTreeMap<u32, u32>,
 }
 
-/// An adjustment with its number and, if it was revoked, its revocation.
 #[derive(Debug, Clone, Copy)]
 pub struct ListedAdjustment<'a> {
     /// The order's position in the list, from 1.
@@ -168,7 +165,7 @@ impl Adjustments {
     }
 
     /// Returns the oldest order in force that annuls the sitting `original` for `candidate`. Use
-    /// [`crate::Decisions::annulment`] if the sitting may be a reserve.
+    /// [`crate::Decisions::annulment`] if the sitting may be a reserve sitting.
     pub fn annulment(&self, original: SittingId, candidate: CandidateId) -> Option<&Adjustment> {
         self.standing(candidate)
             .find(|one| matches!(one.effect, Effect::Annul { sitting, .. } if sitting == original))

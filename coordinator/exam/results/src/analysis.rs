@@ -76,7 +76,8 @@ fn add_group<'a>(
         );
         let marks = inputs.marks_of(entry.candidate, attempt.sitting);
         let special = form.special_items(attempt, marks);
-        // Special items without a response: devices disagree, or the answer that counts was cleared.
+        // The items from `special_items` that turn out to have no response, because devices disagree or the answer that
+        // counts was cleared.
         let mut unanswered = Vec::new();
         omitted.clear();
         omitted_rows.clear();

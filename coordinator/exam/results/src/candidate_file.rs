@@ -33,14 +33,14 @@ pub struct Extra {
     pub name: String,
     /// The line of the newest key of each paper that the candidate sat.
     pub keys: Vec<String>,
-    /// The marks and decisions that people gave in the declared attempt. Empty if no result is declared.
+    /// The markers' marks and manual decisions for the attempt that the result is based on. Empty if no result is
+    /// declared.
     pub marks: Vec<Mark>,
 }
 
 /// A candidate's file that has been verified against the signed root.
 #[derive(Debug, Clone)]
 pub struct CandidateFile {
-    /// The publication's manifest.
     pub manifest: Manifest,
     /// The Merkle root that the board signed.
     pub root: Hash,
@@ -84,8 +84,8 @@ pub fn make(
 
 impl CandidateFile {
     /// Verifies the signature with the key that the manifest names, checks the sheet and the name, and recomputes the
-    /// marks and the status. The rank, equated marks and any award are taken on trust, because checking them needs the
-    /// auditor's set.
+    /// marks and the status. The rank, equated marks and any awarded extra marks are taken on trust, because checking
+    /// them needs the auditor's files.
     pub fn verify(file: &ProofFile) -> Result<Self, Error> {
         let extra: Extra = parse("a candidate's file", &file.extra)?;
         let (manifest, signed) = Manifest::proved(file, extra.manifest.as_bytes(), &extra.manifest_path)?;

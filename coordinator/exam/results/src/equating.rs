@@ -64,7 +64,6 @@ impl Totals {
         }
     }
 
-    /// Returns the number of attempts that were counted.
     pub fn candidates(&self) -> u64 {
         self.counts.values().copied().map(u64::from).sum()
     }

@@ -1,6 +1,6 @@
-//! A final result fixes (freezes) the scale, and the attempts that determine each paper's percentiles. So nobody's
-//! marks move when others are later disqualified, admitted or examined again. Later publications carry that result's
-//! inputs, and the centre and the verifier both [`derive`] the fixed numbers from them.
+//! A final result freezes ("fixes") the equating scale, and the set of attempts from which each paper's percentiles are
+//! computed. So nobody's marks move when others are later disqualified, admitted or examined again. Later publications
+//! embed ("carry") that result's inputs, and the centre and the verifier both [`derive`] the frozen numbers from them.
 
 use std::collections::BTreeMap;
 
@@ -16,9 +16,9 @@ use crate::{
 /// The number of decimal places to which a marker's rescaled marks are truncated.
 const RULING_PLACES: u32 = 14;
 
-/// Returns the earlier results that the publication after `last` must carry. `last` is a final or revised result, and
-/// `table` and `tree` belong to it. It is added to the list if it is the first such result, or the first to rank some
-/// paper.
+/// Returns the earlier results that the next publication after `last` must embed, because they froze the equating
+/// scale. `last` is a final or revised result, and `table` and `tree` belong to it. `last` joins the list if it is the
+/// first such result, or the first to rank some paper.
 pub fn carried_after(last: &Publication, table: &Table, tree: &Tree) -> Result<Vec<FixingResult>, Error> {
     let mut carried = last.inputs.decisions.fixed_by.clone();
     let is_fixed = |paper: &String| {
@@ -45,7 +45,8 @@ pub fn carried_after(last: &Publication, table: &Table, tree: &Tree) -> Result<V
     Ok(carried)
 }
 
-/// Parses carried results, and checks their files against their manifests. `keys` are those of the publication that carries them.
+/// Parses the earlier results that a publication embeds, and checks their files against their manifests. `keys` are the
+/// embedding publication's answer keys.
 pub fn open(carried: &[FixingResult], keys: &[KeyVersion]) -> Result<Vec<Publication>, Error> {
     let each = carried.iter().enumerate().map(|(place, one)| {
         let own_keys = keys
@@ -66,8 +67,8 @@ pub fn open(carried: &[FixingResult], keys: &[KeyVersion]) -> Result<Vec<Publica
     each.collect()
 }
 
-/// Extends the scale `before` with the papers that `result` is the first to fix. `table` has the sheets of `result`,
-/// and `keys` are the newest answer keys.
+/// Extends the frozen scale `before` with any papers of `result` that it lacks. `table` has the sheets of `result`, and
+/// `keys` are the newest answer keys.
 pub fn derive(
     before: Option<FixedScale>,
     result: &Publication,
@@ -96,8 +97,8 @@ pub fn derive(
     Ok(fixed)
 }
 
-/// Returns whether `carried`, whose manifest is `own`, is a final or revised result among the earlier publications that
-/// `later` names.
+/// Returns whether the embedded result `carried` is a final or revised result, and one of the predecessors that `later`
+/// lists. `own` is the manifest of `carried`.
 pub(crate) fn is_in_chain(carried: &FixingResult, own: &Manifest, later: &Manifest) -> bool {
     let root = later
         .heading
@@ -113,7 +114,7 @@ pub(crate) fn is_in_chain(carried: &FixingResult, own: &Manifest, later: &Manife
         && signed.is_some_and(|signed| signed.includes(carried.manifest.as_bytes(), 0, &carried.path))
 }
 
-/// Returns the last bytes of a `decisions.json` that carries the results `carried`.
+/// Returns the last bytes of a `decisions.json` whose `fixed_by` list is `carried`.
 fn ending(carried: &[FixingResult]) -> String {
     if carried.is_empty() {
         "}\n".into()

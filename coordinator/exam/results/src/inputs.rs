@@ -1,5 +1,5 @@
-//! All that a result depends on beside the sheets: what officers and markers decided. The lists only grow, so each publication shows the
-//! whole history, and a later one must continue it.
+//! Everything that a result depends on apart from the answer sheets: what officers and markers decided. The lists only
+//! grow, so each publication shows the whole history, and a later one must continue it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,6 @@ use crate::{
     normalisation::{FixedScale, Normalisation},
 };
 
-/// Everything that officers and markers decided in one exam.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Inputs {
     /// The versions of the rules, the oldest first. The last is in force.
@@ -27,13 +26,11 @@ pub struct Inputs {
     /// The versions of each paper's answer key since its closing, the oldest first. Each paper's last version is in
     /// force.
     pub keys: Vec<KeyVersion>,
-    /// The decisions about sittings and candidates.
     pub decisions: Decisions,
     /// The manual marks and decisions, sorted by [`Mark::place`], without duplicates.
     pub marks: Vec<Mark>,
 }
 
-/// Rules that two officers approved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RulesVersion {
@@ -58,7 +55,7 @@ pub struct Decisions {
     /// When the exam was first closed, if any of `orders` is older than that. Format 1 has no such orders.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closed_at: Option<Instant>,
-    /// The annulments, awards and revocations. Format 1 has none.
+    /// The annulments of attempts, the awards of extra marks, and their revocations. Format 1 has none.
     #[serde(default, skip_serializing_if = "Adjustments::is_empty")]
     pub adjustments: Adjustments,
     /// The sites whose answers may currently be missing from the sheets. Unlike the other lists it may shrink. Format 1
@@ -75,16 +72,17 @@ pub struct Decisions {
     /// format 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub normalisation: Option<Normalisation>,
-    /// The scale that the results in `fixed_by` have fixed. Read it through [`Inputs::fixed_scale`].
+    /// The equating scale that the results in `fixed_by` have frozen. Read it through [`Inputs::fixed_scale`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fixed: Option<FixedScale>,
-    /// The result that fixed the scale, and each later one that first ranked a paper. It must stay the last field: see [`FixingResult`].
+    /// The earlier result that froze the equating scale, and each later result that was the first to rank some paper.
+    /// It must stay the last field: see [`FixingResult`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fixed_by: Vec<FixingResult>,
 }
 
-/// The files of an earlier final or revised result, as a later publication carries them. Its keys and sheets are
-/// omitted, because they are a prefix of the later publication's.
+/// The files of an earlier final or revised result that froze the equating scale, as a later publication embeds them.
+/// Its keys and sheets are omitted, because they are a prefix of the later publication's.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FixingResult {
@@ -105,7 +103,7 @@ pub struct FixingResult {
 pub struct SittingFacts {
     /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// The original sitting, if this sitting is its reserve.
+    /// If this is a reserve sitting, the sitting that it stands in for.
     pub reserve_of: Option<SittingId>,
     /// The candidates of a resit. Empty if the sitting is not a resit.
     pub resit: BTreeSet<CandidateId>,
@@ -114,8 +112,9 @@ pub struct SittingFacts {
     /// The individual venues at which the sitting was cancelled, each with the reason.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cancelled_at: Vec<(VenueKey, String)>,
-    /// The venue at which a candidate began the sitting, if their sheet names another venue and only one of the two is
-    /// cancelled. A sheet in format 1 has only one seat, which may be that of a resit.
+    /// The venue at which each listed candidate began the sitting. A candidate is listed if their sheet names another
+    /// venue, and the sitting is cancelled at only one of the two. This is needed because a sheet in format 1 has only
+    /// one seat, which may be that of a resit.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub began_at: BTreeMap<CandidateId, VenueKey>,
 }
@@ -157,7 +156,6 @@ impl SittingFacts {
     }
 }
 
-/// An order by two officers to withhold, disqualify or reinstate some candidates.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Order {
@@ -177,7 +175,6 @@ pub struct Order {
 #[serde(deny_unknown_fields)]
 pub struct Mark {
     pub candidate: CandidateId,
-    /// The sitting of the attempt that contains the answer.
     pub sitting: SittingId,
     /// The question's number in the paper.
     pub item: ItemNo,
@@ -207,8 +204,8 @@ impl Inputs {
         self.rules.last().map(|one| one.rules.clone()).unwrap_or_default()
     }
 
-    /// Returns the number of the last publication whose scale officers have set aside, or 0 if they never did. Later
-    /// versions of the rules cannot undo that.
+    /// Returns the highest `normalise_anew_after` in any version of the rules, or 0 if none has it. Scales frozen by
+    /// publications up to that number are discarded, and later rules cannot undo that.
     pub fn normalised_anew_after(&self) -> u32 {
         self.rules
             .iter()
@@ -217,7 +214,8 @@ impl Inputs {
             .unwrap_or_default()
     }
 
-    /// Returns the scale that an earlier result has fixed, unless officers have ordered a new normalisation since.
+    /// Returns the equating scale that an earlier result has frozen, unless officers have ordered a new normalisation
+    /// since.
     pub fn fixed_scale(&self) -> Option<&FixedScale> {
         self.decisions
             .fixed
@@ -240,7 +238,7 @@ impl Inputs {
             || self.rules.iter().any(|one| one.rules.needs_format_3())
     }
 
-    /// Whether more than one paper's key is open, so that there may be something to normalise.
+    /// Returns whether `keys` covers more than one paper, so that there may be something to normalise.
     pub fn has_several_papers(&self) -> bool {
         self.keys.windows(2).any(|pair| pair[0].paper != pair[1].paper)
     }
@@ -262,7 +260,7 @@ impl Inputs {
         &rest[..rest.partition_point(|one| (one.candidate, one.sitting) == (candidate, sitting))]
     }
 
-    /// Puts the histories of `previous`, the last published inputs, in front of these, and records which marks have
+    /// Prepends the lists in `previous`, the last published inputs, to this value's lists, and records which marks have
     /// changed since. A centre that was restored from a backup thus keeps the rules, orders and cancellations that it
     /// has published. The adjustments must already extend the published adjustments, because their numbers depend on
     /// that.
@@ -304,7 +302,7 @@ impl Inputs {
 }
 
 impl Decisions {
-    /// Returns the order in force for each candidate whom any order names.
+    /// Returns the withholding, disqualification or reinstatement in force for each candidate who has one.
     pub fn standing_orders(&self) -> exams::StandingOrders<&Order> {
         let mut standing = exams::StandingOrders::default();
         for order in &self.orders {
@@ -362,8 +360,8 @@ impl Decisions {
             .or_else(|| Some(&self.annulment(sitting, entry.candidate)?.reason))
     }
 
-    /// Returns the order in force that annuls `sitting` for `candidate`. For a reserve, it looks at the original
-    /// sitting.
+    /// Returns the order in force that annuls `sitting` for `candidate`. For a reserve sitting, it checks the sitting
+    /// that it stands in for.
     pub fn annulment(&self, sitting: SittingId, candidate: CandidateId) -> Option<&Adjustment> {
         self.adjustments.annulment(self.original_of(sitting), candidate)
     }

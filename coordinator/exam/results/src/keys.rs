@@ -1,6 +1,7 @@
-//! The versions of an answer key as a publication has them, and what differs between two.
+//! The versions of an answer key in a publication, and the differences between two versions.
 //!
-//! A closing signs the hash of each key's line. Every later version is listed with the places that it changes.
+//! A closing signs the hash of each key's JSON line. Every later version is listed with the questions and section
+//! minimums that it changes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,7 +26,6 @@ pub struct KeyVersion {
     pub at: Instant,
     /// The exact text that is hashed: `{"salt":…,"key":…}`.
     pub line: String,
-    /// The key as parsed from `line`.
     pub set: KeySet,
 }
 
@@ -38,13 +38,12 @@ pub struct KeyChange {
     pub mediums: Vec<String>,
 }
 
-/// A part of a key.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum KeyPart {
     /// What is right for a question, what it is worth, or whether it counts.
     Item(ItemNo),
-    /// The minimum of the section with this name.
+    /// The minimum marks of the section with this name.
     Minimum(String),
 }
 
@@ -64,7 +63,6 @@ pub fn line(salt: Hash, stored: &[u8]) -> Result<String, Error> {
 }
 
 impl KeyVersion {
-    /// Parses `line` as a key with this version and time.
     pub fn new(version: u16, at: Instant, line: String) -> Result<Self, Error> {
         let Line { key: set } = serde_json::from_str(&line)
             .map_err(|error| Error(format!("an answer key cannot be read: {error}")))?;

@@ -1,5 +1,5 @@
-//! Screens the attempts that count for copying. The `screening` crate implements the method, and this module converts
-//! the sheets for it. No result depends on a lead.
+//! Screens the attempts that count for signs of copying. The `screening` crate implements the method, and this module
+//! converts the sheets for it. Its findings ("leads") affect no result.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -16,7 +16,8 @@ use crate::{Error, Inputs, Scorer, Table, table::NO_CHOICE};
 #[derive(Debug, Clone)]
 pub struct Screened {
     pub screening: Screening,
-    /// For each sitting index of the screening, the sitting's id and the candidate of each script.
+    /// For each sitting in the screening, in order: the sitting's id, and the candidates in the order of its answer
+    /// scripts.
     pub sittings: Vec<(SittingId, Vec<CandidateId>)>,
 }
 

@@ -25,7 +25,6 @@ use crate::{Decisions, Inputs, keys, publication::Publication};
 /// The maximum number of candidates that a refusal or a warning names.
 const NAMED_MAX: usize = 20;
 
-/// The districts' names, as the manifest of an edition records them.
 pub type DistrictNames = BTreeMap<DistrictId, String>;
 
 /// Returns one line for each change since the publication `previous`. `editions` are all of the exam's editions, the

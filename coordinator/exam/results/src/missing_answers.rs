@@ -14,7 +14,8 @@ pub(crate) enum AtSite {
 }
 
 impl Decisions {
-    /// Returns the original sitting if `sitting` is a reserve, and otherwise `sitting` itself.
+    /// If `sitting` is a reserve sitting, returns the sitting that it stands in for. Otherwise returns `sitting`
+    /// itself.
     pub fn original_of(&self, sitting: SittingId) -> SittingId {
         self.sittings
             .get(&sitting)
@@ -22,7 +23,8 @@ impl Decisions {
             .unwrap_or(sitting)
     }
 
-    /// Returns whether the sheet alone proves that `incomplete` must name its candidate.
+    /// Returns whether the sheet alone proves that this candidate must be listed in `incomplete`, because their last
+    /// answers may not have arrived.
     pub fn is_surely_incomplete(&self, entry: &Entry) -> bool {
         self.unfinished_at(entry) == Some(AtSite::Surely)
     }

@@ -1,5 +1,5 @@
-//! Chooses the scale, and each paper's treatment. Where an automatic choice would be arbitrary, the paper is left
-//! undecided for the board.
+//! Chooses the equating scale, and each paper's treatment: base, equated or left as scored. Where an automatic choice
+//! would be arbitrary, the paper is left undecided for the board.
 
 use std::{
     cmp::Reverse,
@@ -32,8 +32,8 @@ pub struct PaperGroup {
     pub treatment: Option<Treatment>,
 }
 
-/// An exam's normalisation method, and what the centre recorded about how its shifts were allotted. An exam from before
-/// scoring version 3 has none, and uses its largest paper as the base.
+/// An exam's normalisation method, and how its candidates were assigned to sittings. An exam from before scoring
+/// version 3 has none, and uses its largest paper as the base.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Normalisation {
@@ -41,17 +41,18 @@ pub struct Normalisation {
     pub method: Method,
     /// The papers whose candidates were drawn by lot from the whole exam.
     pub by_lot: BTreeSet<String>,
-    /// How many registrations have a sitting that no draw gave them.
+    /// The number of registrations whose sitting was not assigned by a random draw.
     pub placed_by_hand: u32,
 }
 
-/// How the scale is made.
+/// How the equating scale is built.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Method {
-    /// A total is worth the mean, over the regular papers, of the totals at its percentile.
+    /// A total is converted to the mean of the totals that have the same percentile on each regular paper.
     Mean,
-    /// Like `Mean`, but a paper that the rules do not name keeps its raw marks. A class is too small for anything else.
+    /// Like `Mean`, but a paper that the rules do not name keeps its raw marks. It is meant for a single class, which
+    /// is too small to equate.
     AsScored,
 }
 
@@ -64,11 +65,10 @@ pub struct FixedScale {
     pub publication: u32,
     /// The scale of that publication. No key correction changes it.
     pub scale: Scale,
-    /// Each paper as it was in the first final or revised result that ranked it.
+    /// Each paper's treatment and totals, from the first final or revised result that ranked the paper.
     pub papers: BTreeMap<String, FixedPaper>,
 }
 
-/// One paper in a [`FixedScale`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FixedPaper {

@@ -1,5 +1,5 @@
-//! From sheets and inputs to each candidate's status, marks and rank. The steps: choose the attempt that counts, score it, equate the
-//! papers, add the awards, rank, and apply the pass mark.
+//! Computes each candidate's status, marks and rank from the sheets and inputs. The steps: choose the attempt that
+//! counts, score it, equate the papers, add awarded marks, rank, and apply the pass mark.
 
 use std::{
     cmp::Reverse,
@@ -48,7 +48,6 @@ pub enum Status {
     NotReceived,
 }
 
-/// The result of one exam.
 #[derive(Debug, Clone)]
 pub struct Results {
     /// One row for each of the table's entries, in the same order.
@@ -61,7 +60,7 @@ pub struct Results {
     pub ranked: u32,
     /// The scale to which equated papers are converted.
     pub scale: Scale,
-    /// The number of the earlier publication that has fixed the scale, if any has.
+    /// The number of the earlier publication that froze the equating scale, if any did.
     pub fixed_by: Option<u32>,
     /// The distribution of totals on each paper, from which its percentile ranks for equating are computed.
     pub(crate) totals: BTreeMap<String, Totals>,
@@ -77,10 +76,10 @@ pub struct Row {
     pub score: Option<Score>,
     /// The marks on the common scale, if the candidate's paper was equated.
     pub equated: Option<OutOf>,
-    /// The marks that the awards in force add, capped at the maximum. `None` without an award, or without marks to add
-    /// it to.
+    /// The extra marks that orders in force award, capped so that the total stays within the maximum. `None` without
+    /// such an order, or if the candidate has no marks.
     pub awarded: Option<Points>,
-    /// The index of the relaxed rule that applies, or `None` for the general pass mark.
+    /// The index of the lower pass mark in `Rules::relaxed` that applies, or `None` for the general pass mark.
     pub relaxation: Option<usize>,
     /// The lowest total of [`Self::marks`] that passes.
     pub needed: Option<Points>,
@@ -88,7 +87,7 @@ pub struct Row {
     pub rank: Option<u32>,
     /// The number of wrong answers. They are counted only if a tie-break needs them.
     pub wrong_answers: Option<u32>,
-    /// The number of ranked candidates whose share of the maximum is at most this candidate's.
+    /// The number of ranked candidates whose percentage score is at most this candidate's.
     at_most: u32,
 }
 
@@ -179,13 +178,12 @@ impl Results {
         (group.treatment == Some(Treatment::Equate)).then(|| Conversion::new(own, &self.scale))
     }
 
-    /// Returns the percentage of ranked candidates whose share of the maximum is at most that of `row`, or `None` if
-    /// `row` has no rank.
+    /// Returns the percentage of ranked candidates whose percentage score is at most that of `row`, or `None` if `row`
+    /// has no rank.
     pub fn percentile(&self, row: &Row) -> Option<Percentile> {
         row.rank.map(|_| Percentile::of(row.at_most, self.ranked))
     }
 
-    /// Counts the candidates with each status.
     pub fn counts(&self) -> BTreeMap<Status, u32> {
         let mut counts = BTreeMap::new();
         for row in &self.rows {
@@ -357,12 +355,12 @@ fn tie_key((step, section): (&TieBreak, Option<usize>), entry: &Entry, row: &Row
 }
 
 impl Row {
-    /// Returns the marks that decide passing and rank: the earned marks plus any award.
+    /// Returns the marks that decide passing and rank: the earned marks plus any extra marks awarded by an order.
     pub fn marks(&self) -> Option<OutOf> {
         self.earned().map(|marks| marks.plus(self.awarded))
     }
 
-    /// Whether the candidate is qualified, and would not be without their awards.
+    /// Returns whether the candidate is qualified, and would not be without the extra marks that orders awarded.
     pub fn qualifies_only_by_awards(&self) -> bool {
         let is_short = |(marks, needed): (OutOf, Points)| marks.total < needed;
         self.status == Status::Qualified && self.earned().zip(self.needed).is_some_and(is_short)
@@ -376,7 +374,7 @@ impl Row {
             .map(|(ordered, room)| ordered.min(room).max(Points(0)));
     }
 
-    /// Returns the marks before any award: the equated marks, or else the raw score.
+    /// Returns the equated marks, or else the raw score. Extra marks awarded by an order are not included.
     pub fn earned(&self) -> Option<OutOf> {
         self.equated.or(self.score.as_ref().map(|score| score.marks))
     }

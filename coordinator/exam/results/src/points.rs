@@ -8,7 +8,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
 const PLACES: u32 = 4;
 
-/// The decimal places with which items are summed: as many as a share times marks can have. Only the sum is rounded.
+/// The number of decimal places used while summing items' marks. It is enough for a partial-credit fraction times an
+/// item's marks, so only the sum is rounded.
 const FINE_PLACES: u32 = 20;
 
 /// The bound on any amount of marks. It exceeds what all items of a paper can be worth together.
@@ -63,7 +64,6 @@ impl Points {
 }
 
 impl OutOf {
-    /// Returns these marks with `awarded` added to the total.
     pub(crate) fn plus(self, awarded: Option<Points>) -> Self {
         let total = Points(self.total.0 + awarded.unwrap_or_default().0);
         Self { total, ..self }
@@ -78,7 +78,7 @@ impl OutOf {
             .unwrap_or_default()
     }
 
-    /// Returns the total that is the same share of `max` as this total is of its own maximum.
+    /// Rescales the total proportionally from its own maximum to `max`.
     pub(crate) fn scaled_to(self, max: Points) -> Points {
         match self.max {
             own if own == max || own.0 <= 0 => self.total,

@@ -22,7 +22,7 @@ pub use self::{
 pub(crate) use crate::json::{json, parse};
 use crate::{Decisions, Error, Inputs, Mark, Results, Table, keys::KeyVersion};
 
-/// The names of a publication's files in the auditor's set.
+/// The names of a publication's files in the folder that an auditor gets.
 pub mod names {
     /// The manifest and the signed root.
     pub const PROOF: &str = "publication.tlog-proof";
@@ -51,7 +51,7 @@ pub struct Files {
     pub marks: String,
 }
 
-/// A publication's files as an auditor's set has them: like [`Files`], but with the signed proof in place of the bare
+/// A publication's files as an auditor gets them: like [`Files`], but with the signed proof in place of the bare
 /// manifest.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignedFiles {

@@ -17,7 +17,6 @@ use crate::{Error, Points};
 
 /// The maximum size of the rules when they are serialised as JSON.
 pub const RULES_BYTES_MAX: usize = 16 * 1024;
-/// The most tie-breaks that rules can have.
 pub const TIE_BREAKS_MAX: usize = 8;
 
 /// 100 %, in hundredths of a per cent.
@@ -43,7 +42,7 @@ pub struct Rules {
     /// The share of their own maximum that a candidate needs. Without it, results have the status `scored`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pass: Option<Percent>,
-    /// Required with `pass`.
+    /// How the pass mark is rounded. Required with `pass`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rounding: Option<Rounding>,
     /// The categories to which the general `pass` applies. It applies to everybody without a relaxed rule anyway, so
@@ -66,7 +65,8 @@ pub struct Rules {
     /// Lower pass marks for some groups. A candidate to whom several apply gets the lowest.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub relaxed: Vec<Relaxed>,
-    /// How each paper counts, keyed by its name, such as `2v1`. A large shift that was drawn by lot needs no entry.
+    /// How each paper's marks are compared with the others, keyed by the paper's name, such as `2v1`. A paper needs no
+    /// entry if it has many candidates and they were drawn by lot.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub papers: BTreeMap<String, Treatment>,
 }
@@ -101,7 +101,7 @@ pub enum Rounding {
     PercentNearest,
 }
 
-/// One criterion for ranking candidates who have the same share of their maximum.
+/// One criterion for ranking candidates who have the same percentage score.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum TieBreak {
@@ -109,9 +109,9 @@ pub enum TieBreak {
     Older,
     /// The later date of birth comes first, and an unknown one last.
     Younger,
-    /// The greater share of this section's marks comes first, and those without the section last.
+    /// The higher percentage in this section comes first, and candidates without the section last.
     Section(String),
-    /// Whoever has fewer answers with the verdict wrong comes first.
+    /// Whoever has fewer wrong answers comes first.
     FewerWrong,
     /// The lower candidate number comes first, so nobody shares a rank.
     Number,
@@ -147,7 +147,6 @@ impl Rules {
         rules.check().map(|()| rules)
     }
 
-    /// Serialises the rules in the form that [`Self::from_toml`] parses.
     pub fn to_toml(&self) -> String {
         toml::to_string(self).expect("TOML can write texts, lists and tables")
     }
@@ -206,14 +205,13 @@ impl Rules {
         self.normalise_anew_after.is_some() || !self.keep_keys.is_empty()
     }
 
-    /// Returns the paper that the rules name as the base, if any.
     pub fn base(&self) -> Option<&String> {
         self.papers
             .iter()
             .find_map(|(paper, how)| (*how == Treatment::Base).then_some(paper))
     }
 
-    /// Returns the index of the lowest relaxed rule that applies to a candidate, or `None` if none applies.
+    /// Returns the index in `relaxed` of the lowest pass mark that applies to a candidate, or `None` if none applies.
     pub fn relaxation(&self, category: &str, has_disability: bool) -> Option<usize> {
         let category = fold(category);
         let applies = |(_, one): &(usize, &Relaxed)| {
@@ -228,7 +226,8 @@ impl Rules {
         lowest.map(|(place, _)| place)
     }
 
-    /// Returns the pass percentage for a result of [`Self::relaxation`], or `None` if the rules have no pass mark.
+    /// Returns the pass percentage, or `None` if the rules have no pass mark. `relaxation` comes from
+    /// [`Self::relaxation`].
     pub fn percent(&self, relaxation: Option<usize>) -> Option<Percent> {
         relaxation.map(|place| self.relaxed[place].pass).or(self.pass)
     }
@@ -238,7 +237,7 @@ impl Rules {
         Some(self.rounding?.needed(self.percent(relaxation)?, max))
     }
 
-    /// Describes in English the group of candidates that a result of [`Self::relaxation`] stands for.
+    /// Describes in English the candidates to whom a pass mark applies. `relaxation` comes from [`Self::relaxation`].
     pub fn group(&self, relaxation: Option<usize>) -> String {
         let Some(one) = relaxation.map(|place| &self.relaxed[place]) else {
             return if self.relaxed.is_empty() {
@@ -258,7 +257,6 @@ impl Rules {
         all.join(", ")
     }
 
-    /// Returns every category that the rules name.
     pub fn mentioned(&self) -> impl Iterator<Item = &String> {
         self.categories
             .iter()

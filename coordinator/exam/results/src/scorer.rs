@@ -44,7 +44,7 @@ pub(crate) struct Form<'a> {
     /// The lookup table of each item, in the order of the key's items.
     worths: Rc<[Worths]>,
     pub(crate) parts: Vec<Part>,
-    /// The items for which some choices wait for a person, each with [`Worths::waiting`].
+    /// The items in which some options need manual marking or review, each with its [`Worths::waiting`] mask.
     doubtful: Vec<(ItemNo, u64)>,
     max: Points,
 }
@@ -62,7 +62,6 @@ pub(crate) struct Part {
     minimum: Option<Points>,
 }
 
-/// The score of one attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Score {
     /// The attempt's sitting, which determines the paper.
@@ -71,11 +70,10 @@ pub struct Score {
     pub marks: OutOf,
     /// The scores of the sections that the candidate had, in the paper's order.
     pub sections: Vec<SectionScore>,
-    /// The number of answers that wait for a person's mark or decision. Until then they earn no marks.
+    /// The number of answers that still need manual marking or a manual decision. Until then they earn no marks.
     pub undecided: u16,
 }
 
-/// The score of one section of an attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SectionScore {
     /// The section's index in [`Scorer::sections`].
@@ -97,7 +95,6 @@ pub struct ScaledSection {
     pub to: Points,
 }
 
-/// One question of one attempt.
 #[derive(Debug, Clone)]
 pub struct ScoredItem<'a> {
     /// The question's number in the paper.

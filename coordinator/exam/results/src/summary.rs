@@ -49,7 +49,7 @@ pub struct Summary {
     /// The papers whose totals form the scale: either the regular papers, or the base paper.
     #[serde(default)]
     pub scale: Vec<String>,
-    /// The number of the earlier publication that has fixed the scale.
+    /// The number of the earlier publication that froze the equating scale. Null if none did.
     #[serde(default)]
     pub scale_fixed_by: Option<u32>,
     /// The number of candidates whose sitting was not allotted by a draw. Null if there is only one paper, and for an
@@ -63,7 +63,7 @@ pub struct Summary {
     /// What equating does, for each paper that is equated.
     #[serde(default)]
     pub equating: Vec<EquatingEffect>,
-    /// How many declared results have an award.
+    /// How many declared results include extra marks awarded by an order.
     #[serde(default)]
     pub awarded: u32,
     /// The number of candidates who qualify only because of awarded marks.
@@ -107,7 +107,6 @@ pub struct PassMark {
 }
 
 impl Summary {
-    /// Summarises `results`. `districts` supplies the districts' names.
     pub fn new(
         table: &Table,
         results: &Results,
@@ -177,7 +176,8 @@ impl Summary {
         Some(format!("marks are normalised to {scale}{fixed}"))
     }
 
-    /// Describes the effect of awards in English. Returns `None` if nobody has an award.
+    /// Describes in English the effect of the extra marks that orders awarded. Returns `None` if no declared result has
+    /// any.
     pub fn awards_in_words(&self) -> Option<String> {
         (self.awarded > 0).then(|| {
             format!(
@@ -270,7 +270,6 @@ fn pass_marks(results: &Results, rules: &Rules) -> Vec<PassMark> {
     rows.collect()
 }
 
-/// Returns the reasons why these results cannot be published, in English.
 pub fn blockers(table: &Table, results: &Results, rules: &Rules) -> Vec<String> {
     let mut found = Vec::new();
     let undecided: Vec<_> = results
@@ -297,8 +296,8 @@ pub fn blockers(table: &Table, results: &Results, rules: &Rules) -> Vec<String> 
     found
 }
 
-/// Warns of categories that only the candidates have or only the rules name, and of implausibly low pass marks. `sizes`
-/// has the number of candidates in each category.
+/// Warns of candidates' categories that the rules omit, of categories in the rules that nobody has, and of implausibly
+/// low pass marks. `sizes` has the number of candidates in each category.
 pub fn category_warnings(rules: &Rules, sizes: &BTreeMap<String, u32>) -> Vec<String> {
     let Some(pass) = rules.pass else { return Vec::new() };
     let mentioned: BTreeSet<_> = rules.mentioned().map(|name| fold(name)).collect();

@@ -25,7 +25,7 @@ pub(crate) const NO_CHOICE: u8 = 36;
 #[derive(Debug, Default)]
 pub struct Table {
     entries: Vec<Entry>,
-    /// How the sheets spell each venue, by its district and its folded name.
+    /// How the sheets spell each venue's name, keyed by the district and the name as normalised by [`exams::fold`].
     venue_names: BTreeMap<(DistrictId, Arc<str>), Box<str>>,
     titles: BTreeMap<SittingId, String>,
 }
@@ -33,11 +33,9 @@ pub struct Table {
 /// The fields of one answer sheet that a result depends on. `docs/reference/closing.md` explains them.
 #[derive(Debug, Clone)]
 pub struct Entry {
-    /// The number on the admit card.
     pub candidate: CandidateId,
     /// The SHA-256 hash of the sheet's line. The line is salted, so the hash reveals nothing.
     pub sheet: Hash,
-    /// Where the candidate was registered to sit.
     pub registered: Location,
     /// The sitting that the candidate was to attend.
     pub sitting: Option<SittingId>,
@@ -54,7 +52,6 @@ pub struct Entry {
     pub attempts: Box<[Attempt]>,
 }
 
-/// A hall in a district.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Location {
     /// The district's number, or 0 for none.
@@ -65,7 +62,6 @@ pub struct Location {
     pub(crate) hall: Arc<str>,
 }
 
-/// One candidate's answers in one sitting.
 #[derive(Debug, Clone)]
 pub struct Attempt {
     /// The attempt's sitting. The edition's manifest names its paper.
@@ -86,7 +82,7 @@ pub struct Attempt {
 pub struct TableBuilder {
     entries: Vec<Entry>,
     words: BTreeSet<Arc<str>>,
-    /// The folded name of each venue, by its district and its spelling.
+    /// A cache of each venue's name as normalised by [`exams::fold`], keyed by district and then by spelling.
     venues: BTreeMap<DistrictId, BTreeMap<Box<str>, Arc<str>>>,
     electives: BTreeSet<Arc<Electives>>,
 }
@@ -263,7 +259,7 @@ impl TableBuilder {
                 .receipt
                 .is_some_and(|receipt| receipt.by != SubmittedBy::Deadline),
             place: one.place.map(|PlaceLine { district, seat }| {
-                // Nearly everybody sat where they were registered, and folding names is slow.
+                // Nearly everybody sat where they were registered, and normalising names is slow.
                 let is_registered =
                     (district, &seat.0, &seat.1) == (sheet.district, &sheet.seat.0, &sheet.seat.1);
                 if is_registered {
@@ -323,7 +319,7 @@ pub(crate) fn answers_of(choice: u8) -> Vec<Option<Response>> {
     chosen.into_iter().collect()
 }
 
-/// Returns the folded form of `name`, and caches it in `known` so that each spelling is folded only once.
+/// Normalises `name` with [`exams::fold`], and caches the result in `known`.
 fn folded(known: &mut BTreeMap<Box<str>, Arc<str>>, name: &str) -> Arc<str> {
     let found = known.get(name).cloned();
     found.unwrap_or_else(|| {

@@ -38,8 +38,7 @@ pub struct AuditSet {
     pub editions: Vec<EditionFiles>,
 }
 
-/// The independent evidence that the person who verifies has: files from an earlier date, or from somebody other than
-/// the board.
+/// The verifier's independent evidence: files from an earlier date, or from somebody other than the board.
 #[derive(Debug, Clone, Default)]
 pub struct Evidence {
     /// The editions that the observer kept. If they include the sheets, a fault can name the candidate concerned.
@@ -107,7 +106,6 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
     Ok(report.finish())
 }
 
-/// Verifies one candidate's proof file.
 pub fn candidate_file(text: &str, evidence: &Evidence) -> Result<Report, Error> {
     let file =
         ProofFile::parse(text).map_err(|why| Error(format!("this is not a candidate's file: {why}")))?;

@@ -8,13 +8,15 @@ use crate::{
     sitting::{Script, Sitting},
 };
 
-/// The work grows with the square of a group. A larger venue is compared hall by hall, and a larger hall not at all.
+/// The most candidates that are compared pairwise as one group, because the work is quadratic. A larger venue is
+/// compared hall by hall, and a larger hall not at all.
 pub const GROUP_MAX: usize = 5_000;
 
-/// Candidates who are linked by pairs. Most clusters are one pair; a hall that was dictated to is one cluster.
+/// Candidates who are connected by suspicious pairs. Most clusters are one pair. If answers were dictated to a hall,
+/// the whole hall is one cluster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cluster {
-    /// In ascending order, at least two.
+    /// The members' script indices, in ascending order. There are at least two.
     pub scripts: Vec<usize>,
     /// Each member's strongest pair, without duplicates and with the strongest first.
     pub pairs: Vec<Pair>,

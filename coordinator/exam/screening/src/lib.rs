@@ -1,5 +1,5 @@
-//! Finds leads for a committee: candidates whose answers agree too well, and candidates who were implausibly fast. A
-//! lead is never a verdict.
+//! Finds signs of cheating ("leads") for a committee to investigate: candidates whose answers agree too well, and
+//! candidates who were implausibly fast. A lead is never a verdict.
 //!
 //! [`screen`] takes the number of false leads that the caller accepts in an honest exam, and divides it among all the
 //! comparisons that it makes (Bonferroni). Every threshold follows from that number. `docs/reference/screening.md`

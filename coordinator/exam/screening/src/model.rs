@@ -33,7 +33,7 @@ type Grid = [f32; POINTS];
 /// The models of one sitting, one for each medium.
 pub(crate) struct Models<'a> {
     sitting: &'a Sitting,
-    /// For each item, the index range of its cells.
+    /// For each item, the index range of its cells. A cell is one option of one item.
     cells: Vec<Range<usize>>,
     by_medium: BTreeMap<u32, Model>,
 }
@@ -81,15 +81,15 @@ impl<'a> Models<'a> {
         self.cells.last().map_or(0, |cells| cells.end)
     }
 
-    /// Returns the cells that `script` chose.
+    /// Returns the cell (the index among all items' options) of each answer in `script`.
     pub(crate) fn chosen(&self, script: &Script) -> impl Iterator<Item = usize> {
         script
             .answers()
             .map(|(item, option)| self.cells[item].start + option)
     }
 
-    /// Returns, for each cell, the probability that this candidate would choose it. It is 0 for the items that they did
-    /// not answer.
+    /// Returns, for each option of each item, the probability that this candidate would choose it. It is 0 for the
+    /// items that they did not answer.
     pub(crate) fn chances(&self, script: &Script) -> Vec<f32> {
         let model = &self.by_medium[&script.medium];
         let mut sections = BTreeMap::<u16, Grid>::new();

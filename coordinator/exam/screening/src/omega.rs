@@ -13,7 +13,8 @@ type Lanes = [f32; LANES];
 /// Up to [`LANES`] candidates in the role of the copier.
 pub(crate) struct Copiers {
     chances: Vec<Vec<f32>>,
-    /// For each cell, what a source who chose it adds to each copier's excess of equal answers, and to its variance.
+    /// For each option of each item, what a source who chose it adds to each copier's excess of equal answers, and to
+    /// its variance.
     terms: Vec<(Lanes, Lanes)>,
 }
 
@@ -32,7 +33,7 @@ impl Copiers {
         Self { chances: all, terms }
     }
 
-    /// Returns each copier's ω against the source whose chosen cells are `source`.
+    /// Returns each copier's ω against one source. `source` has the source's answers, from [`Models::chosen`].
     pub(crate) fn omegas(&self, source: &[usize]) -> Lanes {
         let (mut excess, mut variance) = ([0.0_f32; LANES], [0.0_f32; LANES]);
         for cell in source {

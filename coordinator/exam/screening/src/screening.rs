@@ -1,4 +1,4 @@
-//! Divides the accepted false leads among the tests of a whole exam, and runs them.
+//! Divides the accepted number of false positives among the statistical tests of a whole exam, and runs the tests.
 
 use crate::{
     agreement::{ByDistance, Cluster, Groups},
@@ -6,19 +6,20 @@ use crate::{
     speed::{Fast, Times},
 };
 
-/// The default number of accepted false leads. With it, an honest exam gives no lead in 19 of 20 cases.
+/// The default number of false positives ("false leads") accepted per exam. With it, an honest exam has no finding in
+/// 19 of 20 cases.
 pub const FALSE_LEADS_DEFAULT: f64 = 0.05;
 
 /// The smallest sitting that is screened. Fewer candidates do not show which wrong answers are common.
 pub const CANDIDATES_MIN: usize = 100;
 
-/// Copying is likeliest within a hall, so those pairs get half of the accepted false leads.
+/// The fraction of the accepted false positives that goes to pairs within a hall, where copying is likeliest.
 const HALL_SHARE: f64 = 0.5;
 const VENUE_SHARE: f64 = 0.25;
 const SPEED_SHARE: f64 = 0.25;
 
-/// The upper limit on any p-value threshold. In a small exam, the false leads that a caller accepts could otherwise
-/// make ordinary work a lead.
+/// The upper limit on any p-value threshold. A small exam has few tests, so its thresholds could otherwise be loose
+/// enough to flag ordinary work.
 const THRESHOLD_MAX: f64 = 0.01;
 
 /// What was tested in an exam, and what was found.
@@ -39,13 +40,12 @@ pub struct Screening {
 pub struct Family {
     /// The number of tests in all sittings.
     pub tests: u64,
-    /// The greatest p-value that is a lead.
+    /// The greatest p-value that is flagged.
     pub threshold: f64,
-    /// This family's fraction of the accepted false leads.
+    /// This family's fraction of the accepted false positives.
     share: f64,
 }
 
-/// The leads of one sitting.
 #[derive(Debug, Clone, Default)]
 pub struct Findings {
     /// The number of scripts that were compared with nobody: see [`CANDIDATES_MIN`] and [`crate::GROUP_MAX`].
@@ -69,21 +69,22 @@ impl Family {
         }
     }
 
-    /// Returns the fewest false leads that a caller must accept for `p_value` to be a lead.
+    /// Returns the smallest `false_leads` argument to [`screen`] at which `p_value` would be flagged.
     pub fn false_leads_for(&self, p_value: f64) -> f64 {
         p_value * self.tests as f64 / self.share
     }
 }
 
 impl Screening {
-    /// Returns an upper bound on the average number of leads in an honest exam with the same numbers of tests.
+    /// Returns an upper bound on the expected number of false positives in an honest exam with the same numbers of
+    /// tests.
     pub fn false_leads(&self) -> f64 {
         let families = [self.hall, self.venue, self.speed];
         families.iter().map(|one| one.tests as f64 * one.threshold).sum()
     }
 }
 
-/// Screens the sittings of one exam. `false_leads` must be positive.
+/// Screens the sittings of one exam. `false_leads` is the accepted number of false positives, and must be positive.
 pub fn screen(sittings: &[Sitting], false_leads: f64) -> Screening {
     let plan =
         |one: &Sitting| (one.scripts.len() >= CANDIDATES_MIN).then(|| (Groups::of(one), Times::of(one)));

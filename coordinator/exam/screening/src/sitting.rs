@@ -6,7 +6,6 @@
 pub struct Sitting {
     /// For each question, the number of its section. A candidate's ability is estimated for each section.
     pub sections: Vec<u16>,
-    /// One script for each candidate.
     pub scripts: Vec<Script>,
 }
 
@@ -22,7 +21,6 @@ pub struct Script {
     pub medium: u32,
     /// The candidate's venue. Only candidates of the same venue are compared.
     pub venue: u32,
-    /// The candidate's hall within the venue.
     pub hall: u32,
     /// The time from the start to the last answer. `None` if that would say nothing about the candidate's speed.
     pub working_seconds: Option<u32>,

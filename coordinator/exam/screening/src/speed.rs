@@ -16,7 +16,7 @@ const LOW: (f64, f64) = (0.05, -1.645);
 const HIGH: (f64, f64) = (0.25, -0.674);
 
 /// A floor on the standard deviation of the log times. If nearly everybody works until the end, both percentiles are at
-/// the end, and without the floor leaving ten minutes early would be a lead.
+/// the end, and without the floor leaving ten minutes early would be flagged.
 const DEVIATION_MIN: f64 = 0.15;
 
 /// Somebody who was implausibly fast.
@@ -24,7 +24,6 @@ const DEVIATION_MIN: f64 = 0.15;
 pub struct Fast {
     /// The index of the candidate's script in the sitting.
     pub script: usize,
-    /// The candidate's working time.
     pub seconds: u32,
     /// The median working time of the candidates with whom they were compared.
     pub usual_seconds: u32,

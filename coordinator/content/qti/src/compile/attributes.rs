@@ -19,7 +19,8 @@ const SCORING: [&str; 7] = [
 /// Attributes that only name something or its type, and are allowed on any element.
 const NAMES: &str = "identifier id class label title definition href view baseType cardinality";
 
-/// Pairs of element names and the attributes of those elements that the compiler reads. Both lists are space-separated.
+/// The attributes that the compiler reads, as pairs of element names and attribute names. Both lists are
+/// space-separated.
 const READ: [(&str, &str); 20] = [
     ("responseProcessing", "template templateLocation"),
     ("mapping", "defaultValue lowerBound upperBound caseSensitive"),

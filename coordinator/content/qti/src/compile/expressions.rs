@@ -31,7 +31,6 @@ const FOREIGN: [&str; 9] = [
 ];
 
 impl Compiler {
-    /// Compiles one expression at nesting level `depth`.
     pub(super) fn expression(&mut self, element: &Element, depth: usize) -> Result<Expression, Fault> {
         if depth >= EXPRESSION_DEPTH_MAX {
             return Err(Problem::ExpressionTooDeep(EXPRESSION_DEPTH_MAX).at(element.line));

@@ -8,14 +8,12 @@ use crate::{
     xml::Element,
 };
 
-/// The maximum number of items in one test.
 const ITEMS_MAX: usize = 1000;
-/// The maximum nesting depth of sections.
 const SECTIONS_DEEP_MAX: usize = 20;
-/// The maximum number of categories, and of weights, that are read for one item.
+/// The maximum number of categories, and of weights, that are read for one item. Any more are ignored.
 const LABELS_MAX: usize = 100;
 
-/// The end of the remark about elements that affect only delivery.
+/// The closing words of the remark about a test element that affects only delivery, such as `timeLimits`.
 pub(crate) const NO_PART_IN_SCORING: &str = "is not used: it has no part in scoring";
 
 impl Compiler {
@@ -45,8 +43,7 @@ impl Compiler {
                     Ok(item) => self.items.push(item),
                     Err(fault) => self.faults.add(fault),
                 },
-                // These are refused, because ignoring them would show items that the test skips, or other items than it
-                // intends.
+                // These are refused: ignoring them could show items that the test means to skip.
                 "preCondition" | "branchRule" => {
                     self.faults
                         .add(Problem::RefusedInTest(element.name.clone()).at(element.line));

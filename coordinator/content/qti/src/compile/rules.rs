@@ -63,7 +63,6 @@ impl Compiler {
     ) -> Vec<Rule> {
         let mut rules = Vec::new();
         for element in elements {
-            // A fragment's rules are inlined.
             if element.name == format!("{}ProcessingFragment", place.prefix()) {
                 if depth >= RULE_DEPTH_MAX {
                     self.faults

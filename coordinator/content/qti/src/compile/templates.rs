@@ -89,7 +89,7 @@ impl Compiler {
     }
 
     fn expect_correct(&mut self, response: VariableId, tag: Tag<'_>) {
-        // Only a remark, because template processing may still set the correct response.
+        // A missing correct response is not a fault, because template processing may still set one.
         if self.variables[usize::from(response.0)].correct.is_null() {
             self.remark(
                 tag.line(),

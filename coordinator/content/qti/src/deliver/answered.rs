@@ -20,7 +20,7 @@ pub(crate) struct Answered {
     pub(crate) as_typed: Option<String>,
     /// The kind of response, with the identifiers of its choices.
     pub(crate) form: Form,
-    /// For options, each option's position in the source file, counted from 1. Empty in keys from before 20
+    /// For [`Form::Options`], each option's position in the source file, counted from 1. Empty in keys from before 20
     /// December 2026.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) places: Vec<u8>,
@@ -33,19 +33,11 @@ pub(crate) enum Form {
     /// A choice of one or several of these identifiers, or an ordering of them.
     Options(Vec<String>),
     /// Directed pairs, each of one choice in `from` and one in `to`.
-    Pairs {
-        /// The choices for the first member of a pair.
-        from: Vec<Name>,
-        /// The choices for the second member of a pair.
-        to: Vec<Name>,
-        /// The maximum number of pairs.
-        max: u8,
-    },
+    Pairs { from: Vec<Name>, to: Vec<Name>, max: u8 },
     /// Unordered pairs of choices from one set.
     Together {
         /// The choices from which both members of a pair come.
         of: Vec<Name>,
-        /// The maximum number of pairs.
         max: u8,
     },
     /// A number. For a slider, it must be on the given scale.
@@ -69,11 +61,8 @@ pub(crate) struct Name {
 /// The values that a slider allows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Scale {
-    /// The lowest allowed value.
     pub(crate) from: Real,
-    /// The highest allowed value.
     pub(crate) to: Real,
-    /// The distance between neighbouring values.
     pub(crate) step: Real,
 }
 

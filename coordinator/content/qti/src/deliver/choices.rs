@@ -21,13 +21,11 @@ pub(super) struct Choices {
 /// Settings for reading the choices of one kind of interaction.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Rules {
-    /// Whether the file allows the choices to be shuffled.
     pub(super) is_shuffled: bool,
     /// Whether the choices are used in pairs, so that `matchMax` applies.
     pub(super) in_pairs: bool,
     /// Whether a choice may have no text, like the empty entry of an inline drop-down list.
     pub(super) may_be_empty: bool,
-    /// The maximum number of choices.
     pub(super) max: usize,
 }
 

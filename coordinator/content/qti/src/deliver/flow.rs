@@ -26,7 +26,6 @@ use crate::{
     xml::{self, Element},
 };
 
-/// The maximum number of elements in one item.
 const NODES_MAX: usize = 5_000;
 /// The maximum nesting depth of elements, the same as for HTML in other importers.
 const DEPTH_MAX: usize = 40;

@@ -8,7 +8,6 @@ use crate::{
     xml::Element,
 };
 
-/// How an element is treated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Treatment {
     /// The element is kept, under this tag name.
@@ -26,7 +25,6 @@ pub(super) enum Treatment {
 /// The maximum length of an attribute's value. Longer attributes are dropped.
 const VALUE_CHARS_MAX: usize = 40;
 
-/// Returns whether `name` is an allowed MathML element.
 pub(super) fn is_math(name: &str) -> bool {
     MATH_ELEMENTS.contains(&name)
 }

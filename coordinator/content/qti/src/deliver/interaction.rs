@@ -25,7 +25,6 @@ use crate::{
     xml::Element,
 };
 
-/// A converted interaction, without its prompt.
 struct Converted {
     kind: PartKind,
     form: Form,
@@ -145,7 +144,6 @@ impl<'a> BoundInteraction<'a> {
         Tag(self.element)
     }
 
-    /// Returns whether the file allows the choices to be shuffled.
     fn is_shuffled(&self) -> Result<bool, Fault> {
         self.tag().flag("shuffle", false)
     }

@@ -19,8 +19,8 @@ use crate::{
     xml::Element,
 };
 
-/// The lowest percentage of an item's marks that rounded shares can add up to: three times 0.33 is 99 %, and seven
-/// times 0.14 is 98 %.
+/// The lowest percentage of an item's marks that the correct response may earn, which allows for rounded partial
+/// credit: three times 0.33 is 99 %, and seven times 0.14 is 98 %.
 const ROUNDED_PERCENT_MIN: i64 = 98;
 
 /// Substrings of the remarks about a valid QTI rule that can never award marks. Such an item is not refused: it is
@@ -97,9 +97,9 @@ pub(super) fn judged(
     })
 }
 
-/// Refuses an item whose correct response does not earn its full marks, because a proof shows the two side by side.
-/// Returns a remark instead if it earns more, falls short only through rounded shares, or if another remark already
-/// names the faulty rule.
+/// Refuses an item whose correct response earns less than its full marks, because the proofreading copy shows the two
+/// side by side. Returns a remark instead if the response earns more, if it falls short only through rounded partial
+/// credit, or if another remark already names the faulty rule.
 fn check_key(rules: &ProgramKey, marks: Marks, remarks: &[Remark]) -> Result<Option<String>, Reason> {
     let earned = match rules.for_key() {
         None => return Ok(None),

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use protocol::paper::{Element, Node};
 
-/// Creates an element node.
 pub(super) fn made(tag: &str, attributes: BTreeMap<String, String>, content: Vec<Node>) -> Node {
     Node::Element(Element {
         tag: tag.to_owned(),

@@ -10,7 +10,8 @@ use crate::{
     picture::{NotAPicture, PICTURE_BYTES_MAX, picture},
 };
 
-/// A stand-in for the unknown folder of a standalone file, as deep as an archive's entry may be.
+/// A stand-in for the unknown folder of a file that is checked without its package. It is as deep as an archive's entry
+/// may be.
 const ANY_FOLDER: &str = "a/a/a/a/a/a/a/a/a/a/a/a/a/a/a";
 
 /// Where the files that an item references are looked up.
@@ -18,16 +19,15 @@ const ANY_FOLDER: &str = "a/a/a/a/a/a/a/a/a/a/a/a/a/a/a";
 pub(crate) enum Source<'a> {
     /// In a package, relative to the given folder (empty for its root).
     Package(&'a Package, &'a str),
-    /// Nowhere, because the file is checked alone.
+    /// Nowhere, because the file is checked without its package.
     Alone,
 }
 
-/// The result of looking up a picture.
 pub(super) enum Found {
     /// The picture's name in the paper, and its data.
     Picture(String, Picture),
-    /// The picture was not loaded, because the file is checked alone. Contains its path if that is within the file's
-    /// own folder.
+    /// The picture was not loaded, because the item is checked without its package. Contains the picture's path if that
+    /// is within the item's own folder.
     Named(Option<String>),
 }
 

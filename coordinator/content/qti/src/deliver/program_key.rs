@@ -34,7 +34,6 @@ pub struct ProgramKey {
     program: Program,
     /// The response mapping of the item's only interaction, or of each part.
     answered: Vec<Answered>,
-    /// Whether the item has parts.
     has_parts: bool,
     /// The item's weight in its test.
     weight: Real,
@@ -104,7 +103,8 @@ impl ProgramKey {
         self.answered.iter().map(correct).collect()
     }
 
-    /// Scores the correct response that proofs show. Returns `None` if some part has no correct response to show.
+    /// Scores the correct response that the proofreading copy shows. Returns `None` if some part has no correct
+    /// response to show.
     pub(super) fn for_key(&self) -> Option<Result<Decimal, NotScored>> {
         let mut given = Map::new();
         for one in &self.answered {

@@ -12,8 +12,8 @@ use crate::{
     xml::Element,
 };
 
-/// Builds the item and the mappings of its responses. A single block interaction at the end of the text becomes the
-/// item's own kind. Several interactions, or one within the text, become parts.
+/// Builds the item and the mappings of its responses. If the only interaction is a block at the end of the text, the
+/// item takes that interaction's kind. Otherwise the item has one part for each interaction.
 pub(super) fn shaped(
     walk: &mut Walk<'_>,
     body: Vec<Node>,

@@ -16,16 +16,14 @@ use crate::{
     value::Value,
 };
 
-/// The maximum number of remarks kept for one item.
 const REMARKS_MAX: usize = 50;
 
 /// The inputs for converting an item's text, and everything that the conversion collects besides the content nodes.
 pub(super) struct Walk<'a> {
     pub(super) source: Source<'a>,
     pub(super) program: &'a Program,
-    /// The paper's language.
     pub(super) language: String,
-    /// The seed for reordering shuffled options in the paper, where they must not keep the file's order.
+    /// The seed for shuffling options once at import, so that the paper does not keep the file's order.
     pub(super) order_seed: String,
     /// The values of the template variables, which are the same for every candidate.
     pub(super) templates: BTreeMap<String, Value>,
@@ -33,7 +31,7 @@ pub(super) struct Walk<'a> {
     pub(super) gaps: Vec<Name>,
     pub(super) hottexts: Vec<Name>,
     pub(super) pictures: BTreeMap<String, Picture>,
-    /// The pictures that were referenced but not loaded, because the file is checked alone.
+    /// The pictures that were referenced but not loaded, because the file is checked without its package.
     pub(super) references: BTreeSet<String>,
     pub(super) faults: Faults,
     pub(super) remarks: Vec<Remark>,
@@ -48,7 +46,6 @@ pub(super) struct Walk<'a> {
 pub(super) struct Occurrence {
     /// Whether the interaction appears within a line of text.
     pub(super) is_inline: bool,
-    /// Whether a person marks the response.
     pub(super) is_by_hand: bool,
 }
 

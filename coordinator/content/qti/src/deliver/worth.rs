@@ -14,10 +14,8 @@ use crate::{
     value::{Cardinality, Scalar, Value},
 };
 
-/// The outcome variable that contains an item's score.
 pub(super) const SCORE: &str = "SCORE";
 
-/// The outcome variable that contains an item's maximum score.
 const MAXSCORE: &str = "MAXSCORE";
 
 /// Returns the maximum that the file states explicitly, in `MAXSCORE` or `normalMaximum`.

@@ -13,9 +13,8 @@ use crate::{
 /// The maximum nesting depth of expressions and conditions. It is above both limits of the compiler, and low enough for
 /// the stack.
 pub(super) const DEPTH_MAX: usize = 60;
-/// The maximum number of remarks kept for one evaluation.
 const REMARKS_MAX: usize = 20;
-/// The number of bytes of text that cost one step.
+/// The number of bytes of text that cost one step of the evaluation's budget, `STEPS_MAX`.
 const BYTES_A_STEP: usize = 256;
 
 pub(super) struct Machine<'a> {
@@ -109,7 +108,6 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    /// Evaluates `expression` at nesting level `depth`.
     pub(super) fn value(&mut self, expression: &Expression, depth: usize) -> Result<Value, EvaluationError> {
         if depth > DEPTH_MAX {
             return Err(EvaluationError::TooDeep);
@@ -193,7 +191,6 @@ impl<'a> Machine<'a> {
         }))
     }
 
-    /// Collects the results of the evaluation.
     pub(super) fn outcomes(self) -> Outcomes {
         let program = self.program;
         let named = program.variables.iter().zip(&self.values);
@@ -235,7 +232,7 @@ impl<'a> Machine<'a> {
     }
 }
 
-/// Returns the cost of processing `value`, in steps.
+/// Returns how many steps of the evaluation's budget it costs to process `value`.
 fn cost(value: &Value) -> usize {
     let bytes: usize = value
         .members()

@@ -70,7 +70,7 @@ impl Font {
         let first = words.clone().next()?;
         let is_in = |list: &str, word: &str| list.split(' ').any(|known| known == word);
         let is_usual = is_in(USUAL, first)
-            // Only this exact name is safe: Sanskrit 99 is a pre-Unicode font.
+            // Of the names that begin with "Sanskrit", only this one is safe: Sanskrit 99 is a pre-Unicode font.
             || lower == "sanskrit text"
             || USUAL_JOINED.iter().any(|usual| first.starts_with(usual))
             || words.any(|word| is_in(USUAL_ANYWHERE, word));
@@ -92,7 +92,8 @@ impl Font {
             font: font.to_owned(),
             text: excerpt(text.trim()),
         };
-        // Legacy fonts have only 256 characters; all others fall back to a Unicode font.
+        // A pre-Unicode font has only 256 characters. Any other character is drawn by a Unicode fallback font, so it is
+        // not checked.
         let mut own = text.chars().filter(|c| !c.is_whitespace() && code(*c).is_some());
         match self {
             Self::Symbol => {

@@ -1,6 +1,6 @@
 //! Parses a text's stylesheets, and finds the declarations that apply to an element. Simple selectors (`span.bar`,
-//! `#a`) are matched exactly. For complex selectors only the last element is matched, and their rules are refused if
-//! they would change the meaning.
+//! `#a`) are matched exactly. Of a complex selector (`div > span`) only the last part is matched, so its rule is
+//! refused if it would change the text's meaning.
 
 use std::collections::BTreeSet;
 
@@ -60,8 +60,8 @@ impl Stylesheet {
         sheet
     }
 
-    /// Returns a placeholder for a stylesheet that is referenced but unavailable, because a file is checked alone. It
-    /// is assumed to define every class.
+    /// Returns a placeholder for a stylesheet that is referenced but unavailable, because a file is checked without its
+    /// package. It is assumed to define every class.
     pub(crate) fn unseen() -> Self {
         Self {
             is_unseen: true,
@@ -81,7 +81,7 @@ impl Stylesheet {
         self.blocks.push(block.to_owned());
     }
 
-    /// Returns the maximum cost of applying the stylesheet to one element, in steps.
+    /// Returns the maximum cost of applying the stylesheet to one element, in the steps that `STEPS_MAX` limits.
     pub(super) fn size(&self) -> usize {
         self.size
     }

@@ -44,7 +44,6 @@ pub(super) struct Style {
     has_no_border: bool,
 }
 
-/// Builds the [`Loss`] for an unsupported declaration on `element`.
 pub(super) fn loss(element: &Element, property: &str, value: &str) -> Loss {
     Loss::Style {
         element: excerpt(&element.name),
@@ -276,7 +275,7 @@ struct Declaration<'a> {
     element: &'a Element,
     property: &'a str,
     value: &'a str,
-    /// The value in its original case.
+    /// The value as written, not lower-cased.
     written: &'a str,
 }
 
@@ -329,7 +328,6 @@ fn split_font(value: &str) -> (&str, &str) {
     (before, family)
 }
 
-/// Removes the comments from `css`.
 pub(super) fn without_comments(css: &str) -> String {
     let mut kept = String::with_capacity(css.len());
     let mut rest = css;

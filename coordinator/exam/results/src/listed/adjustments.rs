@@ -1,4 +1,4 @@
-//! English descriptions of annulments, awards and revocations.
+//! English descriptions of the orders that annul attempts, award extra marks, or revoke such an order.
 
 use std::collections::BTreeMap;
 

@@ -36,7 +36,8 @@ fn details(manifest: &Manifest) -> BTreeMap<String, String> {
         ("the board's name".to_owned(), manifest.board.clone()),
     ]);
     for (id, sitting) in &manifest.sittings {
-        // Only two officers change an answer key, and a publication lists each correction by its questions.
+        // The key's fields are skipped: changing a key needs two officers, and a publication lists each correction by
+        // question.
         let ClosedSitting {
             title,
             paper,

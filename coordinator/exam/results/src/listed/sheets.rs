@@ -11,9 +11,9 @@ use protocol::{
     wording::first_few,
 };
 
-/// Returns whether a change is the routine effect of a district's late logs: they only add or continue attempts that
-/// the district's own candidate sat there. That can affect thousands of sheets, so a report may just count them. It
-/// must name every other changed sheet.
+/// Returns whether a changed sheet is a routine effect of admitting a district's late logs. It is if the candidate
+/// belongs to that district, and the logs only add or continue attempts sat there. That can affect thousands of sheets,
+/// so a report may just count them. It must name every other changed sheet.
 pub fn is_routine(scope: &Scope, before: &Sheet, after: &Sheet) -> bool {
     let Scope::Logs(district) = scope else {
         return false;
@@ -97,7 +97,6 @@ fn facts(one: &Sheet) -> [(&'static str, String); 10] {
     ]
 }
 
-/// Describes everything in which two unequal sheets differ.
 pub(crate) fn differences(before: &Sheet, after: &Sheet) -> String {
     let changed = facts(before)
         .into_iter()

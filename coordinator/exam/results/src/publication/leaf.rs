@@ -15,7 +15,6 @@ use crate::{Entry, OutOf, Points, Results, Row, Status, Table, outcome::Counts};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Leaf {
-    /// The number on the admit card.
     pub candidate: CandidateId,
     /// SHA-256 of their sheet's line. It also salts this leaf.
     pub sheet: Hash,
@@ -27,7 +26,6 @@ pub struct Leaf {
     pub result: Option<Declared>,
 }
 
-/// A candidate's declared marks and rank.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Declared {
@@ -42,7 +40,7 @@ pub struct Declared {
     /// The marks on the common scale, if the candidate's paper was equated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub equated: Option<OutOf>,
-    /// What the board's awards add. Neither `marks` nor `equated` includes it.
+    /// The extra marks that the board's orders award. Neither `marks` nor `equated` includes them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub awarded: Option<Points>,
     /// The lowest total that passes. Absent if there is no pass mark.
@@ -75,7 +73,7 @@ pub fn leaves(stage: Stage, table: &Table, results: &Results) -> impl Iterator<I
 }
 
 impl Declared {
-    /// Returns the marks that decide passing and rank: the equated marks or else the raw marks, plus any award.
+    /// Returns the marks that decide passing and rank: the equated marks or else the raw marks, plus `awarded`.
     pub fn total(&self) -> OutOf {
         self.equated.unwrap_or(self.marks).plus(self.awarded)
     }

@@ -34,7 +34,6 @@ pub struct Manifest {
     pub exam: String,
     pub title: String,
     pub board: String,
-    /// The publication's number and stage, as the officers requested it.
     pub heading: Heading,
     /// The closing and each exception, the oldest first.
     pub editions: Vec<ListedEdition>,
@@ -63,9 +62,9 @@ pub struct Heading {
     /// The publication's number within its exam, from 1.
     pub number: u32,
     pub stage: Stage,
-    /// The board's words to the public. A correction has its reason here.
+    /// The board's note to the public. For a revised result, it gives the reason.
     pub note: String,
-    /// When the first officer asked for it.
+    /// When the first officer requested the publication.
     pub at: Instant,
     /// The roots of all earlier publications, the oldest first.
     pub previous: Vec<Hash>,
@@ -81,7 +80,6 @@ pub struct Heading {
 pub struct ListedEdition {
     /// `closing`, or the scope of an exception.
     pub kind: String,
-    /// The number of sheets in the edition.
     pub sheets: u32,
     /// The officers who approved the edition, or `ops` for the operators' token.
     pub by: String,
@@ -91,7 +89,6 @@ pub struct ListedEdition {
     pub root: Hash,
 }
 
-/// A version of an answer key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ListedKey {
@@ -154,7 +151,6 @@ impl Manifest {
 }
 
 impl ListedEdition {
-    /// Builds the manifest's entry for the edition that `proof` proves.
     pub fn of(proof: &Proof) -> Self {
         let edition = &proof.manifest.edition;
         Self {

@@ -32,7 +32,7 @@ pub struct EquatingEffect {
     pub table: Vec<[OutOf; 2]>,
 }
 
-/// One total before and after equating, without awards.
+/// One total before and after equating, without any extra marks awarded by an order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EquatedMarks {
     /// The marks on the candidate's own paper.

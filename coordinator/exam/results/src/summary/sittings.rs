@@ -22,7 +22,7 @@ pub struct SittingResult {
     pub title: String,
     /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// The number of candidates who were to sit it. For a reserve, this is the number who did sit it.
+    /// The number of candidates who were to sit it. For a reserve sitting, this is the number who did sit it.
     pub allotted: u32,
     /// The number of candidates who have an attempt in it.
     pub sat: u32,
@@ -37,9 +37,9 @@ pub struct SittingResult {
 /// The marks of one sitting's candidates.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GroupMarks {
-    /// The mean marks without awards, to two decimal places.
+    /// The mean marks to two decimal places, without any extra marks awarded by an order.
     pub mean: OutOf,
-    /// The number of candidates who pass, with their awards. Null if there is no pass mark.
+    /// The number of candidates who pass, counting extra marks awarded by an order. Null if there is no pass mark.
     pub passed: Option<u32>,
     /// How many have at least 0 %, 2 %, 4 % and so on of their maximum.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -8,8 +8,8 @@ use super::{
 };
 use crate::{Decisions, Error, Table, listed::all_of};
 
-/// Checks that `began_at` names only attempts that an edition first signed without a place. A later edition may have
-/// filled the place in from the sheet's seat.
+/// Checks that `began_at` lists only attempts that had no `place` in the first edition that contains them. A later
+/// edition may have filled `place` in from the sheet's seat.
 pub(super) fn check_places(
     report: &mut Report,
     decisions: &Decisions,
@@ -44,8 +44,8 @@ pub(super) fn check_places(
     Ok(())
 }
 
-/// Reports a fault for each candidate who must be named as lacking answers, according to their sheet, and is not.
-/// Candidates for whom only the board's logs could tell are listed as unchecked.
+/// Reports a fault for each candidate whose sheet proves that answers may be missing, but whom `decisions` does not
+/// list. Candidates for whom only the board's logs could tell are listed as unchecked.
 ///
 /// Known gap: the published files do not say which venues a district's own nodes served, or where an absentee was due.
 /// So those candidates are among the unchecked.

@@ -97,7 +97,8 @@ fn describe(all: &[Difference], starts: &BTreeMap<CandidateId, FirstStart>) -> V
     found.sort_by_key(|(attention, _)| *attention);
     let groups = groups.into_iter();
     found.extend(groups.map(|((attention, title), count)| (attention, format!("{count} × {title}"))));
-    // The signer wrote parts of these, and a terminal's escape sequence could erase a line of the report.
+    // The signer wrote parts of these lines. Strip control characters, because a terminal escape sequence could erase a
+    // line of the report.
     let line = |(attention, text)| format!("{attention}: {text}").replace(char::is_control, " ");
     found.into_iter().map(line).collect()
 }

@@ -4,10 +4,9 @@ use exams::tree::Proof;
 
 use crate::Error;
 
-/// The files of one edition of the sheets.
 #[derive(Debug, Clone)]
 pub struct EditionFiles {
-    /// The text of its observer's file.
+    /// The text of the edition's `tlog-proof`, as given to observers.
     pub proof: String,
     /// The content of the edition's file of sheets, if that is present.
     pub sheets: Option<Vec<u8>>,

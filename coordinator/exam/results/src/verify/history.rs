@@ -55,8 +55,8 @@ pub(super) fn check_keys(report: &mut Report, publication: &Publication, edition
         .push("each answer key is the closing's, with only the listed key corrections".into());
 }
 
-/// Lists first each removed candidate whom an order reinstates. They would be easy to overlook in a long reinstatement
-/// order.
+/// Puts each removed candidate whom an order reinstates at the top of the report. They would be easy to overlook in a
+/// long reinstatement order.
 pub(super) fn list_readmitted(report: &mut Report, inputs: &Inputs, table: &Table) {
     let reinstated = inputs.decisions.readmitted();
     for one in table
@@ -235,7 +235,8 @@ pub(super) fn check_previous(report: &mut Report, own: &Publication, (previous, 
 }
 
 /// Checks that every manual mark that changed since publication `number` is listed. A mark's `was` refers only to the
-/// publication just before, so against an older publication every difference is listed instead.
+/// immediately preceding publication. So if `number` is older than that, the differences are added to the report
+/// instead.
 fn check_marks(report: &mut Report, (now, then): (&Inputs, &Inputs), number: u32) {
     let is_next = number + 1 == report.number;
     if !is_next {

@@ -24,10 +24,9 @@ pub struct Report {
     pub board: String,
     /// Who approved the closing. The text mentions it if one officer could approve alone.
     pub closed_by: String,
-    /// The publication's number.
     pub number: u32,
     pub stage: Stage,
-    /// The board's words to the public.
+    /// The board's note to the public.
     pub note: String,
     /// When the publication was made.
     pub at: Instant,
@@ -35,7 +34,6 @@ pub struct Report {
     pub root: Hash,
     /// The public key that signed `root`.
     pub key: String,
-    /// The number of registrations in the publication.
     pub candidates: u32,
     /// The counts by status that the publication declares.
     pub counts: Counts,
@@ -47,14 +45,14 @@ pub struct Report {
     /// What the board changed after the closing, for people to judge. Unusual changes come first and routine changes
     /// last, and none is left out.
     pub listed: Vec<String>,
-    /// What changed between the first opening and a closing, for people to judge. Routine changes are counted.
+    /// What changed between the opening of the first sitting and a closing, for people to judge. Routine changes are
+    /// only counted.
     pub during_exam: Vec<String>,
     /// Every change that `during_exam` covers, as its edition signed it, including routine changes.
     pub differences: Vec<exams::difference::Difference>,
     /// What could not be checked with the supplied files, in English.
     pub unchecked: Vec<String>,
     pub faults: Vec<Fault>,
-    /// The number of faults of each kind.
     pub fault_counts: BTreeMap<FaultKind, u64>,
     /// The lines that [`Self::finish`] moves to the start of `listed`.
     #[serde(skip)]
@@ -67,12 +65,11 @@ pub struct Report {
     groups: Vec<(usize, String)>,
 }
 
-/// Whom a candidate's file is about.
 #[derive(Debug, Clone, Serialize)]
 pub struct Candidate {
     /// The candidate's name, as the closing or an exception signed it.
     pub name: String,
-    /// Their line of the publication.
+    /// The candidate's leaf in the publication.
     pub declared: Leaf,
 }
 
@@ -81,11 +78,9 @@ pub struct Candidate {
 pub struct Fault {
     /// The kind of fault. Programs should match on this, because `text` may be reworded.
     pub kind: FaultKind,
-    /// A description in English.
     pub text: String,
 }
 
-/// The ways in which a publication can be false.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FaultKind {
@@ -204,7 +199,8 @@ impl Report {
         if !self.faults.is_empty() {
             self.checked.clear();
         }
-        // The signer wrote parts of these, and a terminal's escape sequence could erase a line of the report.
+        // The signer wrote parts of these texts. Strip control characters, because a terminal escape sequence could
+        // erase a line of the report.
         let lines = self
             .listed
             .iter_mut()

@@ -1,4 +1,4 @@
-//! Checks that a revised result has the scale that the board's earlier results fixed.
+//! Checks that a revised result keeps the equating scale that the board's earlier results froze.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,8 @@ use crate::{
     publication::{Manifest, Publication},
 };
 
-/// Computes the fixed scale again, from the carried inputs and the sheets as they were then.
+/// Recomputes the frozen equating scale from the earlier results that `own` embeds, each with the sheets as they were
+/// then, and checks that `own` uses it.
 pub(super) fn check(report: &mut Report, own: &Publication, editions: &[Edition<'_>]) -> Result<(), Error> {
     let Publication { manifest, inputs, .. } = own;
     let (carried, anew_after) = (&inputs.decisions.fixed_by, inputs.normalised_anew_after());
@@ -62,8 +63,8 @@ pub(super) fn check(report: &mut Report, own: &Publication, editions: &[Edition<
     Ok(())
 }
 
-/// Checks that `own` keeps the scale and method that `previous` had fixed. A board must neither drop them, nor go back
-/// to a format that cannot record them.
+/// Checks that `own` keeps the equating scale and the method that `previous` had frozen. A board must neither drop
+/// them, nor go back to a format that cannot record them.
 pub(super) fn check_previous(report: &mut Report, own: &Publication, previous: &Publication) {
     let (now, then, heading) = (
         &own.inputs.decisions,
@@ -80,7 +81,7 @@ pub(super) fn check_previous(report: &mut Report, own: &Publication, previous: &
         .filter(|number| *number > own.inputs.normalised_anew_after() && own.inputs.has_several_papers())
     {
         None => true,
-        // Before format 3 no scale was recorded, so any later revised result may have fixed it instead.
+        // Before format 3 no scale was recorded, so any later revised result may have frozen it instead.
         Some(number) if !is_normalised_in_format_3(previous) => {
             own.manifest.format < 3 || fixed_by >= Some(number)
         }

@@ -142,8 +142,8 @@ pub(super) fn counting<'a>(
         if let Some(other) = other.filter(|other| fits.is_err() || other.proof.root != one.proof.root) {
             compare_with_kept(report, &own, other)?;
         }
-        // Format 2 requires an edition to sign the candidates outside its scope. A board that has once used format 2
-        // cannot escape that by going back to format 1.
+        // From format 2 on, an edition's manifest must list the candidates outside its scope. A board that has once
+        // used format 2 cannot escape that by going back to format 1.
         let must_sign = editions[..=place]
             .iter()
             .any(|one| one.proof.manifest.format >= 2);
@@ -248,8 +248,8 @@ fn sheet(line: &[u8]) -> Result<Sheet, Error> {
     Ok(sheet)
 }
 
-/// Describes and classifies what a later edition does to one sheet. Returns `None` if it only adds the candidate's
-/// attempt in a resit that names them, because the resit is listed already.
+/// Describes and classifies what a later edition does to one sheet. Returns `None` if it only adds the attempt in a
+/// resit for which the candidate was entered, because the report already lists the resit.
 fn change(
     edition: &Edition<'_>,
     decisions: &Decisions,
@@ -289,7 +289,7 @@ fn change(
 }
 
 /// Checks that an exception for a district's logs writes only the sheets of that district's candidates. The caller
-/// skips candidates whose number the manifest signs as outside the scope.
+/// skips the candidates in the manifest's `outside_scope`.
 fn check_within_scope(report: &mut Report, edition: &Edition<'_>, before: Option<&Sheet>, after: &Sheet) {
     let exception = edition.proof.manifest.edition.exception.as_ref();
     if exception.is_some_and(|one| one.scope.is_outside(before.map(|sheet| sheet.district))) {
@@ -335,7 +335,7 @@ fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<She
         Some(scope) if scope.candidates().is_some_and(|named| !named.contains(&id)) => {}
         Some(Scope::Logs(_) | Scope::Attempts(_) | Scope::LateAnswers(_)) => {
             admitted.attempts.clone_from(&after.attempts);
-            // The admitted records may hold the hall's corrections.
+            // The admitted records may include corrections of seat or medium by hall staff.
             (admitted.seat, admitted.medium) = (after.seat.clone(), after.medium.clone());
         }
         Some(Scope::Details(_)) => {

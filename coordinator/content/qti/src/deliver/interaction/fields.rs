@@ -25,7 +25,6 @@ use crate::{
 const LINE_CHARS: u16 = 200;
 /// The default number of lines in a field for a long text.
 const LINES: u8 = 6;
-/// The maximum number of lines in a field.
 const LINES_MAX: u8 = 40;
 
 pub(super) fn text_entry(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Result<Converted, Fault> {
@@ -52,7 +51,8 @@ pub(super) fn text_entry(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Resu
     }
     let mut made = match of.variable.base {
         Some(BaseType::Integer | BaseType::Float) => Converted::new(PartKind::Number, Form::Number(None)),
-        // A string receives the typed text. A record is also derived from it: digits, decimal places, exponent.
+        // A string variable receives the typed text. A record variable is derived from that text: its digits, decimal
+        // places and exponent.
         _ => Converted::new(PartKind::Text(line(of)?), Form::Text),
     };
     made.as_typed = as_typed(walk, of)?;

@@ -162,7 +162,7 @@ pub(super) fn hotspot(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Result<
     if areas.is_empty() {
         return Err(Reason::NoChoices(element.name.clone()).at(element.line));
     }
-    // If the picture was refused, that fault is already recorded. Take it back and return it as the interaction's
+    // If the picture was refused, its fault is already in `walk.faults`. Pop it and return it as the interaction's
     // fault, so that it is reported once.
     let refused = |walk: &mut Walk<'_>| walk.faults.faults.pop();
     let image = image.ok_or_else(|| refused(walk).unwrap_or_else(|| Reason::NoPicture.at(element.line)))?;

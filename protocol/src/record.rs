@@ -52,7 +52,7 @@ pub enum Event {
     Answered {
         /// The item that was answered.
         item: ItemNo,
-        /// The stay in which the response was given.
+        /// The epoch (the attempt's period at one device and node) in which the response was given.
         epoch: Epoch,
         /// The response's sequence number at that device.
         seq: ResponseSeq,
@@ -114,7 +114,7 @@ pub struct HandedInPart {
     pub digest: Hash,
     /// When the attempt was handed in, in district time.
     pub at: Instant,
-    /// The greatest seq that the node had received from each device.
+    /// The highest response sequence number that the node had received from each device.
     pub heard: Vec<(DeviceTag, ResponseSeq)>,
     /// The answers in this part.
     pub answers: Vec<HandedInAnswer>,
@@ -125,7 +125,7 @@ pub struct HandedInPart {
 pub struct HandedInAnswer {
     /// The item that was answered.
     pub item: ItemNo,
-    /// The stay in which the response was given.
+    /// The epoch (the attempt's period at one device and node) in which the response was given.
     pub epoch: Epoch,
     /// The response's sequence number at that device.
     pub seq: ResponseSeq,

@@ -52,7 +52,8 @@ pub enum ResponseOf<Parts> {
     Text(String) = 3,
     /// Options in the order that was given; each at most once, never empty.
     Order(Vec<OptionId>) = 4,
-    /// Pairs of options: a row and a column, a word and a gap, or two that belong together (the smaller first); never empty.
+    /// Pairs of options: a row and a column, a word and a gap, or two options that belong together (the lower number
+    /// first); never empty.
     Pairs(BTreeSet<(OptionId, OptionId)>) = 5,
     /// The responses to an item's parts, keyed by part number from 1. Unanswered parts are omitted; never empty.
     Parts(Parts) = 6,

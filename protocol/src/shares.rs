@@ -1,6 +1,6 @@
 //! A paper's key split into shares, so that officers can release the paper in a district that the centre cannot reach.
-//! It is Shamir's scheme over GF(256), byte by byte. Any `need` shares of one dealing reconstruct the key, and fewer
-//! reveal nothing about it.
+//! It is Shamir's scheme over GF(256), byte by byte. Any `need` shares from one dealing (one split of the key)
+//! reconstruct the key, and fewer reveal nothing about it.
 //!
 //! A coordinator deals the shares, and a node combines them. The code is pure: the caller passes the random
 //! coefficients. It never logs a share's value or shows it in `Debug` output.
@@ -13,22 +13,22 @@ use crate::{
     ids::{PaperId, PaperRef, PaperVersion},
 };
 
-/// The maximum number of officers to whom one key can be dealt.
+/// The maximum number of officers among whom one key can be split.
 pub const OFFICERS_MAX: u8 = 16;
 
-/// The minimum threshold, so that one share alone is never the key.
+/// The minimum number of key shares needed to reconstruct a key, so that one share alone is never enough.
 pub const NEED_MIN: u8 = 2;
 
 /// The key derivation context for a key's check value. The check value also covers the paper, so the same key has a
 /// different one for another paper.
 const COMMITMENT_CONTEXT: &str = "pariksha 2026-11 check value of a paper's key";
 
-/// One officer's share.
+/// One officer's share of a paper's key.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Share {
     /// The paper whose key this is a share of.
     pub paper: PaperRef,
-    /// The number of the dealing. Shares from different dealings cannot be combined.
+    /// Identifies the dealing (one split of the key). Shares from different dealings cannot be combined.
     pub deal: u16,
     /// The number of shares needed to reconstruct the key.
     pub need: u8,
@@ -58,7 +58,7 @@ pub enum SharesError {
         /// The paper whose key was requested.
         asked: PaperRef,
     },
-    /// The shares come from different dealings.
+    /// The shares come from different dealings (splits) of the key.
     #[error("the shares are of different dealings of this key; use those that were printed together")]
     OtherDeal,
     /// Two shares have this number but different values.

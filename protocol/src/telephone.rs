@@ -32,7 +32,7 @@ pub enum Order {
     MoreTime(u32),
     /// The sitting is cancelled.
     Cancel,
-    /// Candidates begin this reserve instead.
+    /// Candidates take this reserve sitting instead.
     Reserve(SittingId),
 }
 
@@ -46,8 +46,8 @@ pub struct Code(u64);
 pub struct NotACode;
 
 impl Order {
-    /// Returns the orders that bring a node up to date with `amendment`, as far as codes can express it. They cannot
-    /// express moves or notices.
+    /// Returns the orders that bring a node up to date with `amendment`. Its moves and notices are omitted, because
+    /// codes cannot express them.
     pub fn all_of(amendment: &Amendment) -> Vec<Self> {
         if amendment.cancelled.is_some() {
             return vec![Self::Cancel];
@@ -62,7 +62,7 @@ impl Order {
         orders.into_iter().flatten().collect()
     }
 
-    /// Converts the order to an amendment, which a node joins with the amendment that it already has.
+    /// Converts the order to an amendment, which a node merges into the amendment that it already has.
     pub fn amendment(self) -> Amendment {
         let mut amendment = Amendment::default();
         match self {

@@ -25,8 +25,8 @@ pub struct Claims {
     pub expires: Instant,
     /// The attempt that the token is for, or `None` before a start.
     pub attempt: Option<AttemptClaim>,
-    /// The attempt's other known stays. The device may pass their responses on to another node. Empty in a token from
-    /// an older node.
+    /// The attempt's other known epochs (periods at one device and node). The device may forward their responses to
+    /// another node. Empty in a token from an older node.
     #[serde(default)]
     pub stays: Stays,
 }
@@ -36,7 +36,7 @@ pub struct Claims {
 pub struct AttemptClaim {
     /// The sitting that the attempt belongs to.
     pub sitting: SittingId,
-    /// The device's stay.
+    /// The epoch that this device writes responses in.
     pub epoch: Epoch,
     /// The deadline when the token was made.
     pub deadline: Instant,
@@ -44,14 +44,15 @@ pub struct AttemptClaim {
     /// token from an older node.
     #[serde(default)]
     pub extra_time_ms: u32,
-    /// The part of the deadline that is entitled time granted after the start ([`crate::ids::GrantId::ENTITLED_TIME`]).
-    /// It is 0 in a token from an older node.
+    /// The part of the deadline that is extra time for a disability, granted after the start
+    /// ([`crate::ids::GrantId::ENTITLED_TIME`]). It is 0 in a token from an older node.
     #[serde(default)]
     pub entitled_ms: u32,
-    /// The part of the deadline that is [`GrantId::BOARD_TIME`]. It is 0 in a token from an older node.
+    /// The time that the board added to the deadline ([`GrantId::BOARD_TIME`]). It is 0 in a token from an older node.
     #[serde(default)]
     pub board_ms: u32,
-    /// The part of the deadline that is [`GrantId::LATE_START`]. It is 0 in a token from an older node.
+    /// The part of the deadline that makes up for a sitting that started late ([`GrantId::LATE_START`]). It is 0 in a
+    /// token from an older node.
     #[serde(default)]
     pub late_start_ms: u32,
     /// The electives that the attempt began with, if its paper has any.
@@ -73,7 +74,7 @@ impl AttemptClaim {
 }
 
 impl Claims {
-    /// Returns the claims of the token that this device gets when it starts `attempt`. `known` are the attempt's stays
+    /// Returns the claims of the token that this device gets when it starts `attempt`. `known` is the attempt's epochs
     /// that the node knows of.
     #[must_use]
     pub fn started(self, attempt: AttemptClaim, known: &BTreeSet<Epoch>) -> Self {

@@ -16,7 +16,7 @@ use rules::Rules;
 /// The tolerance for a time that a person has read from a watch and typed in.
 pub const WATCH_ERROR_MS: i64 = 120_000;
 
-/// How far the time can be trusted. It is always `Confirmed`, except after an installation on one PC has booted.
+/// How far the time can be trusted. It is always `Confirmed`, except after a single-PC installation has booted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Confidence {
     /// A person, the network or the operators vouch for the time.
@@ -30,7 +30,7 @@ pub enum Confidence {
 /// A reading of one coordinator's two clocks, which it sends to the other coordinators.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClockReading {
-    /// The machine's wall clock. It counts as one vote in the majority.
+    /// The machine's wall clock. It counts as one vote when the coordinators look for a majority on the time.
     pub wall: Instant,
     /// The time that the coordinator uses and sends to nodes.
     pub time: Instant,
@@ -54,7 +54,7 @@ pub struct ClockDoubt {
     pub coordinator: CoordinatorId,
     /// How far its machine's clock is ahead. Negative if it is behind.
     pub ahead_ms: i64,
-    /// Whether the time that it uses and sends to nodes is off too.
+    /// Whether the time that this coordinator uses and sends to nodes is off too, not only its machine's clock.
     pub is_told: bool,
 }
 
@@ -112,7 +112,6 @@ impl CentreClock {
         }
     }
 
-    /// Reads both the machine's wall clock and the coordinator's time.
     pub fn reading(&self) -> ClockReading {
         let (now_ms, wall) = self.machine();
         ClockReading {

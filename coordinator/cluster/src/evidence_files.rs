@@ -1,7 +1,8 @@
-//! A folder with the files that candidates have attached to objections, encrypted as the portal stores them. A coordinator has one, and so
-//! has its continuous backup. All calls block.
+//! A folder with the files that candidates have attached to objections, encrypted as the portal stores them. A
+//! coordinator has one, and so has its continuous backup. All calls block.
 //!
-//! A file is `evidence/EXAM/XX/CANDIDATE-ID`. `XX` is the start of the id, because a folder on FAT32 holds only 9,000 such names.
+//! A file is `evidence/EXAM/XX/CANDIDATE-HASH`. `XX` is the first byte of the hash, because a folder on FAT32 holds
+//! only 9,000 such names.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,7 +24,6 @@ use crate::listing::names_in;
 const FREE_PER_BYTE: u64 = 4;
 const FREE_BYTES_MIN: u64 = 512 << 20;
 
-/// Identifies one evidence file.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct EvidenceId {
     pub exam: ExamId,
@@ -61,7 +61,8 @@ impl EvidenceFiles {
         fs::read(self.path(id))
     }
 
-    /// Stores a file durably. Fails with `StorageFull` if that would exceed the quota.
+    /// Stores a file durably. Fails with `StorageFull` if too little free space would remain for the evidence's total
+    /// size.
     pub fn write(&self, id: &EvidenceId, sealed: &[u8]) -> io::Result<()> {
         let mut usage = self.usage();
         let bytes = usage.bytes.map_or_else(|| self.measure(), Ok)?;

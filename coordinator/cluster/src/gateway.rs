@@ -57,16 +57,14 @@ use crate::{
 use metrics::{Counted, GatewayMetrics};
 pub use ship::entries;
 
-/// How often the gateway checks that a connected node is still a member.
 const STILL_MEMBER_EVERY: Duration = Duration::from_secs(1);
 
-/// How long to wait for a node's first stream, which it opens as soon as it has read that it is admitted.
+/// How long to wait for a node's first stream, which the node opens as soon as it learns that it is admitted.
 const ADMITTED_WITHIN: Duration = Duration::from_secs(2);
 
 /// The close reason for a node that has been removed.
 const REMOVED: &str = "this exam server was removed; join the machine with a new token";
 
-/// The limits and timeouts for nodes' connections.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct GatewaySettings {
@@ -107,7 +105,7 @@ struct Inner {
     sessions: Sessions,
     delivered_until: log_ends::DeliveredUntil,
     cluster_key: ClusterKey,
-    /// The directory that stores the certificates which nodes had at their former addresses.
+    /// The directory that stores the certificates issued for nodes' former addresses.
     identity_directory: PathBuf,
     clock: CentreClock,
     settings: GatewaySettings,
@@ -118,10 +116,10 @@ struct Inner {
     ticks: ticks::Ticks,
     /// Rate-limits each node's [`whereabouts`] queries.
     questions: RateLimiter<NodeId>,
-    /// Rate-limits each node's requests for a [`bundle`].
     bundle_requests: RateLimiter<NodeId>,
     bundle_places: Semaphore,
-    /// The state's revision. Feeds wait for this, and not for each entry: most entries are frames, which concern no feed.
+    /// The state's revision. Feeds wait for this instead of each Raft entry, because most entries are frames, which
+    /// concern no feed.
     revision: watch::Sender<Revision>,
     /// When this coordinator last checked that it is up to date, and the result.
     proved: Mutex<Option<(tokio::time::Instant, bool)>>,
@@ -207,8 +205,8 @@ impl Gateway {
     async fn serve_node(self, node: NodeId, connection: Connection) {
         if self.inner.centre.read(|state| state.has_left(node)) {
             tracing::warn!(%node, remote = %connection.remote_address(), "a node that was removed is sent away");
-            // Wait until the node has read its admission. If the close overtook it, the node would see a failed dial
-            // and never learn of its removal.
+            // Wait until the node has learnt that it is admitted. If the close arrived first, the node would see a
+            // failed dial and never learn of its removal.
             let _ = tokio::time::timeout(ADMITTED_WITHIN, connection.accept_stream()).await;
             return connection.dismiss(REMOVED);
         }
@@ -273,8 +271,8 @@ impl Gateway {
         }
     }
 
-    /// Drops the stored reports that protocol `version` does not have. The node may have been downgraded, and then
-    /// would never update them.
+    /// Drops the node's stored reports that do not exist in protocol `version`. The node may have been downgraded, and
+    /// then would never update them.
     fn forget_later_reports(&self, node: NodeId, version: u16) {
         let (sessions, now) = (&self.inner.sessions, self.now());
         if version < HEALTH_SINCE {

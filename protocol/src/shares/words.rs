@@ -18,10 +18,9 @@ const VOWELS: &[u8; 4] = b"aeio";
 const FORMAT: u8 = 1;
 const CONTENT_BYTES: usize = 43;
 const CHECK_BYTES: usize = 5;
-/// The number of words in a share. Each word encodes two bytes.
+/// Each word encodes two bytes.
 const WORDS: usize = 24;
 
-/// The maximum length of a text that is parsed as a share.
 const TEXT_BYTES_MAX: usize = 1024;
 
 const _: () = assert!(WORDS * 2 == CONTENT_BYTES + CHECK_BYTES);

@@ -28,8 +28,8 @@ pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE, WEB_SIN
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Open {
-    /// Opens a stream for shipping frames. The node then sends [`Up`] messages, and the coordinator sends [`Down`]
-    /// messages.
+    /// Opens a stream for uploading frames to the centre. The node then sends [`Up`] messages, and the coordinator
+    /// sends [`Down`] messages.
     Ship = 0,
     /// Subscribes to the feed after a revision. The coordinator then sends [`FeedMessage`]s indefinitely.
     Feed {
@@ -60,8 +60,8 @@ pub enum Open {
     Introduce(Box<Introduction>) = 6,
     /// Announces the node's new addresses. Answered by a [`MoveAnswer`]. Since link version 5 ([`FORMER_KEYS_SINCE`]).
     Move(Box<NewPlace>) = 7,
-    /// Reports sittings that the node has but the centre listed as gone, at most [`LOST_MAX`]. Not answered. Since link
-    /// version 5.
+    /// Reports sittings that the node has but the centre listed in [`FeedMessage::Gone`], at most [`LOST_MAX`]. Not
+    /// answered. Since link version 5.
     Lost(Vec<Sitting>) = 8,
     /// Reports the certificates that the node uses. Answered by a `bool`: whether the centre has recorded them. Since
     /// [`AUTHORITIES_SINCE`].
@@ -69,12 +69,12 @@ pub enum Open {
     /// Submits a signing request, in PEM, for the name by which candidates reach the node. Answered by a `bool`:
     /// whether the centre has recorded it. Since [`WEB_SINCE`].
     WebRequest(String) = 10,
-    /// Reports a change that the node has but the centre's feed lacks. Answered by a `bool`: whether the centre has
-    /// dealt with it. Since [`crate::feed::AMENDMENTS_SINCE`].
+    /// Reports a change to a sitting that the node has but the centre's feed lacks. Answered by a `bool`: whether the
+    /// centre has dealt with it. Since [`crate::feed::AMENDMENTS_SINCE`].
     LostChange(Box<LostChange>) = 11,
     /// Replaces [`Self::Introduce`] for a node that knows its site. Since [`crate::feed::EXAMS_SINCE`].
     IntroduceAt(Box<(Introduction, SiteInfo)>) = 12,
-    /// Asks where a candidate sits whose sign-in failed at this node. Answered by an `Option` of
+    /// Asks for a candidate's venue, after their sign-in failed at this node. Answered by an `Option` of
     /// [`super::whereabouts::Whereabouts`], which is `None` unless the code is right and another site serves the
     /// candidate. Since [`crate::feed::EXAMS_SINCE`].
     Whereabouts {
@@ -112,7 +112,7 @@ pub struct NewPlace {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MoveAnswer {
-    /// The directory now has the new addresses.
+    /// The centre's list of nodes now has the new addresses.
     Moved {
         /// The HTTPS certificate for the new names, in PEM, if the node requested one.
         https_certificate: Option<String>,
@@ -126,7 +126,7 @@ pub enum MoveAnswer {
 /// A node's description of itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Introduction {
-    /// The node's entry, as it was in the directory.
+    /// The node's entry, as it last appeared in the centre's list of nodes.
     pub entry: NodeEntry,
     /// The endorsement that the node received from the cluster when it joined.
     pub word: SignedEndorsement,
@@ -163,7 +163,7 @@ pub enum Up {
     /// The faults that the node found in itself. Sent like [`Self::Health`] once it has run its checkup, since
     /// [`super::checkup::CHECKUP_SINCE`].
     Checkup(Checkup) = 7,
-    /// Relays where the logs of a peer without a link to the centre end, as that peer last reported it. Not answered.
+    /// Relays a peer's last report of where its logs end, for a peer that has no link to the centre. Not answered.
     /// Since [`LOG_ENDS_SINCE`].
     PeerLogEnds(LogEnds) = 8,
 }
@@ -202,9 +202,9 @@ pub const HEALTH_SITTINGS_MAX: usize = 500;
 pub struct Health {
     /// Whether another node confirms its copy of this node's answers, so that each answer is on two disks.
     pub is_replicated: bool,
-    /// The sittings that have not closed and whose sealed paper is on the node's disk, each with that paper's hash.
+    /// The unclosed sittings whose sealed paper is on the node's disk, each with that paper's hash.
     pub sittings: Vec<(SittingId, Hash)>,
-    /// The progress of the backlog, or `None` while the node's line keeps up.
+    /// The progress of the upload backlog, or `None` while the node's connection keeps up.
     pub slow_line: Option<SlowLine>,
 }
 

@@ -23,7 +23,6 @@ pub struct Chain {
     first: Sequence,
     /// The hash of the frame before the chain's first frame.
     prev: Hash,
-    /// The hash of the chain's last frame.
     end: Hash,
     links: Vec<Link>,
 }
@@ -31,7 +30,7 @@ pub struct Chain {
 /// The data of one frame that cannot be recomputed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Link {
-    /// The number of records.
+    /// The number of records in the frame.
     count: u32,
     /// The frame's encoded records, without its header.
     body: Bytes,

@@ -21,7 +21,8 @@ pub const FAULT_BYTES_MAX: usize = 300;
 pub struct Checkup {
     /// The faults as English sentences, except those that [`super::centre::Up::NotReady`] already reports.
     pub faults: Vec<String>,
-    /// The start time of the last drill that this node led, and the [`addresses_hash`] of the nodes that took part.
+    /// The start time of the last drill (practice exam) that this node led, and the [`addresses_hash`] of the nodes
+    /// that took part.
     pub drill: Option<(Instant, Hash)>,
 }
 

@@ -42,15 +42,16 @@ pub enum Open {
     /// Asks the other side to take part in a drill. Answered by a `Result<(), String>`. Since
     /// [`super::centre::WEB_SINCE`].
     Drill(Drill) = 4,
-    /// Offers the bundle with this [head](crate::bundle::Head); answered by a [`BundleAnswer`]. Since [`crate::feed::BUNDLES_SINCE`].
+    /// Offers the bundle that has this [header](crate::bundle::Head). Answered by a [`BundleAnswer`]. Since
+    /// [`crate::feed::BUNDLES_SINCE`].
     Bundle(Bytes) = 5,
     /// Asks which candidates' pages have contacted the other side. Answered by a [`PresenceReport`]. Since
     /// [`crate::feed::HALLS_SINCE`].
     Presence {
-        /// Limits the report to news since this instant, by the other side's clock. `None` requests everything.
+        /// Limits the report to contacts since this instant, by the other side's clock. `None` requests everything.
         since: Option<Instant>,
     } = 6,
-    /// Requests the bytes that the other side has of a sealed paper. Answered by [`PaperAnswer`]s. Since
+    /// Requests as much of a sealed paper as the other side has. Answered by [`PaperAnswer`]s. Since
     /// [`crate::feed::EXAMS_SINCE`].
     Paper {
         /// The BLAKE3 hash of the whole blob.
@@ -76,7 +77,7 @@ pub enum PaperAnswer {
     Lacking = 3,
 }
 
-/// The data for the hall page that a node keeps in memory and not in its log.
+/// The part of the invigilators' hall page that a node keeps only in memory, not in its log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PresenceReport {
     /// The reporting node's district time.

@@ -22,8 +22,8 @@ pub const CLOCK_OFF_MS_MAX: u64 = 60_000;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Preparation {
-    /// The sittings that have not closed and whose candidates the node has, each with the
-    /// [`accommodations`](crate::gate::SittingGate::accommodations) hash that those candidates match. At most
+    /// The unclosed sittings whose roster the node has. Each comes with the
+    /// [`accommodations`](crate::gate::SittingGate::accommodations) hash that the roster matches. At most
     /// [`super::centre::HEALTH_SITTINGS_MAX`].
     pub rosters: Vec<(SittingId, Hash)>,
     /// When the node's browser-trusted certificate expires, or `None` if it has only the certificate from the cluster's
@@ -46,7 +46,8 @@ pub struct DrillOutcome {
     pub nodes: Vec<NodeId>,
     /// The first step that failed, in words, or `None` if the drill passed.
     pub failed: Option<String>,
-    /// Whether every step could be tried. The step that stops a node requires it to run as the package's service.
+    /// Whether every step could be tried. The step that stops a node is possible only if the node runs as the installed
+    /// system service.
     pub is_whole: bool,
 }
 

@@ -9,7 +9,7 @@ use crate::{hash::Hash, time::Instant};
 /// A probe's request.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Probe {
-    /// A join token to check, given as its newcomer and the hash of its secret.
+    /// A join token to check, given as the machine that it is for and the hash of its secret.
     pub token: Option<(Newcomer, Hash)>,
 }
 

@@ -70,7 +70,8 @@ pub struct HeldCertificate {
     pub signing_request: String,
 }
 
-/// The size limit for a renewal request or response that is carried as a file. The file contains the message as JSON.
+/// The size limit for a renewal request or response that is carried offline as a file. The file contains the message as
+/// JSON.
 pub const CARRIED_BYTES_MAX: usize = 64 * 1024;
 
 /// A member's certificates, with proofs that it has their keys.

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 
 use self::ballast::{Ballast, Step, step};
 
-/// The interval at which to call [`Disk::tend`]. Far less than the reserve is written in that time.
+/// The interval at which to call [`Disk::tend`]. A daemon writes far less than the reserve of free space in that time.
 pub const TEND_EVERY: Duration = Duration::from_secs(1);
 
 /// The interval at which a writer that waits for space polls the disk.
@@ -32,7 +32,6 @@ const POLLS_PER_LOG_LINE: u32 = 150;
 /// With fewer free inodes than this, the next start may fail, since it creates a few dozen files.
 const FREE_FILES_MIN: u64 = 500;
 
-/// The settings for a disk's reserve of free space.
 #[derive(Debug, Clone, Copy)]
 pub struct Reserve {
     /// With fewer free bytes than this, the daemon refuses new work.
@@ -59,8 +58,8 @@ struct Shared {
     free_files: AtomicU64,
     reserve: Reserve,
     ballast: Mutex<Ballast>,
-    /// This and `ballast_held` are outside the `ballast` lock, which is held while the file is written, so that other
-    /// writers do not wait for it.
+    /// The ballast's target size. This and `ballast_held` are outside the `ballast` lock, so that other writers do not
+    /// wait while the ballast file is written.
     ballast_wanted: u64,
     ballast_held: AtomicU64,
     is_closing: AtomicBool,
@@ -78,11 +77,9 @@ pub struct Space {
     pub state: SpaceState,
 }
 
-/// A summary of a disk's free space.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SpaceState {
-    /// There is enough space.
     Ample,
     /// Free space is below `high_water`, so new work is refused.
     Full,

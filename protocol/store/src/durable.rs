@@ -85,9 +85,9 @@ impl Durable {
         })
     }
 
-    /// Copies a value that was read, and accesses its key repeatedly so that sled's cache evicts in proportion to its
-    /// size. Each of the cache's 256 shards evicts only at every 64th access, and a scan accesses a leaf once.
-    /// Otherwise 16,384 leaves would stay in memory, which for frames is 5 GB.
+    /// Copies a value that was read, and accesses its key repeatedly so that sled's cache evicts in proportion to the
+    /// value's size. Each of the cache's 256 shards evicts only at every 64th access, and a scan accesses a leaf once.
+    /// Without the extra accesses, 16,384 leaves would stay in memory, which for frames is 5 GB.
     fn copy_out(&self, key: &[u8], value: &[u8]) -> Result<Bytes, sled::Error> {
         for _ in 0..value.len() / BYTES_PER_ACCESS {
             self.0.tree.contains_key(key)?;

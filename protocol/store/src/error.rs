@@ -16,22 +16,17 @@ use protocol::{
 /// incarnation, and refetch the frames.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Doubt {
-    /// The head file is missing: the log's creation never finished, or the file was removed.
     #[error("the log has no head file: it was not created completely, or the file was removed")]
     HeadMissing,
-    /// Neither slot of the head file has a valid checksum.
     #[error("neither slot of the head file is intact")]
     HeadUnreadable,
-    /// The directory contains a different log than expected.
     #[error("the directory holds log {found} where {expected} belongs")]
     OtherLog { expected: LogId, found: LogId },
     /// sled reported damage or panicked, or its files are missing.
     #[error("the database does not open: {0}")]
     Database(String),
-    /// Opening made no progress for this many seconds.
     #[error("opening made no progress for {0} s")]
     Hung(u64),
-    /// A stored frame is damaged.
     #[error("the entry at sequence {at} is damaged: {why}")]
     Damaged {
         /// The sequence that the frame is stored under.
@@ -48,7 +43,6 @@ pub enum Doubt {
     /// The log ends before the sequence in its head file, because it was truncated or restored from an older copy.
     #[error("the log ends at sequence {found}, its head says {expected}: frames are missing")]
     Short {
-        /// The last sequence that was found.
         found: Sequence,
         /// The sequence that the log should have reached.
         expected: Sequence,
@@ -75,10 +69,8 @@ impl Doubt {
     }
 }
 
-/// Why a store cannot be opened or created.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// The directory does not exist.
     #[error("there is no log in {0}; create it first")]
     Missing(PathBuf),
     /// The directory for a new log is not empty.
@@ -87,7 +79,6 @@ pub enum OpenError {
     /// Another process, or another handle in this process, has the store open.
     #[error("{0} is in use by another process; stop that one first")]
     InUse(PathBuf),
-    /// The operating system reported an error.
     #[error(
         "{dir} cannot be opened: {source}; check that the disk has room and that this user may write there"
     )]
@@ -96,13 +87,11 @@ pub enum OpenError {
         #[source]
         source: io::Error,
     },
-    /// The data cannot be trusted.
     #[error("{dir} cannot be trusted: {doubt}; it is kept, put it into quarantine and fetch the data anew")]
     Doubt { dir: PathBuf, doubt: Doubt },
 }
 
 impl OpenError {
-    /// Returns a function that wraps an I/O error for the store in `dir`.
     pub(crate) fn io(dir: &Path) -> impl Fn(io::Error) -> Self + Copy {
         move |source| Self::Io {
             dir: dir.to_path_buf(),
@@ -111,7 +100,6 @@ impl OpenError {
     }
 }
 
-/// Why an operation on an open store failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum StoreError {
     /// A commit or a read failed, now or earlier. Nothing is retried: the process must exit, and then reopen and verify
@@ -127,25 +115,17 @@ pub enum StoreError {
     /// A key or value exceeds its limit. sled would store larger ones in separate files that it never fsyncs.
     #[error("a row of {key_bytes} + {value_bytes} bytes is over the limit; split it")]
     TooLarge { key_bytes: usize, value_bytes: usize },
-    /// A batch has this many bytes, which exceeds the limit for one commit.
     #[error("a batch of {0} bytes is over the limit; commit in several")]
     BatchTooLarge(usize),
     /// The frame does not continue the log. Nothing was written.
     #[error("the frame at sequence {first} does not follow sequence {}: {continuity:?}", head.sequence)]
     Discontinuous {
-        /// The frame's first sequence.
         first: Sequence,
         /// The current end of the log.
         head: Watermark,
-        /// How the frame relates to `head`.
         continuity: Continuity,
     },
     /// The frame belongs to another log. Nothing was written.
     #[error("a frame of log {frame} was given to log {log}")]
-    OtherLog {
-        /// The log that this store contains.
-        log: LogId,
-        /// The log that the frame names.
-        frame: LogId,
-    },
+    OtherLog { log: LogId, frame: LogId },
 }

@@ -12,12 +12,10 @@ use protocol::export::{
 };
 use protocol::ids::Sequence;
 
-/// Why an exported file cannot be read to its end.
 #[derive(Debug, thiserror::Error)]
 pub enum ExportedError {
     #[error("the file cannot be read: {0}")]
     Io(#[from] io::Error),
-    /// The file's content is invalid.
     #[error(transparent)]
     Export(#[from] ExportError),
 }
@@ -28,23 +26,22 @@ pub enum Step {
     /// The header that begins a log.
     Log {
         header: Box<ExportHeader>,
-        /// The header's raw bytes.
         bytes: Vec<u8>,
     },
     /// An encrypted frame.
     Frame {
-        /// The piece's index within its log.
+        /// The frame's index among its log's pieces (the file's records).
         index: u64,
         first: Sequence,
         last: Sequence,
-        /// The piece's raw bytes.
+        /// The raw bytes of the frame's piece.
         bytes: Vec<u8>,
     },
-    /// The end piece of a log, which shows that the log is complete.
+    /// The record that ends a log, which shows that the log is complete.
     End(Extent),
 }
 
-/// An exported file that is being read.
+/// A streaming reader for a file of exported logs.
 #[derive(Debug)]
 pub struct Exported<R = File> {
     from: R,
@@ -124,7 +121,7 @@ impl<R: Read> Exported<R> {
         Ok(Some(step))
     }
 
-    /// Fills the buffer with at least one whole header or piece, unless the file ends first.
+    /// Fills the buffer with at least one whole header, frame or end record, unless the file ends first.
     fn fill(&mut self) -> io::Result<()> {
         let wanted = PIECE_BYTES_MAX.max(HEADER_BYTES_MAX + 8);
         while self.buffer.len() < wanted && !self.is_read {

@@ -74,7 +74,6 @@ pub struct FrameLog {
     published: Published,
 }
 
-/// The result of opening a log.
 #[derive(Debug)]
 pub enum OpenOutcome {
     /// All frames, including any beyond the head file's watermark, were verified and visited.
@@ -87,12 +86,9 @@ pub enum OpenOutcome {
     Doubt { reason: Doubt },
 }
 
-/// The progress of opening a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Progress {
-    /// Frames visited so far.
     pub frames: u64,
-    /// The last sequence visited.
     pub sequence: Sequence,
     /// The last sequence according to the head file. The log may extend a little beyond it.
     pub expected: Sequence,

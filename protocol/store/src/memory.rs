@@ -1,5 +1,5 @@
-//! An in-memory frame log that can simulate crashes, for tests of committers and shippers and for simulation. It
-//! enforces the same rules as the log on disk, and a crash loses exactly the frames that were not synced.
+//! An in-memory frame log that can simulate crashes, for simulation and for testing the code that commits or uploads
+//! frames. It enforces the same rules as the log on disk, and a crash loses exactly the frames that were not synced.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 

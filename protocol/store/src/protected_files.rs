@@ -15,7 +15,6 @@ use crate::{directory, whole_file};
 /// The maximum size of a protected file. Larger files are skipped.
 const BYTES_MAX: u64 = 1024 * 1024;
 
-/// The maximum number of protected files.
 const FILES_MAX: usize = 100;
 
 /// The files that existed when the daemon started, with their latest contents. The contents are refreshed because

@@ -14,15 +14,14 @@ const OPEN_LIMIT_SECONDS: u64 = 60;
 /// mistaken for a hang.
 const OPEN_LIMIT_SECONDS_MIN: u64 = 5;
 
-/// How a store is opened.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Settings {
     /// The size of sled's page cache. Several logs may be open in one process, so lower it for copies that are mostly
     /// written.
     pub cache_bytes: u64,
-    /// How long opening may make no progress before the directory counts as doubtful. Values below 5 are treated as 5.
-    /// sled's own recovery counts as one step, and gets one extra second for each 8 MiB of its file.
+    /// How long opening may make no progress before it counts as hung and the directory is not trusted. Values below 5
+    /// are treated as 5. sled's own recovery counts as one step, and gets one extra second for each 8 MiB of its file.
     pub open_limit_seconds: u64,
     /// Whether commits are fsynced. It is not in any configuration file, because only tests may change it.
     #[serde(skip)]
@@ -30,7 +29,6 @@ pub struct Settings {
     pub sync: SyncMode,
 }
 
-/// Whether a commit waits for the disk.
 #[allow(clippy::manual_non_exhaustive)] // Not a placeholder: the second variant is real, and only for a harness.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum SyncMode {

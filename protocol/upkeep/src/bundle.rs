@@ -14,7 +14,6 @@ use daemon::stdout;
 
 use crate::{package::Package, system::run};
 
-/// The maximum number of journal lines to include.
 const JOURNAL_LINES_MAX: &str = "20000";
 
 /// The log fields that may contain a candidate's number, or text that a person typed.
@@ -28,7 +27,6 @@ pub struct Flags {
     out: PathBuf,
 }
 
-/// The text of a support bundle that is being built.
 #[derive(Debug, Default)]
 pub struct Bundle(String);
 

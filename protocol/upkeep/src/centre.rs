@@ -18,7 +18,6 @@ use tokio::time::timeout;
 
 use crate::finding::Finding;
 
-/// The timeout for a DNS lookup.
 const LOOK_UP_MAX: Duration = Duration::from_secs(6);
 
 /// A clock that is off by more than this is a warning. At ten times as much, it is a fault.
@@ -31,7 +30,6 @@ pub struct Reachability {
     tcp_port: u16,
 }
 
-/// The result of probing one coordinator.
 #[derive(Debug)]
 struct ProbeResult {
     name: String,
@@ -130,7 +128,7 @@ impl Reply {
 }
 
 impl Reachability {
-    /// Probes all `coordinators` at once over both carriers, and asks them to check `token`.
+    /// Probes all `coordinators` at once over both UDP and TCP, and asks them to check `token`.
     pub async fn to(
         coordinators: &[String],
         known: &TrustAnchor,
@@ -224,8 +222,8 @@ impl Reachability {
         Some(Finding::warning("DNS", said, by_address))
     }
 
-    /// Reports whether the centre answers, and whether UDP gets through. If no coordinator answers, `grave` creates the
-    /// finding, and so decides between a warning and a fault.
+    /// Reports whether the centre answers, and whether UDP gets through. If no coordinator answers, the finding is
+    /// created by `grave`, which is `Finding::warning` or `Finding::fault`.
     pub fn lines(&self, grave: fn(&'static str, String, String) -> Finding) -> Vec<Finding> {
         let (there, all, port) = (self.answering().len(), self.looks.len(), self.tcp_port);
         let address = self.looks.iter().find_map(|look| look.found);
@@ -324,7 +322,8 @@ fn clock_finding(ahead_ms: i64) -> Finding {
         120..172_800 => format!("{} h {} min", (seconds + 30) / 3600, (seconds + 30) / 60 % 60),
         _ => format!("{} days", (seconds + 43_200) / 86_400),
     };
-    // Suggest a relative step rather than a time, so that the command is still right if somebody types it tomorrow.
+    // Suggest a relative adjustment rather than a time, so that the command is still right if somebody types it
+    // tomorrow.
     let (way, step) = if ahead_ms > 0 {
         ("ahead of", format!("{seconds}s ago"))
     } else {

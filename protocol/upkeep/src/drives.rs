@@ -20,11 +20,11 @@ use crate::{
 
 /// The maximum depth of stacked block devices that is followed.
 const DEPTH_MAX: u8 = 8;
-/// Desktops and people mount drives and shares below these folders.
+/// The folders below which drives and network shares are usually mounted.
 const MOUNTED_BELOW: [&str; 3] = ["/media", "/run/media", "/mnt"];
 
-/// Fails if `folder` would be lost together with `data`, or is volatile. It also refuses the system's disk, which has
-/// the key and on which every unmounted mount point lies.
+/// Fails if `folder` is on the same disk as `data`, or would not survive a power cut. It also refuses the system's
+/// disk, which stores the cluster key and contains every unmounted mount point.
 pub fn check_separate(folder: &Path, data: &Path) -> Result<()> {
     let (all, sys) = (mounts::all(), Path::new("/sys"));
     let own = disks(&all, sys, &folder.canonicalize()?, DEPTH_MAX);
@@ -40,8 +40,8 @@ pub fn check_separate(folder: &Path, data: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Lists the mount points of the drives that this process can write to, and that are separate from `data`. An
-/// unresponsive network share blocks this call.
+/// Lists the mount points of writable drives that are separate from the disk of `data`. An unresponsive network share
+/// blocks this call.
 #[must_use]
 pub fn writable(data: &Path) -> BTreeSet<PathBuf> {
     let points = mounts::all()
@@ -68,7 +68,6 @@ pub fn mount_point(folder: &Path) -> Option<PathBuf> {
     )
 }
 
-/// Returns the free space that is available on the drive that contains `folder`.
 pub fn free_bytes(folder: &Path) -> io::Result<u64> {
     let stat = rustix::fs::statvfs(folder)?;
     Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
@@ -79,7 +78,7 @@ fn disks(all: &[Mount], sys: &Path, path: &Path, depth: u8) -> BTreeSet<PathBuf>
     let Some(mount) = mounts::holding(all, path) else {
         return BTreeSet::new();
     };
-    // Btrfs invents a device number, so the source's name is tried too.
+    // Btrfs invents a device number, so the mount's source device is looked up by name too.
     let named = mount
         .source
         .strip_prefix("/dev/")

@@ -5,7 +5,6 @@ use std::fmt;
 
 use serde::Serialize;
 
-/// What one check has found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Finding {
     /// What was checked, in a word or two.
@@ -18,11 +17,9 @@ pub struct Finding {
     pub remedy: Option<String>,
 }
 
-/// The severity of a finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
-    /// Nothing needs to be done.
     Good,
     /// Exams can be held, but somebody should look.
     Warning,
@@ -30,12 +27,10 @@ pub enum Verdict {
     Fault,
 }
 
-/// The findings of a run of checks, in order.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct Findings(pub Vec<Finding>);
 
 impl Finding {
-    /// Creates the finding for a check that passed.
     pub fn good(subject: &'static str, said: impl Into<String>) -> Self {
         Self {
             subject,
@@ -62,7 +57,6 @@ impl Finding {
 }
 
 impl Findings {
-    /// Appends findings, keeping their order.
     pub fn add(&mut self, more: impl IntoIterator<Item = Finding>) {
         self.0.extend(more);
     }
@@ -103,7 +97,8 @@ impl Findings {
     }
 }
 
-/// Returns the label that people see for a subject. The JSON output keeps the released names.
+/// Returns the label that people see for a finding's subject. The JSON output keeps the original subject names, for
+/// compatibility.
 fn label(subject: &str) -> &str {
     match subject {
         "centre" => "main server",

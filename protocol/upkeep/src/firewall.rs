@@ -12,7 +12,7 @@ use crate::system::run;
 /// The maximum depth of jumps between chains that is followed. The kernel allows nftables 16 levels.
 const DEPTH_MAX: usize = 32;
 
-/// The packet that is simulated: the first packet of a TCP connection from the hall.
+/// The simulated packet: the first packet of a TCP connection from a computer in the exam hall.
 struct Packet {
     to: SocketAddr,
     /// The network interface that has the address `to`, if it is known.

@@ -28,21 +28,20 @@ const FREE_BYTES_MIN: u64 = 256 << 20;
 /// Less free space than this is a warning, because a large exam day may not fit.
 const FREE_BYTES_RECOMMENDED: u64 = 2 << 30;
 
-/// The number of writes that the speed check times.
 const WRITES: usize = 15;
 
-/// A slower fsynced write is a warning, because each answer waits for one. For comparison, a node waits five times as
-/// long for its peer's copy.
+/// An fsynced write that takes longer than this is a warning, because each answer waits for one. For comparison, a node
+/// waits five times as long for its peer's copy.
 const WRITE_MAX: Duration = Duration::from_millis(50);
 
 /// The lowest limit on open files that gives no warning. Each candidate's connection needs a file descriptor.
 const OPEN_FILES_MIN: u64 = 16_384;
 
-/// The subject of the finding that a folder will not survive a restart.
+/// The [`Finding::subject`] that reports a folder whose files will not survive a restart.
 pub const VOLATILE: &str = "storage";
 
-/// Checks the free space and speed of the disk that contains `data`, or will once it is created. Volatile storage is
-/// only a warning.
+/// Checks the free space and speed of the disk for `data`, which need not exist yet. Storage that does not survive a
+/// restart is only a warning.
 pub fn disk(data: &Path) -> Vec<Finding> {
     let mut findings = node_disk(data);
     for finding in findings.iter_mut().filter(|finding| finding.subject == VOLATILE) {
@@ -173,7 +172,7 @@ pub fn ports(tcp: &[SocketAddr], udp: &[SocketAddr]) -> Vec<Finding> {
                 );
                 taken.push(Finding::fault("ports", said, "hostname -I"));
             }
-            // Other errors count as free, because only root can bind ports below 1024.
+            // Other errors count as a free port, because only root can bind ports below 1024.
             Ok(()) | Err(_) => free.push(format!("{kind} {}", address.port())),
         }
     }
@@ -239,7 +238,8 @@ pub fn is_here(address: IpAddr) -> bool {
     UdpSocket::bind((address, 0)).is_ok()
 }
 
-/// Checks the limit on open files of the process that runs on `data`. Returns `None` if that process cannot be found.
+/// Checks the open-file limit of the process whose data directory is `data`. Returns `None` if that process cannot be
+/// found.
 pub fn open_files(package: Package, data: &Path) -> Option<Finding> {
     let process: u32 = fs::read_to_string(data.join("running"))
         .ok()?
@@ -289,7 +289,7 @@ pub fn certificate(identity: &Identity, now: Instant, remedy: &str) -> Finding {
     }
 }
 
-/// Reports that the service does not answer, with a remedy. It also runs the check `ports`, unless the service is
+/// Reports that the service does not answer, with a remedy. It also runs the `ports` check, unless the service is
 /// active and so uses those ports itself.
 pub fn silent_service(package: Package, ports: impl FnOnce() -> Vec<Finding>) -> Vec<Finding> {
     let name = package.name;

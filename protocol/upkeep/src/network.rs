@@ -12,7 +12,6 @@ use ipnet::IpNet;
 /// deprecated.
 const UNSTABLE: u32 = 0x01 | 0x08 | 0x20;
 
-/// The routing table.
 #[derive(Debug, Clone)]
 pub struct Routes(Vec<Route>);
 
@@ -24,8 +23,8 @@ struct Route {
     gateway: IpAddr,
 }
 
-/// Returns whether `network` is small enough to belong to one site. Wider routes without a gateway belong to PPP links
-/// and VPNs, and lead to the whole Internet.
+/// Returns whether `network` is small enough to be one organisation's LAN. Wider routes without a gateway belong to PPP
+/// links and VPNs, and lead to the whole Internet.
 pub fn is_office_sized(network: IpNet) -> bool {
     match network {
         IpNet::V4(network) => network.prefix_len() >= 8,

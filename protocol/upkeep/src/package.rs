@@ -13,23 +13,20 @@ use crate::{finding::Finding, system::run, versions::Versions};
 /// The system user that the services run as.
 pub const USER: &str = "pariksha";
 
-/// A package with a service.
+/// A Debian package that runs a systemd service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Package {
     /// The name shared by the package, its program and its service.
     pub name: &'static str,
-    /// The service's data directory.
     pub data: &'static str,
 }
 
 impl Package {
-    /// The node's package.
     pub const NODE: Self = Self {
         name: "pariksha-node",
         data: "/var/lib/pariksha-node",
     };
 
-    /// The coordinator's package.
     pub const COORDINATOR: Self = Self {
         name: "pariksha-coordinator",
         data: "/var/lib/pariksha-coordinator",
@@ -41,7 +38,6 @@ impl Package {
         data: "/var/lib/pariksha",
     };
 
-    /// Returns the versions of the program that are installed on this machine.
     pub fn versions(self) -> Versions {
         Versions::at(Path::new("/usr/lib").join(self.name), self.name)
     }
@@ -118,7 +114,7 @@ impl Package {
         self.systemctl("stop")
     }
 
-    /// Gives files that a command run by root wrote into the data directory back to the directory's owner. Otherwise
+    /// Returns the data directory's files to the directory's owner, after a command run by root wrote there. Otherwise
     /// the service could not read them.
     pub fn hand_back(self) -> io::Result<()> {
         let data = Path::new(self.data);

@@ -15,13 +15,12 @@ use crate::{machine, package::Package, system::run};
 /// The folder that `parikshactl node invite --stick` creates on a USB drive.
 pub const STICK_FOLDER: &str = "pariksha";
 
-/// The extension of an invitation's file.
 pub const EXTENSION: &str = "invitation";
 
 /// The folders under which USB drives are mounted, each with the depth to search.
 const MOUNTS: [(&str, u8); 3] = [("/media", 2), ("/run/media", 2), ("/mnt", 1)];
 
-/// The maximum size of an invitation that is read.
+/// The maximum size of an invitation file or a typed answer.
 const BYTES_MAX: u64 = 8192;
 
 /// Asks `question` at the terminal and returns the answer. Without a terminal, it fails with an error that names `flag`

@@ -6,13 +6,14 @@ use std::fmt;
 use protocol::{sitting::Sitting, time::Instant};
 use serde::{Deserialize, Serialize};
 
-/// How long before a sitting opens people are already in the hall and signing in.
+/// People are in the hall and signing in this long before a sitting opens.
 const NEAR_MS: i64 = 60 * 60_000;
 
 /// The period before and after a sitting in which an upgrade needs an explicit flag.
 const EXAM_DAYS_MS: i64 = 3 * 24 * 3_600_000;
 
-/// The length of the turns in which the machines of a district, or of the centre, may upgrade one at a time.
+/// The length of one upgrade slot. The machines of a district, or of the centre, take turns so that only one upgrades
+/// at a time.
 const TURN_MS: i64 = 10 * 60_000;
 
 /// A reason not to restart a service now.
@@ -39,11 +40,11 @@ pub enum RestartBlocker {
 pub enum ForceLevel {
     /// An unattended upgrade, started by a timer.
     Timer,
-    /// A person who gave no flag to override anything.
+    /// A manual upgrade without an override flag.
     Person,
-    /// A person who passed `--exam-days`.
+    /// A manual upgrade with `--exam-days`.
     ExamDays,
-    /// A person who passed `--force`.
+    /// A manual upgrade with `--force`.
     Force,
 }
 
@@ -59,7 +60,8 @@ impl RestartBlocker {
         days.contains(&now).then(|| Self::ExamDays(name()))
     }
 
-    /// Returns [`Self::NotItsTurn`] unless it is now the turn of the machine with the index `place` among `machines`.
+    /// Returns [`Self::NotItsTurn`] unless this machine's upgrade slot is current. `place` is its index, and `machines`
+    /// is the number of machines that take turns.
     pub fn of_turn(place: usize, machines: usize, now: Instant) -> Option<Self> {
         let turn = now.0.div_euclid(TURN_MS).rem_euclid(machines.max(1) as i64);
         (turn != place as i64).then_some(Self::NotItsTurn)

@@ -31,7 +31,8 @@ pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<
         fs::remove_file(&trial)?;
         match loaded {
             Ok(()) => return Ok(whole_file::replace_public(file, changed.as_bytes())?),
-            // Prefer an error from an interpretation that did load as settings, because it says more than a type error.
+            // Prefer the error for a form of `value` that deserialised but was then rejected, because it says more than
+            // a type error.
             Err(error) if refusal.is_none() || !error.is::<daemon::SettingsError>() => refusal = Some(error),
             Err(_) => {}
         }

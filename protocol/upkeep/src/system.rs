@@ -7,7 +7,6 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 
-/// The interval at which [`within`] polls its condition.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 /// Runs a program and returns its trimmed stdout. If it fails, the error includes its stderr.

@@ -49,7 +49,7 @@ pub trait Running {
     /// Returns the reasons not to restart now. Fails if the service does not answer.
     fn restart_blockers(&self) -> Result<Vec<RestartBlocker>>;
 
-    /// Fails if the program to switch to could not read the data that is stored by now.
+    /// Fails if the program to switch to could not read the currently stored data.
     fn may_go_to(&self, _program: &Path) -> Result<()> {
         Ok(())
     }

@@ -54,7 +54,6 @@ impl Versions {
         self.named("left").as_deref() == Some(version)
     }
 
-    /// Returns the path of a version's executable.
     pub(crate) fn program(&self, version: &str) -> PathBuf {
         self.folder.join(version).join(self.program)
     }

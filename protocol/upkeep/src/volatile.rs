@@ -5,7 +5,6 @@ use std::{fs, path::Path};
 
 use crate::mounts::{self, Mount};
 
-/// File systems that have no disk.
 const IN_MEMORY: [&str; 5] = ["tmpfs", "ramfs", "rootfs", "devtmpfs", "hugetlbfs"];
 
 /// File systems that write to another file system, and report its size as their own.
@@ -148,8 +147,8 @@ mod tests {
         }
     }
 
-    /// Checks `path` on a simulated machine whose root is mounted as in `root` and has this `size`. `/run` is a tmpfs
-    /// of a different size.
+    /// Checks `path` on a simulated machine. `root` is the mountinfo line of its root file system, and `size` is that
+    /// file system's size. `/run` is a tmpfs of a different size.
     fn cause_at(path: &str, root: &str, size: Size, devices: &Path) -> Option<&'static str> {
         let mountinfo = format!(
             "1 0 {root}\n2 1 0:9 / /run rw shared:2 - tmpfs tmpfs rw\n3 1 8:2 / /my\\040disk rw - ext4 /dev/sda2 rw"

@@ -16,7 +16,8 @@ const TRIAL: &str = "backup-check";
 /// backup's size, and the trial must leave as much again free, plus `RESERVE_BYTES`.
 const FREE_PER_BYTE: u64 = 6;
 const RESERVE_BYTES: u64 = 1 << 30;
-/// The trial evicts sittings a year before their end, so that it does not hold a second copy of the open attempts in memory.
+/// The trial restore evicts sittings from memory a year before their end (in effect, at once), so that it does not keep
+/// a second copy of the open attempts.
 const EVICT_AFTER_MS: i64 = -365 * 86_400_000;
 
 /// Checks that `full` and the changes after it restore every entry up to the index `written`.

@@ -23,8 +23,7 @@ pub fn check_folder(folder: &Path, data: &Path, key: &ClusterKey) -> Result<()> 
     check_key_is_absent(folder, key)
 }
 
-/// Fails if a file of any name contains the cluster key, in the backup's folder or any parent up to the drive's mount
-/// point.
+/// Fails if any file in the backup's folder, or in a parent up to the drive's mount point, contains the cluster key.
 pub(super) fn check_key_is_absent(folder: &Path, key: &ClusterKey) -> Result<()> {
     let (root, top) = (
         folder.join(ROOT),

@@ -26,12 +26,13 @@ pub(super) const UNFINISHED: &str = "unfinished";
 /// The file in a full backup's folder that stores when it last passed a check.
 const CHECKED: &str = "checked";
 const PART_BYTES: usize = if cfg!(test) { 4096 } else { 1 << 30 };
-/// The number of bytes written between syncs. Frequent syncs keep the drive's queue short, so that the writer's changes
-/// do not wait behind a whole full backup.
+/// The number of bytes written between syncs. Frequent syncs keep the drive's queue short, so that the incremental
+/// backup does not wait behind a whole full backup.
 const SYNC_BYTES: usize = 4 << 20;
 const TIME_FORMAT: &str = "%Y-%m-%d-%H%M%S";
 
-/// A complete full backup, named `TIME_CHAIN_INDEX_LEVEL.full`.
+/// A complete full backup, named `TIME_CHAIN_INDEX_LEVEL.full`. `CHAIN_INDEX` is its [`Position`] in the Raft log, and
+/// `LEVEL` is the cluster's feature level.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Full {
     pub(super) position: Position,
@@ -40,7 +41,7 @@ pub(super) struct Full {
     pub(super) path: PathBuf,
 }
 
-/// Reads the parts as one file, from the drive and not from the page cache.
+/// Reads a full backup's parts as one file, from the drive and not from the page cache.
 struct PartReader {
     folder: PathBuf,
     number: u32,

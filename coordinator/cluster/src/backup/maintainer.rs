@@ -1,4 +1,5 @@
-//! The thread for the backup's long work: full backups, their checks, deleting old ones, and copying evidence.
+//! The maintainer thread, which does the backup's slow work: making and checking full backups, deleting old ones, and
+//! copying evidence (files attached to objections).
 
 use std::{collections::BTreeMap, io, sync::Arc, thread, time::Duration};
 
@@ -22,18 +23,20 @@ const DAY_MS: i64 = 86_400_000;
 const CHECK_EVERY_MS: i64 = 7 * DAY_MS;
 /// No full backup or check begins within this time before a sitting.
 const BEFORE_SITTING_MS: i64 = 3_600_000;
-/// Work that is overdue by this much begins even during a sitting, because a practice sitting may be open all year.
+/// A full backup or check that is overdue by this much begins even during a sitting, because a practice sitting may be
+/// open all year.
 const POSTPONED_MS_MAX: i64 = 30 * DAY_MS;
-/// A new full backup is due when the changes exceed both this size and the size of the last full backup.
+/// A new full backup is due when the incremental changes exceed both this size and the size of the last full backup.
 const CHANGES_BYTES_MIN: u64 = 64 << 20;
 /// How often the evidence on the drive is listed again, so that files deleted from it are copied anew.
 const RELIST_EVIDENCE_EVERY: Duration = Duration::from_hours(1);
-/// A full backup must leave this much room for changes.
+/// A full backup must leave this much room for incremental changes.
 const SPARE_BYTES: u64 = 32 << 20;
-/// The pause between two rounds. After a failure it is ten times as long as the failed round took, if that is longer.
+/// The pause between two maintenance rounds. After a failed round, the pause is ten times that round's duration, if
+/// that is longer.
 const PAUSE: Duration = Duration::from_secs(2);
 
-/// The maintainer's state. It lives as long as one connection of the writer to the drive.
+/// The maintainer thread's state. It is recreated each time the writer thread reconnects to the drive.
 struct Maintainer<'a> {
     backup: &'a ContinuousBackup,
     target: Arc<Target>,
@@ -105,8 +108,8 @@ impl Maintainer<'_> {
         }
     }
 
-    /// Repairs damaged archive files from the backup. A failure counts as a backup problem, because no full backup can
-    /// be made while the archive is damaged.
+    /// Repairs damaged files of the coordinator's frame archive from the backup. A failure counts as a backup problem,
+    /// because no full backup can be made while the archive is damaged.
     fn repair_archive(&self) -> Result<()> {
         let is_whole = || self.backup.centre.archive_repair().is_done();
         if !is_whole() {
@@ -212,7 +215,8 @@ impl Maintainer<'_> {
                 &self.connection,
             )
         };
-        // Unplugging the drive also fails the check. Pause before the retry, so that the writer can notice that.
+        // Unplugging the drive also fails the check. Pause before the retry, so that the writer thread can notice a
+        // missing drive.
         let outcome = attempt().or_else(|_| {
             thread::sleep(PAUSE);
             attempt()

@@ -23,9 +23,9 @@ use crate::{
 
 /// Restores a backup into a data directory that has no state yet. Blocks.
 ///
-/// `source` is a backup file, a continuous backup's folder, or one series in that folder. If it is the folder of a
-/// single full backup, that older state is restored without the changes after it. If the newest state is damaged, the
-/// next newest is restored, with a warning.
+/// `source` is a backup file, a continuous backup's folder, or one coordinator's subfolder (a series) in it. If it is
+/// the folder of a single full backup, that older state is restored without the changes after it. If the newest state
+/// is damaged, the next newest is restored, with a warning.
 pub fn restore(source: &Path, key: &ClusterKey, data: &Path) -> Result<Restored> {
     let settings = RaftSettings::default();
     anyhow::ensure!(
@@ -115,8 +115,8 @@ fn find_series(source: &Path) -> io::Result<Vec<Series>> {
         .collect()
 }
 
-/// Sorts the full backups, newest first, by the time and index that they reach with their changes. Within a series, a
-/// later backup always comes first, even if the clock was set back.
+/// Sorts the full backups, newest first, by the time and Raft index that each reaches once its later changes are
+/// applied. Within a series, a later backup always comes first, even if the clock was set back.
 fn newest_first<'a>(all: &'a [Series], key: &ClusterKey) -> Vec<((Instant, u64), &'a Series, &'a Full)> {
     let mut states = Vec::new();
     for series in all {

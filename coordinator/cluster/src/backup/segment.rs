@@ -1,5 +1,6 @@
-//! A segment is a file of changes, encrypted like a backup file, with one batch in each piece. Each batch is synced before the next, so
-//! only the last can be torn. Nothing is appended after a failure or a restart: a new segment begins after the last whole batch.
+//! A segment is a file of incremental changes, encrypted like a backup file, one batch at a time. Each batch is synced
+//! before the next, so only the last can be torn. Nothing is appended after a failure or a restart: a new segment
+//! begins after the last whole batch.
 
 use std::{
     fmt,
@@ -20,7 +21,8 @@ use crate::{
     raft::Changes,
 };
 
-/// A position in a series. A chain is a run of Raft entries without a gap. Chains are numbered from 1.
+/// A position in a backup: a chain and a Raft index. A chain is a run of Raft entries without a gap. Chains are
+/// numbered from 1.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Position {
     pub(super) chain: u32,

@@ -11,8 +11,8 @@ use super::{
 };
 use crate::{keys::cluster_key::ClusterKey, listing::names_in, raft::Changes};
 
-/// The name of the folder that contains all series. It is created only when a backup folder is configured, so it is
-/// missing at an empty mount point.
+/// The name of the folder that contains every coordinator's backup. It is created only when a backup folder is
+/// configured, so it is missing at an empty mount point.
 pub const ROOT: &str = "pariksha-backup";
 
 /// The full backups and segments of a series, each sorted oldest first.

@@ -4,7 +4,6 @@ use std::num::NonZeroU16;
 
 use serde::{Deserialize, Serialize};
 
-/// How many full backups the continuous backup makes and keeps.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct BackupSettings {

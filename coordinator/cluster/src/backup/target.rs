@@ -35,7 +35,6 @@ To restore it, you need this folder and the file cluster.key. Never keep that fi
     On a new PC: sudo pariksha setup --restore THIS-FOLDER --cluster-key cluster.key\r\n\
     At a board: see `pariksha-coordinator restore --help`.\r\n";
 
-/// One coordinator's continuous backup.
 #[derive(Debug)]
 pub struct ContinuousBackup {
     pub(super) centre: Centre,
@@ -44,7 +43,7 @@ pub struct ContinuousBackup {
     pub(super) settings: BackupSettings,
     pub(super) stop: CancellationToken,
     target: Mutex<Option<Arc<Target>>>,
-    /// Locked while `backup.json` is written, so that a replaced target cannot overwrite its successor's record.
+    /// Locked while `backup.json` is written, so that a replaced [`Target`] cannot overwrite its successor's record.
     saving: Mutex<()>,
 }
 
@@ -53,17 +52,17 @@ pub struct ContinuousBackup {
 pub(super) struct Record {
     pub(super) folder: PathBuf,
     pub(super) series: String,
-    /// Whether the folder was set while a single officer approved alone. That officer has the cluster key, so this
-    /// backup stops when a second officer is added.
+    /// Whether the folder was set while the installation had a single officer. That officer has the cluster key, so
+    /// this backup stops when a second officer is added.
     pub(super) is_sole_officers: bool,
-    /// The highest Raft index that may have been written to the series. It is saved before the entries are written, so
-    /// a series that goes further was written by another copy of this data directory.
+    /// The highest Raft index that may have been written to the folder `series`. It is saved before the entries are
+    /// written, so a series that goes further was written by another copy of this data directory.
     pub(super) written_max: u64,
     pub(super) current_at: Option<Instant>,
 }
 
-/// The configured backup folder. Setting a folder, even the same one, creates a new `Target`. Its lock is never held
-/// during I/O on the drive.
+/// The configured backup folder. Setting a folder, even the same one, creates a new `Target`. The `progress` lock is
+/// never held during I/O on the drive.
 #[derive(Debug)]
 pub(super) struct Target {
     pub(super) replaced: CancellationToken,
@@ -75,10 +74,11 @@ pub(super) struct Progress {
     pub(super) record: Record,
     /// When the backup was last up to date, or else when this target was created.
     pub(super) current_since: tokio::time::Instant,
-    /// The writer's position, and a token that is cancelled when the writer loses the drive or leaves this chain.
+    /// The writer thread's position, and a token that is cancelled when the writer loses the drive or starts a new
+    /// chain of entries.
     pub(super) connection: Option<(Position, CancellationToken)>,
     pub(super) newest_full: Position,
-    /// The chain that failed its check, if no check has passed since.
+    /// The number of the chain of entries that failed its check, if no check has passed since.
     pub(super) damaged_chain: Option<u32>,
     pub(super) checked_at: Option<Instant>,
     /// The writer has found the drive full, and asks the maintainer to delete an old backup.

@@ -102,8 +102,8 @@ impl<'a> Writer<'a> {
         Ok(writer)
     }
 
-    /// Appends entries as they are applied. Returns `Ok` at shutdown, when another folder is set, or when a new chain
-    /// must begin.
+    /// Appends entries as they are applied. Returns `Ok` at shutdown, when another folder is set, or when the backup
+    /// must begin a new chain, as after a gap in the log.
     fn follow(mut self) -> Result<()> {
         let (mut written, mut probed_at) = (None::<(_, Instant)>, Instant::now());
         while !self.target.replaced.is_cancelled() {

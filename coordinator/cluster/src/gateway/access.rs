@@ -33,7 +33,7 @@ pub fn signing_key_of(centre: &Centre, node: NodeId) -> Option<PublicKey> {
     })
 }
 
-/// Returns whether `node` may ship and fetch the logs of `owner`. Both must be at the same site, but `owner` may have
+/// Returns whether `node` may upload and fetch the logs of `owner`. Both must be at the same site, but `owner` may have
 /// been removed.
 pub(super) fn may_touch(centre: &Centre, node: NodeId, owner: NodeId) -> bool {
     let site = site_of(centre, node);

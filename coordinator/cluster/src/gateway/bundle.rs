@@ -1,6 +1,6 @@
-//! Selects the contents of a site's bundle, and serves the stream on which a new node fetches a bundle without the
-//! papers. The new node passes that bundle to a peer that has no line to the centre, and so does not know the new node
-//! yet (`docs/decisions/0052`). The bundles that people carry are made by the ops API.
+//! Selects the contents of a site's bundle (its feed as a file), and serves the stream on which a new node fetches a
+//! bundle without the papers. The new node passes that bundle to a peer that cannot reach the centre, and so does not
+//! know the new node yet (`docs/decisions/0052`). Bundles that are carried by hand are made by the ops API.
 
 use std::time::Duration;
 
@@ -29,8 +29,9 @@ const REQUESTS_MAX: usize = 12;
 const CURRENT_WITHIN: Duration = Duration::from_secs(5);
 
 impl Gateway {
-    /// Returns the audience of a site's bundle. One file serves all of the site's nodes, so it includes retired
-    /// sittings while any node may be too old to understand retirement. A venue's nodes are never that old.
+    /// Returns which view of the feed a site's bundle contains. One file serves all of the site's nodes, so it includes
+    /// retired sittings while any node's version may be too old to understand retirement. A venue's nodes are never
+    /// that old.
     pub fn bundle_audience(&self, site: Site) -> Audience {
         let said = latest_preparations(self.inner.sessions.preparations());
         let are_all_new = self.inner.centre.read(|state| {
@@ -88,8 +89,8 @@ impl Gateway {
 }
 
 /// Returns a snapshot of a site's feed at one revision, without its papers. Returns `None` until the leader has added
-/// the gates and check values that follow within a second of a change. Without those, the nodes would not be ready, or
-/// could not check officers' shares.
+/// the sittings' readiness gates and the papers' key check values, which follow within a second of a change. Without
+/// them, the nodes would not be ready, or could not check officers' key shares.
 pub fn settled_feed(state: &State, audience: Audience, now: Instant) -> Option<Snapshot> {
     is_settled(state, audience.site, now).then(|| Snapshot {
         district: audience.site.district,

@@ -32,8 +32,8 @@ const CERTAIN_WITHIN: Duration = Duration::from_secs(2);
 /// How long the result of `Gateway::is_current` is cached.
 const PROVED_FOR: Duration = Duration::from_secs(1);
 
-/// The time after a sitting closes by which its nodes have delivered it and had their documents compared. Older roster
-/// pages are then compared by revision only.
+/// This long after a sitting closes, its nodes are assumed to have delivered it and had their documents compared. Older
+/// roster pages are then compared by revision only.
 const SETTLED_AFTER_MS: i64 = 30 * 86_400_000;
 
 impl Gateway {
@@ -61,7 +61,8 @@ impl Gateway {
             let after = self.send_differences(site, held, version, &mut stream).await?;
             self.clone().feed(node, after, version, stream).await
         };
-        // Record the lost editions concurrently, because that may have to wait until an upgrade is finished.
+        // Record the lost editions of answer sheets concurrently, because that may have to wait until an upgrade is
+        // finished.
         tokio::select! {
             ended = serving => ended,
             never = self.note_lost_editions(node, lost) => match never {},
@@ -74,8 +75,8 @@ impl Gateway {
         }
     }
 
-    /// Sends the documents that the node lacks or has in a different version, and then the keys of those that it has
-    /// but the centre does not. Returns the revision up to which the node is then complete.
+    /// Sends the documents that the node lacks or has in a different version. Then sends the keys of the documents that
+    /// only the node has. Returns the revision up to which the node is then complete.
     async fn send_differences(
         &self,
         site: Site,

@@ -51,7 +51,6 @@ impl Gateway {
         }
     }
 
-    /// Sends the list of logs of the node's site.
     pub(super) async fn logs(self, node: NodeId, mut stream: FramedStream) -> Result<(), ServeError> {
         let mut logs = access::logs_of_site(&self.inner.centre, node);
         if logs.len() > LOGS_MAX {

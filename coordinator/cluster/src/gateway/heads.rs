@@ -18,15 +18,15 @@ use super::Gateway;
 /// The minimum interval between Raft entries for one node's head, however busy the node is.
 const NOTED_EVERY_MS: i64 = 2_000;
 
-/// The interval grows to this much for each open link, so that a coordinator with many links proposes about one head in
-/// this time.
+/// Each open link adds this much to the interval between one node's head proposals, so that a coordinator with many
+/// links proposes about one head in this time. The interval is never below [`NOTED_EVERY_MS`].
 const MS_PER_LINK: i64 = 50;
 
 /// With many links, heads are proposed on ticks this far apart, so that they are replicated and committed to the state
 /// together.
 const GATHERED_FOR: Duration = Duration::from_secs(1);
 
-/// The head that one ship stream last verified, and when it last proposed a head.
+/// The log head that one upload stream last verified, and when the stream last proposed a head.
 #[derive(Debug, Default)]
 pub(super) struct Heads {
     noted_at: Option<Instant>,

@@ -68,7 +68,8 @@ impl Gateway {
         }
     }
 
-    /// Registers a node under its old number if the cluster's endorsement and its site's key are genuine. The error says why not.
+    /// Registers a node under its old number if the cluster's endorsement and the site's key are genuine. The error
+    /// says why not.
     pub async fn register_again(
         &self,
         node: NodeId,

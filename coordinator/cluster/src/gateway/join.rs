@@ -114,8 +114,8 @@ impl Gateway {
         }
     }
 
-    /// Waits until every coordinator has registered its host names, which none does at level 0. The wait is bounded, so
-    /// that a coordinator that is down cannot block a join.
+    /// Waits until every coordinator has registered its host names. At feature level 0 none does, so there is no wait.
+    /// The wait is bounded, so that a coordinator that is down cannot block a join.
     async fn learn_coordinators_hosts(&self) {
         let centre = &self.inner.centre;
         if centre.read(State::level) == 0 {

@@ -1,5 +1,5 @@
-//! Tracks the time up to which the centre has every record of each node, from what the node or a peer has sent on a
-//! ship stream.
+//! Tracks the time up to which the centre has every record of each node, from what the node or a peer has sent on an
+//! upload (`Ship`) stream.
 //!
 //! No released node states that in a single message, so it is inferred from two. A report contains the signed head of
 //! the current log. And before each report, a node requests the watermarks of the earlier logs that it has not fully
@@ -27,7 +27,7 @@ const QUIET_REPORTS: u32 = 5;
 #[derive(Debug, Default)]
 pub(super) struct DeliveredUntil(Mutex<BTreeMap<NodeId, Instant>>);
 
-/// Watches one ship stream's messages to advance [`DeliveredUntil`].
+/// Watches one upload stream's messages to advance [`DeliveredUntil`].
 #[derive(Debug)]
 pub(super) struct LogEndsWatch {
     node: NodeId,
@@ -40,8 +40,8 @@ pub(super) struct LogEndsWatch {
     /// The sum of the requested logs' watermarks at the last report, and the number of reports for which that sum has
     /// not changed.
     quiet: (u64, u32),
-    /// For each node, the oldest claimed log ends that the centre has not reached yet. Under load, it might never catch
-    /// up with the newest claim.
+    /// For each node, its oldest report of log ends that the centre's copies have not reached yet. Under load, the
+    /// centre might never catch up with the newest report.
     pending: BTreeMap<NodeId, LogEnds>,
 }
 
@@ -79,8 +79,8 @@ impl LogEndsWatch {
             .extend(logs.iter().filter(|log| log.node == self.node).take(room));
     }
 
-    /// Records the log ends of a peer at the same site, which the node has relayed. They are compared with the state at
-    /// the node's next report.
+    /// Records where a peer's logs end, as relayed by this node of the same site. The ends are compared with the state
+    /// at the node's next report.
     pub(super) fn relayed(&mut self, mut ends: LogEnds, now: Instant) {
         ends.at = ends.at.min(now);
         if ends.node != self.node && !ends.logs.is_empty() {

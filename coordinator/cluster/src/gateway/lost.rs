@@ -27,8 +27,8 @@ use crate::raft::ProposeError;
 const NOTE_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 impl Gateway {
-    /// Returns, for each exam, the highest edition that the node proves with a MAC and that the centre has neither
-    /// signed nor recorded as lost.
+    /// Returns, for each exam, the highest lost edition of its answer sheets. An edition is lost if the node proves it
+    /// with a MAC, but the centre has no signature for it. Losses that are already recorded are omitted.
     pub(super) fn lost_editions(&self, node: NodeId, held: &[HeldDocument]) -> BTreeMap<ExamId, u32> {
         let named = held.iter().filter_map(|one| match one.key {
             DocumentKey::Edition(edition) => Some(edition),
@@ -48,8 +48,8 @@ impl Gateway {
         genuine.into_iter().map(|one| (one.exam, one.number)).collect()
     }
 
-    /// Records each lost edition, retrying until it is accepted or rejected, and then never returns. If the stream ends
-    /// first, the node lists the editions again on its next stream.
+    /// Records each lost edition of answer sheets, retrying until the proposal is accepted or rejected, and then waits
+    /// forever. If the stream ends first, the node lists the editions again on its next stream.
     pub(super) async fn note_lost_editions(&self, node: NodeId, lost: BTreeMap<ExamId, u32>) -> Infallible {
         let centre = &self.inner.centre;
         for (exam, number) in lost {
@@ -127,8 +127,8 @@ impl Gateway {
     }
 }
 
-/// Builds the command that records a lost change. A reserve or a resit always applies to the whole district, but an
-/// amendment from a venue's node applies only to that site.
+/// Builds the command that records a change which the centre has lost. A reserve sitting or a resit always applies to
+/// the whole district, but an amendment from a venue's node applies only to that site.
 fn note(site: Site, change: LostChange) -> Command {
     match change {
         LostChange::Amendment(shown) if site.venue.is_some() => {
@@ -138,7 +138,7 @@ fn note(site: Site, change: LostChange) -> Command {
     }
 }
 
-/// Whether the centre neither has this edition's signature nor knows that it lacks it.
+/// Returns whether the centre lacks this edition's signature and has not yet recorded the loss.
 fn is_unrecorded_loss(state: &State, exam: ExamId, number: u32) -> bool {
     let signature = state.edition(exam, number).and_then(EditionRow::signature);
     signature.is_none() && state.lost_edition(exam) < Some(number)

@@ -46,7 +46,6 @@ impl GatewayMetrics {
         }
     }
 
-    /// Counts one batch as waiting until the returned guard is dropped.
     pub(super) fn count_waiting_batch(&self) -> Counted {
         Counted::one(&self.batches_waiting)
     }

@@ -17,8 +17,8 @@ use state::{Command, Outcome, Rejection, SubjectCommand, lan::LanCommand};
 use super::{Gateway, ServeError};
 use crate::{keys::authority, raft::ProposeError};
 
-/// Returns the error message for a machine whose join or move failed. A `Rejection` keeps the wording of earlier
-/// versions, so remedies that only this version has are added here.
+/// Returns the error message for a machine whose join or change of address failed. A `Rejection` keeps the wording of
+/// earlier versions, so remedies that only this version has are added here.
 pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
     match (machine, error) {
         (Newcomer::Node(_), ProposeError::Rejected(why @ Rejection::HostOfNode { host, node, district }))
@@ -52,9 +52,9 @@ pub(super) fn local_node(machine: Newcomer, remote: SocketAddr, link_address: &s
 }
 
 impl Gateway {
-    /// Proposes a join or a move. If a `local` node is rejected for claiming this coordinator's own host, it is allowed
-    /// to share that host and the claim is proposed again. The state machine checks the invitation before the hosts, so
-    /// a stranger never gets that far.
+    /// Proposes `claim`, a join or a change of address. If a `local` node is rejected for claiming this coordinator's
+    /// own host, it is allowed to share that host and the claim is proposed again. The state machine checks the
+    /// invitation before the hosts, so a stranger never gets that far.
     pub(super) async fn propose_claim(
         &self,
         by: &str,

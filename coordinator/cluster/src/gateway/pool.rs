@@ -1,5 +1,6 @@
-//! Group commit across nodes. During an exam, each of hundreds of nodes delivers a few answers several times a second. An entry for each
-//! would exceed what Raft can sync, so small deliveries of nodes' own logs share entries.
+//! Group commit across nodes. During an exam, each of hundreds of nodes delivers a few answers several times a second.
+//! A Raft entry for each delivery would exceed what Raft can sync, so small deliveries of nodes' own logs share
+//! entries.
 
 use std::{collections::BTreeMap, iter, time::Duration};
 
@@ -25,7 +26,8 @@ const WAITING_MAX: usize = 4096;
 /// throughput.
 const ENTRIES_MAX: usize = 8;
 
-/// The minimum interval between two rounds while several nodes deliver. Nodes delay their answers by 100 ms anyway.
+/// The minimum interval between two rounds of proposals while several nodes deliver. Nodes delay their uploads by 100
+/// ms anyway.
 const PACE: Duration = Duration::from_millis(40);
 
 /// The time that each delivery in a round adds to [`PACE`]. A node sends its next batch only after the last is

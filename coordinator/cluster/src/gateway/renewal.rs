@@ -25,8 +25,8 @@ impl Gateway {
         Ok(stream.finish()?)
     }
 
-    /// Renews certificates for a request that an operator has carried here. The operator vouches for it, so the
-    /// previous CA is trusted too: a disk that was in storage knows no other.
+    /// Renews certificates for a request that an operator has brought as a file. The operator vouches for it, so the
+    /// previous CA is trusted too: a machine that was in storage may know no other.
     pub fn renew_carried(&self, request: &RenewalRequest) -> Result<(PeerName, Renewed), String> {
         let before = self
             .inner

@@ -1,6 +1,6 @@
-//! Serves ship streams. Frames from the node are proposed in batches, and acknowledged only once Raft has committed
-//! them. Reports are answered at once, without waiting for Raft, because the node uses them as its heartbeat and to set
-//! its clock.
+//! Serves upload (`Ship`) streams. Frames from the node are proposed in batches, and acknowledged only once Raft has
+//! committed them. Reports are answered at once, without waiting for Raft, because the node uses them as its heartbeat
+//! and to set its clock.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -46,7 +46,8 @@ struct Batch {
     _waits: Counted,
 }
 
-/// The stream's sending half. Its reader and its proposer write to it directly, because a channel would wake the task again for each answer.
+/// The stream's sending half. The stream's reader and proposer both write to it directly, because a channel would wake
+/// the task again for each reply.
 struct Replies {
     half: Mutex<SendHalf>,
     progress: Progress,
@@ -85,8 +86,8 @@ impl Gateway {
         };
         let (batches, waiting_batches) = mpsc::channel(self.inner.settings.batches_max);
         let (notes, waiting_notes) = mpsc::channel(1);
-        // When one of the three ends, all do. The reader ends when the node is gone, and the others when they fail or
-        // their channel closes.
+        // When one of the three futures ends, all do. The reader ends when the node is gone, and the others when they
+        // fail or their channel closes.
         tokio::select! {
             ended = self.read_ups((node, version), recv, &batches, (&answers, &notes)) => ended,
             ended = self.propose_batches(node, waiting_batches, &answers) => ended,
@@ -306,7 +307,7 @@ impl Gateway {
         results.into_iter().map(down).collect()
     }
 
-    /// Proposes a backlog, or copies of another node's logs, in entries of their own.
+    /// Proposes a backlog, or copies of another node's logs, in Raft entries that no other node shares.
     async fn propose_alone(
         &self,
         node: NodeId,

@@ -9,21 +9,21 @@ use std::{
 
 use tokio::time::Instant;
 
-/// How much unused time a turn may make up for, because timers fire late.
+/// How far in the past a stream's turn to send may begin, to make up for timers that fire late.
 const BURST: Duration = Duration::from_millis(50);
 
-/// The usual size of a turn. Each turn costs a wake-up and acknowledgements whatever its size, so long turns save
-/// processor time.
+/// The bytes that a stream usually sends in one turn. Each turn costs a wake-up and acknowledgements whatever its size,
+/// so long turns save processor time.
 const LONG_TURN_BYTES: usize = 32 * 1024;
 
 /// The size of a turn when the queue is long. With 5,000 venues at one coordinator, each still gets a turn within the
 /// 10 s after which a node abandons a fetch.
 const SHORT_TURN_BYTES: usize = 8 * 1024;
 
-/// A turn that begins further in the future than this is a short turn.
+/// A turn that begins further in the future than this gets only [`SHORT_TURN_BYTES`].
 const LONG_TURNS_WITHIN: Duration = Duration::from_secs(2);
 
-/// Grants its callers turns in order, so that a slow line uses only the bandwidth that it can carry.
+/// Grants its callers turns to send, in order, so that a slow line uses only the bandwidth that it can carry.
 pub(super) struct Throttle {
     bytes_per_second: f64,
     /// When the last reserved turn ends.

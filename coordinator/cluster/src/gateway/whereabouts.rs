@@ -1,4 +1,4 @@
-//! Tells a node the right venue and seat of a candidate who has come to it by mistake. Only the correct access code
+//! Tells a node the right venue and seat of a candidate who has come to the wrong site. Only the correct access code
 //! gets an answer, so a node learns nothing about other sites beyond what is on that candidate's admit card.
 
 use std::time::Duration;
@@ -16,8 +16,8 @@ use state::State;
 
 use super::{Gateway, ServeError, access};
 
-/// Every answer is delayed to this time, so that timing does not reveal whether a candidate's number exists. A lookup
-/// may read the disk.
+/// No answer is sent sooner than this after its query, so that timing does not reveal whether a candidate's number
+/// exists. A lookup may read the disk.
 const ANSWER_AFTER: Duration = Duration::from_millis(50);
 
 /// The maximum number of queries per node per minute. Beyond it, the stream is dropped without an answer.

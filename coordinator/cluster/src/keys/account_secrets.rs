@@ -11,7 +11,6 @@ use unicode_normalization::UnicodeNormalization;
 
 use super::cluster_key::ClusterKey;
 
-/// The prefix of a session token.
 pub const SESSION_PREFIX: &str = "pks1-";
 
 /// The prefix of a session token that also carries the time of its last use.
@@ -37,7 +36,7 @@ pub fn hash_password(password: &str) -> Result<String, argon2::password_hash::Er
 /// which accounts exist. Blocks.
 pub fn is_password(typed: &str, hash: Option<&str>) -> bool {
     let normal = normalise(typed);
-    // Up to level 8, passwords were hashed without normalisation.
+    // Up to feature level 8, passwords were hashed without normalisation.
     has_hash(&normal, hash) || (normal != typed && has_hash(typed, hash))
 }
 
@@ -51,8 +50,8 @@ fn has_hash(password: &str, hash: Option<&str>) -> bool {
         .is_ok()
 }
 
-/// Derives the TOTP secret that an activation proposes, so that both steps of the activation get the same one. It
-/// depends on the chosen password, so others who knew the invitation cannot have seen it.
+/// Derives the TOTP secret that is offered when an account is activated, so that both steps of the activation get the
+/// same one. It depends on the chosen password, so others who knew the invitation cannot have seen it.
 pub fn new_totp_secret(key: &ClusterKey, account: &Account, password: &str) -> Vec<u8> {
     key.mac(
         "pariksha totp secret v1",
@@ -72,13 +71,14 @@ pub fn totp(secret: Vec<u8>, name: &str) -> Result<Totp, TotpError> {
         .build()
 }
 
-/// Returns the parts of an account's invitation, each with the only officer who may see it (`None` if it is not tied to
-/// an officer). With two parts, no officer can activate a second officer's account alone.
+/// Returns the parts of an account's invitation code, each with the only officer who may see it (`None` if it is not
+/// tied to an officer). With two parts, no officer can activate a second officer's account alone.
 pub fn invitation_parts<'a>(key: &ClusterKey, account: &'a Account) -> Vec<(Option<&'a str>, String)> {
     let Some(invitation) = &account.invitation else {
         return Vec::new();
     };
-    // Skip an officer who approved their own reset: they have no session left to fetch a part with.
+    // Skip an officer who approved their own account's reset: they have no session left in which to fetch their part of
+    // the code.
     let officers = invitation
         .officers
         .iter()
@@ -125,7 +125,7 @@ pub fn is_invitation(key: &ClusterKey, account: &Account, typed: &str) -> bool {
             .any(|whole| hash(whole) == hash(typed))
 }
 
-/// Returns a session token for an activated account.
+/// Creates a session token for an activated account.
 pub fn session(key: &ClusterKey, account: &Account, expires: Instant) -> String {
     format!(
         "{SESSION_PREFIX}{}-{}-{}",

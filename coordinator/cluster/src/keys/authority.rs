@@ -34,8 +34,8 @@ pub fn opened(cluster: &Cluster, cluster_key: &ClusterKey) -> Result<Certificate
     CertificateAuthority::from_pem(&cluster.ca_certificate, &key).map_err(|error| error.to_string())
 }
 
-/// Records in the registry which certificates a machine uses, unless it already says so. Returns whether the registry
-/// now has them. That can fail until an upgrade is finished.
+/// Records in the registry which certificates a machine uses, unless they are already recorded. Returns whether the
+/// registry now has them. Recording can fail until an upgrade is finished.
 pub async fn note_in_use(centre: &Centre, machine: Newcomer, used: CertificatesInUse) -> bool {
     let command = Command::NoteCertificates { machine, used };
     centre.read(|state| state.certificates(machine)) == Some(used)

@@ -13,7 +13,6 @@ use protocol::{
 };
 use store::whole_file;
 
-/// Why the cluster key cannot be read or created.
 #[derive(Debug, thiserror::Error)]
 pub enum ClusterKeyError {
     #[error(
@@ -41,13 +40,13 @@ pub enum Secret {
     Ca,
     /// The LAN CA's private key, PEM.
     LanCa,
-    /// The key a paper is sealed under.
+    /// The key that a paper is encrypted with.
     Paper(PaperRef),
     /// A paper's answer key.
     Answers(PaperRef),
     /// The tags of a paper's questions.
     Tags(PaperRef),
-    /// The deal of the draw with this number, which lists each paper's questions.
+    /// The list of each paper's questions, for the random draw of papers with this number.
     Deal(u32),
     /// The Ed25519 secret key with which the cluster endorses nodes.
     Endorsing,
@@ -108,7 +107,6 @@ impl ClusterKey {
         }
     }
 
-    /// Returns the key as it is written in its file.
     pub fn to_file(&self) -> String {
         format!("{}\n", hex::encode(self.0))
     }
@@ -118,8 +116,8 @@ impl ClusterKey {
         blake3::derive_key(context, &self.0)
     }
 
-    /// Derives the operators' token of an installation that began on one PC. Because it is derived, a backup and this
-    /// key restore everything.
+    /// Derives the operators' token of an installation that began on one PC. The token is derived rather than stored,
+    /// so a backup and the cluster key are enough to restore everything.
     pub fn one_pc_ops_token(&self) -> String {
         format!(
             "pko1-{}",
@@ -132,7 +130,8 @@ impl ClusterKey {
         blake3::keyed_hash(&self.derived(context), message.as_bytes())
     }
 
-    /// Derives the secret from which a slip's access code is made. `holder` names the exam and the candidate.
+    /// Derives the secret from which the access code on a candidate's printed slip is made. `holder` names the exam and
+    /// the candidate.
     pub fn slip_secret(&self, holder: &str) -> Hash {
         Hash(self.mac("pariksha slips v1", holder).into())
     }
@@ -170,8 +169,8 @@ impl ClusterKey {
         )
     }
 
-    /// Decrypts a wrapped answer key and formats it as the line that a publication contains. The salt keeps a reader of
-    /// the closing from guessing the answer key from its hash.
+    /// Decrypts a wrapped answer key and formats it as a line of published results. The line is salted, so that nobody
+    /// can guess the answer key from the hash that is published earlier, when the exam is closed.
     pub fn key_line(&self, paper: PaperRef, wrapped: &[u8]) -> Result<String, String> {
         let stored = self
             .unwrap(Secret::Answers(paper), wrapped)

@@ -23,12 +23,11 @@ use crate::{
 /// The timeout for this coordinator to apply keys that it has just proposed.
 const KNOWN_WITHIN: Duration = Duration::from_secs(5);
 
-/// Why the cluster's keys cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum EvidenceError {
     #[error(transparent)]
     Wrap(#[from] WrapError),
-    /// The sealing key could not be generated.
+    /// The key that decrypts exported logs could not be generated.
     #[error(transparent)]
     Export(#[from] ExportError),
     #[error(transparent)]

@@ -40,7 +40,6 @@ const NO_DOMAIN: &str = "invalid";
 /// The maximum number of former certificate chains kept for one machine.
 const ARCHIVED_MAX: usize = 16;
 
-/// The inputs from which [`issue_if_due`] decides whether a machine gets a new certificate.
 pub struct LeafRequest<'a> {
     /// The address under which the machine is registered. Names in the signing request are ignored.
     pub address: IpAddr,
@@ -101,8 +100,8 @@ fn ca_params(subject: (DnType, &str), intermediates: u8, now: SystemTime) -> Cer
 /// Returns a new certificate chain, ending with the root, or `None` if the current chain matches the request and is not
 /// due for renewal. Blocks on the disk.
 ///
-/// A machine that returns to a former address gets its former chain, because a browser remembers an accepted warning
-/// for one certificate only.
+/// A machine that returns to a former address gets its former chain, because a browser's security exception applies to
+/// one certificate only.
 pub fn issue_if_due(
     ca: &LanAuthority,
     cluster_key: &ClusterKey,
@@ -141,7 +140,7 @@ pub fn issue_if_due(
 }
 
 /// Adds `chain` to the archive in `file`, and returns all archived chains, newest first. Failures are not returned: a
-/// lost archive only costs a browser warning, and must not prevent a certificate.
+/// lost archive only costs a browser warning, and must not prevent issuing a certificate.
 fn add_to_archive(file: &Path, chain: &str) -> Vec<String> {
     let mut chains: Vec<String> =
         serde_json::from_slice(&fs::read(file).unwrap_or_default()).unwrap_or_default();

@@ -19,7 +19,6 @@ use crate::{
     raft::Centre,
 };
 
-/// The directory of certificates and keys in a data directory.
 pub const IDENTITY_DIRECTORY: &str = "identity";
 /// The ops API's HTTPS certificate within [`IDENTITY_DIRECTORY`], as PEM.
 pub const HTTPS_CERTIFICATE_FILE: &str = "https.crt";
@@ -40,8 +39,7 @@ pub struct OwnCertificates {
 
 impl OwnCertificates {
     /// Renews the certificates and puts them into use once a third of their lifetime has passed or the CA has changed.
-    /// Also renews the ops API's certificate if it does not cover all of `names`, under which this coordinator is
-    /// reached.
+    /// Also renews the ops API's certificate if it lacks any of `names`, this coordinator's host names.
     ///
     /// Does nothing while this machine's clock contradicts the other coordinators', because new certificates would get
     /// the wrong validity period.

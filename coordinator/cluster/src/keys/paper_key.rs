@@ -1,5 +1,5 @@
 //! Unwraps the key that a paper is sealed with, and makes the check value with which a node verifies that key. The key
-//! may be used only for a release and for officers' shares.
+//! may be used only to release the paper, or to compute officers' key shares.
 
 use protocol::{feed::KeyCheck, ids::PaperRef, shares};
 use state::{Command, Outcome, shares::Dealing};
@@ -9,17 +9,15 @@ use crate::{
     raft::{Centre, ProposeError},
 };
 
-/// Why a paper's key is unavailable.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
     #[error("there is no paper {0}")]
     Unknown(PaperRef),
-    /// The key cannot be unwrapped with this cluster key.
     #[error("the key of paper {0} does not open here: is the file cluster.key this main server's?")]
     Closed(PaperRef),
 }
 
-/// Unwraps a paper's key. It must be used only for a release or for officers' shares.
+/// Unwraps a paper's key. It must be used only to release the paper, or to compute officers' key shares.
 pub fn paper_key(centre: &Centre, cluster_key: &ClusterKey, paper: PaperRef) -> Result<[u8; 32], KeyError> {
     let wrapped = centre.read(|state| state.paper(paper).map(|row| row.wrapped_key.clone()));
     let wrapped = wrapped.ok_or(KeyError::Unknown(paper))?;
@@ -28,7 +26,7 @@ pub fn paper_key(centre: &Centre, cluster_key: &ClusterKey, paper: PaperRef) -> 
     key.try_into().map_err(|_| KeyError::Closed(paper))
 }
 
-/// Proposes the check value of a paper that has none yet.
+/// Proposes the check value by which nodes verify a paper's key, for a paper that has none yet.
 pub async fn make_check(centre: &Centre, key: &[u8; 32], paper: PaperRef) -> Result<Outcome, ProposeError> {
     let check = KeyCheck {
         paper,
@@ -37,8 +35,8 @@ pub async fn make_check(centre: &Centre, key: &[u8; 32], paper: PaperRef) -> Res
     centre.propose("coordinator", Command::SetCheck(check)).await
 }
 
-/// Computes all shares of a dealing. The result is the same at every coordinator and on every call. The caller must
-/// hand out at most one share.
+/// Computes all key shares of a dealing (one split of a paper's key among officers). The result is the same at every
+/// coordinator and on every call. The caller must hand out at most one share.
 ///
 /// A centre that was restored from a backup reuses a dealing's number, so the polynomial also depends on the dealing's
 /// time and holders.
@@ -55,8 +53,8 @@ pub fn shares_of(
         let message = format!("{power} {identity}");
         cluster_key.mac("pariksha shares v1", &message).into()
     };
-    // The constant term is the key, so `derive(0)` is free to provide the tag that tells dealings apart. Every share
-    // carries that tag.
+    // The polynomial's constant term is the key, so `derive(0)` is free to provide the tag that tells dealings apart.
+    // Every share carries that tag.
     let [high, low, ..] = derive(0);
     let coefficients: Vec<[u8; 32]> = (1..need).map(derive).collect();
     let count = u8::try_from(names.len()).unwrap_or(u8::MAX);

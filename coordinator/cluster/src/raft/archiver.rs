@@ -14,7 +14,7 @@ use super::{
     state_disk::StateDiskError,
 };
 
-/// The level from which frames are archived. An older program would not find archived frames.
+/// The cluster's feature level from which frames are archived. An older program would not find archived frames.
 const ARCHIVE_LEVEL: u16 = 11;
 const PAUSE: Duration = Duration::from_mins(1);
 /// Frames are archived only while this much disk space remains free for answers.
@@ -35,8 +35,8 @@ impl Centre {
         }
     }
 
-    /// Copies evicted frames to the archive. Only frames that a stored summary covers are archived, so that startup
-    /// never needs an archive file.
+    /// Copies evicted frames (those of past sittings, no longer in memory) to the archive. Only frames that a stored
+    /// summary covers are archived, so that startup never needs an archive file.
     fn copy_evicted(&self) -> Result<()> {
         let disk = self.inner.machine.state_disk();
         for (log, evicted) in disk.evicted()? {
@@ -74,8 +74,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Returns whether another disk, a peer's or the backup's, has everything that was applied at `applied_at`. With
-    /// two voters or more, any majority includes another coordinator.
+    /// Returns whether a peer or the backup also has everything that was applied at `applied_at`. With two voters or
+    /// more, any majority includes another coordinator. Returns `false` during shutdown.
     fn may_archive(&self, applied_at: Instant) -> bool {
         let has_peer = self
             .other_members()

@@ -44,14 +44,12 @@ enum Piece {
     } = 2,
 }
 
-/// A summary of a restored backup.
 #[derive(Debug)]
 pub struct Restored {
     /// The coordinator that made the backup or, if that one has been removed, another member.
     pub by: CoordinatorId,
     /// When the backup was made, or the time of the last change that followed it.
     pub made: Instant,
-    /// The identity of the cluster that the backup is from.
     pub cluster: state::Cluster,
     /// The link addresses of the coordinators in the backup.
     pub coordinators: Vec<String>,
@@ -142,7 +140,8 @@ pub(crate) fn discard_state(data: &Path) -> std::io::Result<()> {
     }
 }
 
-/// Like [`take_back`], and then applies the changes that followed. They may overlap, and must have no gap.
+/// Like [`take_back`], and then applies the `changes` that followed the backup. Their batches may overlap, but must
+/// have no gap.
 pub(crate) fn take_back_with_changes(
     data: &Path,
     settings: &RaftSettings,

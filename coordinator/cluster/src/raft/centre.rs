@@ -86,7 +86,6 @@ pub(super) struct Inner {
     pub(super) evidence: crate::evidence_files::EvidenceFiles,
 }
 
-/// A coordinator in Raft's membership.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Member {
     /// The coordinator's id, which is its Raft node id too.
@@ -102,17 +101,13 @@ pub struct Member {
     pub matched: Option<u64>,
 }
 
-/// A member's role in Raft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberRole {
-    /// It counts towards the majority in elections and commits.
     Voter,
-    /// It receives every entry, but does not vote.
     Learner,
 }
 
 impl Centre {
-    /// Returns this coordinator's id.
     pub fn id(&self) -> CoordinatorId {
         self.inner.id
     }
@@ -122,8 +117,8 @@ impl Centre {
         self.inner.machine.read(read)
     }
 
-    /// Returns a counter that grows with each change of the state, except ordinary deliveries and records of access. It
-    /// grows before any reader can see the change.
+    /// Returns a counter that grows with each change of the state, except ordinary deliveries of frames and access-log
+    /// entries. It grows before any reader can see the change.
     pub fn version(&self) -> u64 {
         self.inner.machine.version()
     }
@@ -203,8 +198,8 @@ impl Centre {
         timeout(within, passed).await.unwrap_or(false)
     }
 
-    /// Like [`Self::is_up_to_date`], but returns `true` if the leader is too old to serve a read index. It decides
-    /// whether nodes may be told that they have everything.
+    /// Like [`Self::is_up_to_date`], but returns `true` if the leader's version is too old to serve a read index. It
+    /// decides whether nodes may be told that they have everything.
     pub async fn is_up_to_date_or_leader_is_old(&self, within: Duration) -> bool {
         let Some(leader) = self.leader() else {
             return false;
@@ -255,7 +250,6 @@ impl Centre {
         }
     }
 
-    /// Returns handles to the files of this coordinator's log and state.
     pub fn files(&self) -> RaftFiles {
         self.inner.files.clone()
     }
@@ -328,8 +322,8 @@ impl Centre {
         .await
     }
 
-    /// Returns, for each member, whether its version supports levels, which hold back new commands until an upgrade is
-    /// finished. A member that does not answer in time counts as `false`.
+    /// Returns, for each member, whether its version supports this build's feature level (`state::LEVEL`). A member
+    /// that does not answer in time counts as `false`.
     pub async fn who_knows_levels(&self) -> Vec<(CoordinatorId, bool)> {
         let asked = self.members().into_iter().map(|member| async move {
             if member.id == self.id() {

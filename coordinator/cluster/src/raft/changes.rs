@@ -9,13 +9,13 @@ use serde::{Deserialize, Serialize};
 
 use super::{centre::Centre, checksum::Checksum, types::Entry};
 
-/// The file that exists in the data directory while a backup folder is configured. If it exists at startup, the log is
-/// kept from being purged straight away.
+/// The file that exists in the data directory while a backup folder is configured. If it exists at startup, the Raft
+/// log is not purged straight away.
 pub(crate) const BACKUP_RECORD: &str = "backup.json";
 /// The approximate maximum size of the entries in one batch.
 const BATCH_BYTES: usize = 1 << 20;
-/// The maximum size to which the log may grow while entries are retained for the backup. The limit is a quarter of the
-/// free disk space if that is less. Each startup reads the whole log.
+/// The maximum size to which the Raft log may grow while entries are retained for the backup. The limit is a quarter of
+/// the free disk space if that is less. Each startup reads the whole log.
 const HELD_BYTES_MAX: u64 = 1 << 30;
 
 /// A batch of consecutive applied entries. Its encoding is part of the backup's format.
@@ -30,7 +30,6 @@ pub(crate) struct Changes {
     pub(super) checksum: Option<Checksum>,
 }
 
-/// The result of reading the applied entries after an index.
 pub(crate) enum NextChanges {
     Nothing,
     Batch(Changes),

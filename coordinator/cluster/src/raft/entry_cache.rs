@@ -1,6 +1,5 @@
-//! A cache of the newest entries of the Raft log as they were written, so that replicating and applying them does not read each of
-//! them back from its file and decode it, once for every follower and once for the state. Bounded in bytes; what is older
-//! is read from the files.
+//! A cache of the newest Raft log entries. Without it, each entry would be read from its file and decoded once for
+//! every follower and once for the state machine. It is bounded in bytes, and older entries are read from the files.
 
 use std::{
     collections::BTreeMap,

@@ -8,7 +8,6 @@ use protocol::{ids::CoordinatorId, time::Instant};
 use super::{log_store::LogStore, peer_table::PeerTable};
 use crate::raft::state_disk::StateDisk;
 
-/// The files of Raft's log and of the state.
 #[derive(Debug, Clone)]
 pub struct RaftFiles {
     pub(super) id: CoordinatorId,
@@ -18,7 +17,6 @@ pub struct RaftFiles {
 }
 
 impl RaftFiles {
-    /// Returns whether any of the files has been unlinked.
     pub(super) fn are_deleted(&self) -> bool {
         self.log.is_deleted() || self.state_disk.is_deleted()
     }

@@ -1,5 +1,5 @@
-//! How far each coordinator is behind the others, in time: entries differ too much in size to be counted. It is computed from the peer
-//! heartbeat, so every coordinator knows it, with or without a leader.
+//! Measures how far each coordinator is behind the others. Lag is measured in time, because entries differ too much in
+//! size to be counted. It is computed from the peer heartbeat, so every coordinator knows it, with or without a leader.
 
 use std::{
     collections::BTreeMap,

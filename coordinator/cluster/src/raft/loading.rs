@@ -17,8 +17,8 @@ use super::{
 /// The longest pause between two eviction runs. It is long because what was just read is often read again.
 const EVICTION_INTERVAL_MAX: Duration = Duration::from_mins(10);
 
-/// How often cached table pages are evicted. A scan of all years' rosters exceeds a table's bound only by what it loads
-/// in this time.
+/// How often cached table pages are evicted. Even a scan of all years' rosters exceeds a table's cache limit only by
+/// what it loads in this time.
 const PAGE_TICK: Duration = Duration::from_secs(1);
 
 impl Centre {
@@ -63,7 +63,8 @@ impl Centre {
         self.inner.machine.load_scores(sitting)
     }
 
-    /// Returns whether the centre has `log` up to the watermark `said`, but none of its frames ends at that watermark.
+    /// Returns whether the centre's copy of `log` reaches the sequence of `said`, but no frame in it ends at that
+    /// watermark.
     pub fn contradicts(&self, log: LogId, said: Watermark) -> Result<bool, StateDiskError> {
         self.inner.machine.contradicts(log, said)
     }
@@ -90,11 +91,11 @@ impl Centre {
         );
     }
 
-    /// Evicts an exam's attempts soon after it is closed. They take most of the memory, and its answer sheets have
-    /// replaced them.
+    /// Evicts an exam's attempts soon after it is closed. They take most of the memory, and the exam's answer sheets
+    /// have replaced them.
     async fn evict_when_closed(&self) {
-        // Retry, because a preview may still pin the sitting. A sitting that shares its logs with an open sitting is
-        // left to the periodic eviction.
+        // Retry, because a reader, such as a preview, may still pin the sitting in memory. A sitting that shares its
+        // logs with an open sitting is left to the periodic eviction.
         const TRIES: u32 = 60;
         let (mut seen, mut tries_left) = (0, 0);
         loop {

@@ -75,7 +75,6 @@ impl LogStore {
         }
     }
 
-    /// Returns whether somebody has deleted the log's files.
     pub(super) fn is_deleted(&self) -> bool {
         self.lock().is_deleted()
     }

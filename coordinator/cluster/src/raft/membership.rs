@@ -1,6 +1,6 @@
 //! Changes Raft's membership: adds a registered coordinator as a learner and then as a voter, removes one, and lets a
-//! newcomer request its own admission. A wiped voter of an earlier version is never readmitted under its old id. It may
-//! have forgotten votes and entries that were counted, and it lacks the protection of [`super::rollback_guard`].
+//! newcomer request its own admission. A wiped voter that runs an earlier version is never readmitted under its old id.
+//! It may have forgotten votes and entries that were counted, and it lacks the protection of [`super::rollback_guard`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -108,7 +108,6 @@ impl Centre {
         })
     }
 
-    /// Returns whether the registry marks the coordinator as removed.
     pub fn was_removed(&self, id: CoordinatorId) -> bool {
         self.read(|state| {
             let mut coordinators = state.coordinators();
@@ -123,7 +122,7 @@ impl Centre {
         let out = metrics.wait_for(|metrics| {
             let membership = metrics.membership_config.membership();
             let votes = membership.voter_ids().any(|voter| voter == id.0);
-            // The coordinator that is removed only ever receives the joint configuration.
+            // The removed coordinator itself never receives the final configuration, only the joint one.
             !votes || (id == own && membership.get_joint_config().len() > 1)
         });
         timeout(CHANGE_SILENCE, out).await.is_ok_and(|out| out.is_ok())
@@ -231,8 +230,8 @@ impl Centre {
         self.change_here(Change::Add { id, link_address }).await
     }
 
-    /// Requests admission from the `seeds` until this coordinator is a voter, and then returns. The daemon runs it as a
-    /// brief task.
+    /// Requests admission from the `seeds` (known coordinators and their addresses) until this coordinator is a voter,
+    /// and then returns. The daemon runs it with `spawn_brief`.
     pub(super) async fn ask_for_admission(self, link_address: String, seeds: Vec<(CoordinatorId, String)>) {
         let mut backoff = Backoff::new(
             Duration::from_millis(100),

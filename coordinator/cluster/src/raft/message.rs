@@ -34,8 +34,8 @@ pub(super) const PEER_HEARTBEAT_SINCE: u16 = 4;
 /// enables.
 pub(super) const LEVELS_SINCE: u16 = 5;
 
-/// The first protocol version whose coordinators support all commands of [`state::LEVEL`]. A new level needs a new
-/// version.
+/// The first protocol version whose coordinators support all commands of [`state::LEVEL`]. A new feature level needs a
+/// new protocol version.
 pub(super) const LEVEL_KNOWN_SINCE: u16 = 15;
 const _: () = assert!(state::LEVEL == 11, "say since which version this level is known");
 
@@ -47,7 +47,7 @@ pub(super) const STORAGE_SINCE: u16 = 15;
 pub struct StorageReport {
     /// The status of its continuous backup, if a folder is configured.
     pub backup: Option<ops_api::machines::backups::BackupStatus>,
-    /// A description of the evidence files that it lacks, and why.
+    /// A description of the evidence files (attachments to objections) that this coordinator lacks, and why.
     pub missing_evidence: Option<String>,
     /// If archive files are damaged, the numbers of some of the affected sittings.
     pub damaged_archive: Option<Vec<u32>>,
@@ -73,9 +73,8 @@ pub(super) struct Heartbeat {
 /// cloned.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct HeartbeatReply {
-    /// The receiver's own heartbeat.
     pub(super) own: Heartbeat,
-    /// The last entry that the sender applied in an earlier run, if that is further than it reports now.
+    /// If the sender had applied more in an earlier run than it reports now, the last entry that it had then.
     pub(super) had: Option<EntryId>,
     /// The address of another running process with the sender's id. If set, the receiver accepts that process and
     /// ignores the sender.
@@ -88,7 +87,6 @@ pub(super) struct HeartbeatReply {
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PeerRequest {
-    /// Raft's `RequestVote`.
     Vote(VoteRequest<u64>) = 0,
     /// Raft's `AppendEntries`, which also serves as its heartbeat.
     Append(Append) = 1,
@@ -102,14 +100,18 @@ pub(super) enum PeerRequest {
         command: Command,
     } = 3,
     /// Requests the frames of a node's log from the receiver's state.
-    Frames { log: LogId, from: Sequence } = 4,
+    Frames {
+        log: LogId,
+        from: Sequence,
+    } = 4,
     /// Requests the sessions of the nodes that are connected to the receiver.
     Sessions = 5,
     /// Asks the leader to make the sender, a registered coordinator, a voter.
     Admit {
         link_address: String,
         /// Whether the sender's log is empty, which for an existing voter means that it was wiped. Since
-        /// [`PEER_HEARTBEAT_SINCE`] this is always `false`, because a wiped voter learns from its peers how far it was.
+        /// [`PEER_HEARTBEAT_SINCE`] this is always `false`, because a wiped voter learns from its peers how far its log
+        /// went.
         log_is_empty: bool,
     } = 6,
     /// Asks the leader to change the membership.
@@ -145,7 +147,6 @@ pub(super) enum PeerRequest {
     Evidence(crate::evidence_files::EvidenceId, u32) = 18,
 }
 
-/// A membership change that the leader is asked to make.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Change {
@@ -162,7 +163,6 @@ pub(super) enum Change {
 /// The header that precedes a snapshot's bytes.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct SnapshotOffer {
-    /// The leader's vote.
     pub(super) vote: Vote,
     /// The last entry and the membership that the snapshot covers.
     pub(super) meta: SnapshotMeta,
@@ -199,7 +199,6 @@ pub(super) enum PeerResponse {
     /// The result of each proposed command, in order.
     ProposedAll(Vec<Result<Outcome, Rejection>>) = 13,
     NotReady(Vec<NodeReasons>) = 14,
-    /// The reply to a peer heartbeat.
     Here(HeartbeatReply) = 15,
     /// The read index.
     ReadFrom(u64) = 16,
@@ -210,7 +209,6 @@ pub(super) enum PeerResponse {
     Preparations(Vec<NodePreparation>) = 19,
     /// The result of each node's latest checkup, for the Readiness page.
     Checkups(Vec<NodeCheckup>) = 20,
-    /// The answering coordinator's own report.
     Storage(StorageReport) = 21,
     /// Part of the evidence file. A part shorter than [`FRAMES_BYTES`] is the last.
     Evidence(Bytes) = 22,

@@ -29,10 +29,9 @@ use super::{
 /// The pause between two rounds of heartbeats.
 const CALL_EVERY: Duration = Duration::from_secs(1);
 
-/// The shorter pause between rounds while this coordinator may not yet vote or stand for election.
+/// The shorter pause between heartbeat rounds while this coordinator may not yet vote or stand for election.
 const CALL_AGAIN: Duration = Duration::from_millis(200);
 
-/// The timeout for a heartbeat's reply.
 const ANSWER_WITHIN: Duration = Duration::from_secs(1);
 
 /// The timeout for checking which process answers at a peer's address. It must fit within [`ANSWER_WITHIN`].
@@ -44,7 +43,7 @@ pub(super) struct HeartbeatSource {
     peer: CoordinatorId,
     /// The link's remote address.
     remote: String,
-    /// The peer's [`Heartbeat::life`], or 0 until its first heartbeat is accepted.
+    /// The id of the peer's current run ([`Heartbeat::life`]), or 0 until its first heartbeat is accepted.
     life: AtomicU64,
     /// Whether the peer's protocol version has peer heartbeats.
     says: bool,
@@ -80,7 +79,7 @@ impl Centre {
         }
     }
 
-    /// Asks the live peers for the current addresses of the peers that are silent towards this coordinator.
+    /// Asks the live peers for the current addresses of the peers from which this coordinator gets no heartbeat.
     async fn locate_silent_peers(&self, others: &[(CoordinatorId, String)]) {
         let book = &self.inner.others;
         let (speaking, silent): (Vec<_>, Vec<_>) = others
@@ -177,7 +176,6 @@ impl Centre {
         }
     }
 
-    /// Handles a peer's heartbeat, and returns the reply.
     pub(super) async fn on_heartbeat(&self, source: &HeartbeatSource, said: Heartbeat) -> PeerResponse {
         let Some(own) = self.inner.own.heartbeat() else {
             return PeerResponse::Failed("this machine of the main server is just starting".to_owned());
@@ -209,8 +207,8 @@ impl Centre {
         })
     }
 
-    /// Returns whether the process that answers at the peer's address in the membership has this `life`. If so, the
-    /// peer was just restarted and is not a clone.
+    /// Returns whether the process at the peer's address in Raft's membership has the run id `life`. If so, the peer
+    /// was just restarted and is not a clone.
     async fn is_at_its_address(&self, peer: CoordinatorId, life: u64) -> bool {
         let Some(address) = self.address_of(peer) else {
             return false;
@@ -219,8 +217,8 @@ impl Centre {
         timeout(LOOK_WITHIN, looking).await.ok().flatten() == Some(life)
     }
 
-    /// Returns whether requests on this link are accepted: they must come from the peer's current process, unless it is
-    /// too old to send heartbeats.
+    /// Returns whether requests on this link are accepted: they must come from the peer's current process, unless the
+    /// peer's version is too old to send heartbeats.
     pub(super) fn accepts(&self, source: &HeartbeatSource) -> bool {
         let life = source.life.load(Ordering::Relaxed);
         !source.says || self.inner.others.is_current_life(source.peer, life)
@@ -239,8 +237,8 @@ impl Centre {
         self.inner.others.note(self.now(), text);
     }
 
-    /// Returns the alarms for coordinators whose disks were rolled back within the last day, are cloned, or are nearly
-    /// full.
+    /// Returns the alarms for coordinators whose disks are cloned or nearly full, and for those whose data was rolled
+    /// back or rewritten after a deletion within the last day.
     pub fn disk_alarms(&self) -> Vec<Alarm> {
         let notes = self.inner.others.notes(self.now()).into_iter();
         let mut alarms: Vec<Alarm> = notes
@@ -287,7 +285,7 @@ impl Centre {
     }
 
     /// Returns whether a majority of the members' disks are critically full. Only essential writes continue then:
-    /// releases and officers' decisions.
+    /// releases of papers and officers' decisions.
     pub fn is_out_of_room(&self) -> bool {
         let is_critical = |(_, space): &(CoordinatorId, Space)| space.state == SpaceState::Critical;
         // Check this first, because every delivery calls this function and listing the members costs far more.

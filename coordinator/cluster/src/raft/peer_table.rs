@@ -25,8 +25,8 @@ const FILE: &str = "others.json";
 /// A peer counts as down after this long without a heartbeat, which it sends every second or two.
 const SILENCE: Duration = Duration::from_secs(5);
 
-/// The minimum interval between writes of the peers' progress to the file. New notes, and addresses learnt from other
-/// peers, are written at once.
+/// The minimum interval between writes of the peers' progress to the file. New alarm notes, and addresses learnt from
+/// other peers, are written at once.
 const WRITE_EVERY: Duration = Duration::from_secs(10);
 
 /// How long a note is shown as an alarm.
@@ -59,7 +59,7 @@ struct PeerRecord {
     applied: Option<EntryId>,
     /// The applied index in the peer's latest heartbeat. It is lower than `applied` after the peer's disk was wiped.
     applied_now: u64,
-    /// The life and the arrival time of the peer's latest heartbeat.
+    /// The run id ([`Heartbeat::life`]) and the arrival time of the peer's latest heartbeat.
     spoke: Option<(u64, Instant)>,
     space: Option<Space>,
 }
@@ -85,7 +85,7 @@ struct StoredPeer {
     applied: Option<EntryId>,
 }
 
-/// Whether this is `0.0.0.0` or `::`, with any port.
+/// Returns whether `address` is `0.0.0.0` or `::`, with any port.
 pub(super) fn is_every_address(address: &str) -> bool {
     let parsed = address.parse::<SocketAddr>();
     parsed.is_ok_and(|address| address.ip().is_unspecified())
@@ -136,7 +136,6 @@ impl PeerTable {
         })
     }
 
-    /// Returns all known peers with their addresses.
     pub(super) fn addresses(&self) -> Vec<(CoordinatorId, String)> {
         let inner = self.lock();
         let known = inner.known.iter();
@@ -185,7 +184,7 @@ impl PeerTable {
         self.lock().known.keys().copied().collect()
     }
 
-    /// If the peer is currently running with a life other than `life`, returns the address of that process.
+    /// If the peer is currently running with a run id other than `life`, returns the address of that process.
     pub(super) fn runs_elsewhere(&self, id: CoordinatorId, life: u64) -> Option<String> {
         let inner = self.lock();
         let known = inner.known.get(&id)?;
@@ -193,7 +192,7 @@ impl PeerTable {
         (other != life && at.elapsed() < SILENCE).then(|| known.link_address.clone())
     }
 
-    /// Returns whether `life` is that of the peer's latest accepted heartbeat.
+    /// Returns whether `life` is the run id in the peer's latest accepted heartbeat.
     pub(super) fn is_current_life(&self, id: CoordinatorId, life: u64) -> bool {
         let inner = self.lock();
         let spoke = inner.known.get(&id).and_then(|known| known.spoke);
@@ -251,7 +250,7 @@ impl PeerTable {
             .collect()
     }
 
-    /// Logs `text` and adds it as a note, unless an identical note exists.
+    /// Logs `text` and stores it as a note, which operators see as an alarm. Does nothing if an identical note exists.
     pub(super) fn note(&self, now: Time, text: String) {
         let mut inner = self.lock();
         if inner.notes.iter().any(|note| note.text == text) {

@@ -43,7 +43,6 @@ const RESTART: Duration = Duration::from_secs(1);
 /// The maximum size of a message between coordinators. It must fit a Raft entry and its envelope.
 pub(super) const PEER_MESSAGE_BYTES_MAX: usize = protocol::limits::MESSAGE_BYTES_MAX;
 
-/// Why a request to a peer got no response.
 #[derive(Debug, Clone, thiserror::Error)]
 pub(super) enum AskError {
     /// The request was never sent, or was refused.
@@ -324,7 +323,8 @@ impl Peers {
         Ok(connection)
     }
 
-    /// Sends the heartbeat that must be the first request on a link, so that the peer knows this coordinator's life.
+    /// Sends the heartbeat that must be the first request on a link, so that the peer knows which run of this
+    /// coordinator is calling.
     async fn send_first_heartbeat(&self, connection: &Connection) -> Result<HeartbeatReply, String> {
         let heartbeat = self.own.heartbeat().ok_or("this coordinator is just starting")?;
         let shown = async {
@@ -340,7 +340,8 @@ impl Peers {
         }
     }
 
-    /// Opens a separate connection to `address`, and returns the life of the coordinator `id` that answers there.
+    /// Opens a separate connection to `address`, and returns the run id (`life`) of the coordinator `id` that answers
+    /// there.
     pub(super) async fn probe_life_at(&self, id: CoordinatorId, address: &str) -> Option<u64> {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
         let connection = self.endpoint.connect_to(address, expected).await.ok()?;

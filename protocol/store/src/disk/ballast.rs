@@ -9,7 +9,6 @@ use std::{
 
 use rustix::fs::{FallocateFlags, fallocate};
 
-/// The ballast file's name in the monitored directory.
 const FILE: &str = "ballast";
 
 /// The zeros that are written repeatedly if the file system does not support `fallocate`.
@@ -21,7 +20,6 @@ pub(super) struct Ballast {
     bytes: u64,
 }
 
-/// What is to be done about the ballast.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Step {
     Leave,
@@ -82,7 +80,6 @@ impl Ballast {
         file.sync_all()
     }
 
-    /// Deletes the file, to free its space.
     pub(super) fn release(&self) -> io::Result<()> {
         match fs::remove_file(&self.path) {
             Err(error) if error.kind() != ErrorKind::NotFound => Err(error),

@@ -1,6 +1,5 @@
 //! A batch of rows that are committed atomically.
 
-/// The maximum length of a key.
 pub const KEY_BYTES_MAX: usize = 256;
 
 /// The maximum length of a value. sled keeps at most 17 values in a leaf, and stores a leaf over a quarter of a segment
@@ -26,7 +25,6 @@ impl Batch {
         self.rows.push((key.into(), Some(value.into())));
     }
 
-    /// Removes a row, if there is one.
     pub fn remove(&mut self, key: &[u8]) {
         self.count(key.len(), 0);
         self.rows.push((key.into(), None));

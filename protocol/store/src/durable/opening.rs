@@ -24,7 +24,6 @@ use crate::{Doubt, OpenError, Settings, directory, page_cache};
 /// [`super::VALUE_BYTES_MAX`]).
 const SEGMENT_BYTES: usize = 8 * 1024 * 1024;
 
-/// The buffer size for [`read_through`].
 const READ_BYTES: usize = 1024 * 1024;
 
 /// The number of attempts to take sled's file lock. sled releases the lock of a closed database only once its own
@@ -107,8 +106,8 @@ fn is_locked(error: &sled::Error) -> bool {
     matches!(error, sled::Error::Io(error) if error.to_string().contains("could not acquire lock"))
 }
 
-/// Classifies sled's error. Only a failure of the machine is an [`OpenError::Io`]. Everything else casts doubt on the
-/// data.
+/// Classifies sled's error. Only a failure of the machine is an [`OpenError::Io`]. Everything else is a [`Doubt`] about
+/// the data.
 fn classify(dir: &Path, error: sled::Error) -> OpenError {
     use io::ErrorKind::{OutOfMemory, PermissionDenied, QuotaExceeded, ReadOnlyFilesystem, StorageFull};
     match error {
@@ -167,7 +166,6 @@ fn doubt(dir: &Path, doubt: Doubt) -> OpenError {
     }
 }
 
-/// Describes a panic, including its message if it has one.
 pub(crate) fn panic_text(panic: &(dyn Any + Send)) -> String {
     let text = panic
         .downcast_ref::<&str>()

@@ -16,13 +16,11 @@ use crate::{
     durable::{LOCK_ATTEMPTS, LOCK_PAUSE},
 };
 
-/// The result of verifying a log's directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Audit {
     /// Every frame up to the head is present, unaltered and in order.
     Sound {
         log: LogId,
-        /// The number of frames.
         frames: u64,
         /// The last sequence, and its frame's hash.
         head: Watermark,

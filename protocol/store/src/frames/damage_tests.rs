@@ -1,5 +1,5 @@
 //! Tests that damage real files. Whatever the damage, a log either opens with every frame that it ever acknowledged, or
-//! is reported as doubtful. It never opens with frames missing.
+//! is reported as untrustworthy (a `Doubt`). It never opens with frames missing.
 
 use std::{fs::OpenOptions, os::unix::fs::FileExt, path::Path};
 
@@ -8,7 +8,7 @@ use super::{
     *,
 };
 
-/// Opens a damaged log, and returns whether it was reported as doubtful. Panics if it opens with frames other than
+/// Opens a damaged log, and returns whether it was reported as a `Doubt`. Panics if it opens with frames other than
 /// `chain`.
 fn is_doubted(dir: &Path, chain: &[Frame], what: &str) -> bool {
     match opened(dir).unwrap_or_else(|error| panic!("{what}: {error}")) {
@@ -213,7 +213,6 @@ fn missing_files_are_doubted_and_not_created_anew() {
         assert_eq!(reason(&copy).slug(), slug);
         assert!(!copy.join(file).exists());
     }
-    // An empty directory was never a log.
     fs::create_dir(temp.path().join("empty")).unwrap();
     assert_eq!(reason(&temp.path().join("empty")), Doubt::HeadMissing);
 }

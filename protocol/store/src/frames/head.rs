@@ -35,7 +35,6 @@ const CHECKED_BYTES: usize = SLOT_BYTES - 32;
 /// The offset between the two slots, so that a write to one never touches the other's page.
 const SLOT_DISTANCE: u64 = 4096;
 
-/// The contents of one slot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Head {
     pub(super) log: LogId,

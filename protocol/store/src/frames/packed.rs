@@ -26,13 +26,12 @@ use crate::{Doubt, OpenError, StoreError, SyncMode, directory, page_cache};
 
 pub(super) const PACKED: &str = "frames";
 
-/// The size of the length prefix before each frame.
 const LENGTH_BYTES: usize = 4;
 
-/// The sparse index stores the file offset of one frame in this many.
+/// The sparse index stores the file offset of every Nth frame, and this is N.
 const REMEMBERED: u64 = 32;
 
-/// The maximum number of these files that are kept open, so that the process does not run out of file descriptors. A
+/// The maximum number of `frames` files that are kept open, so that the process does not run out of file descriptors. A
 /// file that is kept open can be restored if somebody deletes it.
 const OPEN_MAX: usize = 200;
 
@@ -65,7 +64,6 @@ impl Drop for Held {
     }
 }
 
-/// A complete log that has been verified.
 pub(super) struct Verified {
     pub(super) packed: Packed,
     pub(super) log: LogId,

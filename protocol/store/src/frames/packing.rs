@@ -14,7 +14,6 @@ use super::{
 };
 use crate::directory;
 
-/// The number of bytes of frames that are copied at a time.
 const COPY_BYTES: usize = 1024 * 1024;
 
 /// Writes a log's frames into one file beside its database. The database can be removed afterwards.

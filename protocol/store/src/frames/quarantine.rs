@@ -1,8 +1,9 @@
-//! Quarantine: moves a doubtful directory aside. Nothing is deleted, because a person may still need every byte.
+//! Quarantine: moves the directory of an untrustworthy log aside. Nothing is deleted, because a person may still need
+//! every byte.
 //!
 //! It cannot preserve what sled has already destroyed. sled's recovery zeroes the segments that it cannot read
 //! (measured: one flipped byte in a 40 MiB file led to 4 MiB being overwritten). So the frames after the damage must
-//! come from elsewhere, such as the peer or the centre.
+//! come from elsewhere: the copy made before opening, the peer or the centre.
 
 use std::{
     io,

@@ -32,7 +32,6 @@ impl Published {
     }
 }
 
-/// Where a log's frames are stored.
 #[derive(Debug, Clone)]
 pub(super) enum Source {
     /// A database, to which more frames may be appended.

@@ -30,7 +30,6 @@ const BEFORE: &str = "before";
 /// or the centre.
 const BEFORE_BYTES_MAX: u64 = 512 * 1024 * 1024;
 
-/// The number of bytes that are scanned at a time.
 const WINDOW_BYTES: usize = 4 * 1024 * 1024;
 
 const MAGIC: &[u8] = b"PKF";

@@ -36,7 +36,6 @@ enum Step {
     End(Result<Verified, OpenError>),
 }
 
-/// An open log whose frames have all been verified.
 pub(super) struct Verified {
     pub(super) store: Durable,
     pub(super) head: HeadFile,
@@ -118,7 +117,6 @@ fn follow(
     }
 }
 
-/// The opening thread's work.
 struct Job {
     dir: PathBuf,
     settings: Settings,

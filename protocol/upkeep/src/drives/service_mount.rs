@@ -90,7 +90,7 @@ pub fn mount_for_service(
         run("systemctl", &["disable", "--now", &unit])?;
         fs::remove_file(&file)?;
     }
-    // `systemctl enable` does not sync its link.
+    // `systemctl enable` does not sync the symbolic link that it creates.
     rustix::fs::syncfs(fs::File::open("/etc/systemd/system")?)?;
     mounted.map(|()| folder)
 }

@@ -52,7 +52,6 @@ use crate::{
 /// How long tasks may take to end at shutdown.
 const GRACE: Duration = Duration::from_secs(10);
 
-/// A handle to a running coordinator.
 pub struct Running {
     tasks: Tasks,
     endpoint: Endpoint,
@@ -77,14 +76,15 @@ pub async fn start(
         let path = identity_directory.display();
         anyhow::bail!("{path} is an exam server's identity; give a data directory of the main server");
     };
-    // Capture these files early, because startup can take minutes and they might be deleted meanwhile.
+    // Read these files now, so that they can be restored if somebody deletes them during startup, which can take
+    // minutes.
     let protected = ProtectedFiles::of(&[identity_directory.clone(), data.join(config::CONFIG_FILE)])?;
     let protected = Arc::new(protected);
     let cluster_key = ClusterKey::read(&settings.cluster_key_file)?;
     // From here on, only this `CentreClock` reads the machine's clock.
     let clock = CentreClock::new(CoordinatorId(id), clock);
     boot_time::restore(&clock, data);
-    // Do this first, so that a full disk cannot prevent the other files from being opened.
+    // Open the disk first. If it is almost full, that deletes the ballast file, so that the other files can be opened.
     let disk = Disk::open(data, settings.disk.reserve());
     let tasks = Tasks::new(shutdown);
     let (listener, served) = listener(settings, &identity_directory).await?;
@@ -162,8 +162,8 @@ fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAd
     }
 }
 
-/// Periodically measures the free disk space, maintains the ballast file, and rewrites deleted files that the next
-/// startup needs. At shutdown it releases any writer that is waiting for space.
+/// Periodically measures the free disk space, maintains the ballast file (reserved disk space), and restores deleted
+/// files that the next startup needs. At shutdown it wakes any writer that is waiting for space.
 fn tend(disk: Disk, protected: Arc<ProtectedFiles>, tasks: &Tasks) {
     tasks.spawn_periodic("disk-space", TEND_EVERY, move |is_last| {
         disk.tend();
@@ -279,7 +279,6 @@ fn serve(
 }
 
 impl Running {
-    /// Returns the gateway, which serves the nodes and has their reports.
     pub fn gateway(&self) -> &Gateway {
         &self.gateway
     }
@@ -345,7 +344,8 @@ fn hosts(data: &Path, addresses: &[&str]) -> Vec<String> {
         Ok(Err(_)) | Err(_) => Vec::new(),
     };
     if authority::https_names(&given, addresses).len() > link::HTTPS_NAMES_MAX {
-        // Each change of address adds a name. Drop the most recently added names to make room.
+        // Each change of this machine's address adds a name to the certificate. Drop the most recently added names to
+        // make room for the current ones.
         given.truncate(link::HTTPS_NAMES_MAX - addresses.len());
     }
     authority::https_names(&given, addresses)

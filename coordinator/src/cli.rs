@@ -153,7 +153,6 @@ pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles)
     ExitCode::from(exit_code(arguments, page))
 }
 
-/// Like [`main_from`], but returns the exit code as a number.
 pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> u8 {
     let program = upkeep::examples::attach(Arguments::command(), EXAMPLES);
     let arguments: Arguments = match upkeep::examples::parse(program, arguments) {

@@ -10,7 +10,6 @@ use ops_http::OpsSettings;
 use serde::{Deserialize, Serialize};
 use store::disk::Reserve;
 
-/// The name of the configuration file in the data directory.
 pub const CONFIG_FILE: &str = "coordinator.toml";
 
 /// The prefix of environment variables. For example, `PARIKSHA_COORDINATOR_OPS__ADDRESS` sets `ops.address`.
@@ -19,7 +18,6 @@ pub const ENVIRONMENT_PREFIX: &str = "PARIKSHA_COORDINATOR_";
 /// The variables with [`ENVIRONMENT_PREFIX`] that stand for command-line flags, not for settings.
 pub(crate) const FLAG_VARIABLES: [&str; 2] = ["PARIKSHA_COORDINATOR_DATA", "PARIKSHA_COORDINATOR_CONFIG"];
 
-/// All of the coordinator's settings.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CoordinatorSettings {
@@ -28,12 +26,10 @@ pub struct CoordinatorSettings {
     /// The QUIC link to nodes and other coordinators.
     pub link: LinkSettings,
     pub ops: OpsSettings,
-    /// The web console of the examination board.
     pub console: ConsoleSettings,
     /// The limits for nodes' connections.
     pub gateway: GatewaySettings,
     pub raft: RaftSettings,
-    /// The free space reserved on the data directory's disk.
     pub disk: DiskSettings,
     /// How many full backups the continuous backup makes and keeps.
     pub backup: BackupSettings,
@@ -61,7 +57,6 @@ impl Default for CoordinatorSettings {
     }
 }
 
-/// The addresses of the link to nodes and other coordinators.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LinkSettings {
@@ -70,7 +65,7 @@ pub struct LinkSettings {
     /// The address (`host:port`) at which other machines reach the link. Empty if it is the same as `address`.
     pub advertise: String,
     /// The TCP port, on the same IP address, for nodes whose network drops UDP. 0 disables it. The default is 443,
-    /// which is not bound on a loopback address.
+    /// which is not opened if `address` is a loopback address.
     pub tcp_port: u16,
 }
 
@@ -85,18 +80,16 @@ impl Default for LinkSettings {
 }
 
 impl LinkSettings {
-    /// Returns the limits and timeouts for the link's connections.
     pub fn limits(&self) -> link::Limits {
         link::Limits {
             tcp_port: self.tcp_port,
-            // One coordinator must be able to accept all nodes, each with an additional old link that has not timed out
-            // yet.
+            // One coordinator must be able to accept every node twice, because a node that reconnects may still have an
+            // old link that has not timed out.
             connections_max: 2 * state::bounds::NODES_MAX,
             ..link::Limits::default()
         }
     }
 
-    /// Returns the address that is advertised to other machines.
     pub fn advertised(&self) -> &str {
         if self.advertise.is_empty() {
             &self.address
@@ -112,8 +105,8 @@ impl LinkSettings {
 pub struct DiskSettings {
     /// Uploads are refused while any coordinator has fewer free bytes than this. Default 256 MiB.
     pub free_bytes_min: u64,
-    /// The size of the ballast file, which is released when the disk is almost full so that releases and deliveries can
-    /// continue. It takes at most an eighth of the disk. 0 disables it. Default 128 MiB.
+    /// The size of the ballast file, which is deleted when the disk is almost full so that paper releases and
+    /// deliveries of answers can continue. It takes at most an eighth of the disk. 0 disables it. Default 128 MiB.
     pub ballast_bytes: u64,
 }
 

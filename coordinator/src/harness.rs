@@ -104,7 +104,7 @@ impl Cluster {
         self.path(name).display().to_string()
     }
 
-    /// Writes the context that [`Self::ctl`] uses.
+    /// Writes the context file (URLs, CA and token) that [`Self::ctl`] passes to `parikshactl`.
     pub(crate) fn write_context(&self, context: &ContextFile) {
         std::fs::write(self.path("context.json"), serde_json::to_vec(context).unwrap()).unwrap();
     }
@@ -242,7 +242,8 @@ impl Cluster {
             .token
     }
 
-    /// Joins a node. It claims its id as its port, so that the addresses of nodes on this one machine differ.
+    /// Joins a node. The node uses its id as the port number in its addresses, so that nodes on this one machine have
+    /// different addresses.
     pub(crate) async fn join_node(&self, token: &JoinToken) -> Result<Node, String> {
         self.join_node_as(token, |_| ()).await
     }
@@ -294,7 +295,6 @@ impl Cluster {
     }
 }
 
-/// Runs the coordinator of a data directory.
 pub(crate) async fn run(data: &Path) -> (Running, CancellationToken) {
     run_with(data, Arc::new(SystemClock), |_| ()).await
 }
@@ -306,7 +306,7 @@ async fn run_with(
 ) -> (Running, CancellationToken) {
     let layers = config::layers(data, None, &Overrides::default()).unwrap();
     let mut settings: CoordinatorSettings = layers.load().unwrap();
-    // Short timeouts suit a single voter, but they must allow a second to join on a busy machine.
+    // Short timeouts suit a cluster of one, but they must still allow a second coordinator to join on a busy machine.
     settings.raft.heartbeat_ms = 50;
     settings.raft.election_min_ms = 600;
     settings.raft.election_max_ms = 900;

@@ -17,7 +17,6 @@ use typst::{
     utils::LazyHash,
 };
 
-/// The maximum size of a font file.
 const FONT_BYTES_MAX: u64 = 32 * 1024 * 1024;
 
 /// The maximum number of font files that the user can name.
@@ -26,13 +25,10 @@ pub const FONTS_NAMED_MAX: usize = 16;
 /// The maximum number of missing characters that an error lists.
 const CHARACTERS_NAMED_MAX: usize = 12;
 
-/// The reason why the fonts cannot be loaded, or cannot show a card's text.
 #[derive(Debug, thiserror::Error)]
 pub enum FontError {
-    /// A font file that the user named cannot be read.
     #[error("the font {} cannot be read: {error}", .path.display())]
     File { path: PathBuf, error: io::Error },
-    /// A file that the user named is not a usable font.
     #[error("{} is not a font that can be used; name a .ttf or .otf file", .0.display())]
     NotAFont(PathBuf),
     #[error("at most {FONTS_NAMED_MAX} fonts can be named")]
@@ -41,14 +37,12 @@ pub enum FontError {
         "no font was found on this machine; install one (on Debian: apt-get install fonts-noto-core) or name a file with --font"
     )]
     None,
-    /// Some characters of a card are in none of the fonts.
     #[error(
         "no font here has the {script} characters {characters} (first needed {place}); install one (on Debian: apt-get install {package}) or name a file with --font"
     )]
     Missing {
         /// The name of the writing system, for the message.
         script: &'static str,
-        /// The characters that no loaded font can show.
         characters: String,
         /// A description of where the first missing character is used.
         place: String,
@@ -57,7 +51,6 @@ pub enum FontError {
     },
 }
 
-/// The loaded fonts in which cards are typeset.
 pub struct Fonts {
     fonts: Vec<Font>,
     book: LazyHash<FontBook>,
@@ -70,7 +63,8 @@ pub(crate) const DEVANAGARI_CLASS: &str =
 /// A letter that every font for Devanagari has.
 const DEVANAGARI_LETTER: char = 'क';
 
-/// A writing system, with the Debian package of its font and a test for its characters.
+/// A writing system. `package` is the Debian package with a font for it, and `holds` tests whether a character belongs
+/// to it.
 struct Script {
     name: &'static str,
     package: &'static str,
@@ -190,10 +184,9 @@ impl Fonts {
     }
 }
 
-/// The location of a text, for an error message.
+/// Where a text is used on the cards, for an error message.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum TextUse {
-    /// The text is on every card.
     Everywhere,
     /// The text is on the card of the candidate with this number.
     Candidate(u32),

@@ -22,23 +22,23 @@ use crate::{
     press::{Photos, Press, PressError},
 };
 
-/// The maximum number of threads that typeset files of many cards, because each needs a megabyte per card.
+/// The maximum number of threads that typeset multi-card files, because each thread needs a megabyte of memory per
+/// card.
 const THREADS_MAX: usize = 4;
 
-/// The maximum number of refused cards in a folder. Beyond it the whole run fails, because the cause is then unlikely
-/// to be in the individual cards.
+/// The maximum number of cards that may be skipped as unusable when writing a folder. Beyond it the whole run fails,
+/// because the cause is then unlikely to be in the individual cards.
 const REFUSED_MAX: usize = 1_000;
 
 /// The report of one run, for the program that started it.
 #[derive(Debug, Default, Serialize)]
 pub struct Made {
-    /// The number of cards in the files.
     pub cards: usize,
     /// The files that were written. It is empty if each card has its own file, because the list would be as long as the
     /// input.
     pub files: Vec<PathBuf>,
-    /// The candidates whose card was left out of a folder, each with the reason. A series of files never omits a card:
-    /// the run fails instead.
+    /// The candidates whose card could not be typeset and was skipped, each with the reason. That happens only when
+    /// writing a folder. With [`Filing::Series`] the run fails instead.
     pub refused: Vec<(u32, String)>,
     /// The candidates whose photo cannot be used, each with the reason. Their cards have an empty frame.
     pub unusable_photos: Vec<(u32, String)>,
@@ -50,10 +50,8 @@ pub enum MakingError {
     /// The input is not a valid stream of cards, or is truncated.
     #[error(transparent)]
     Stream(#[from] JobError),
-    /// A card cannot be typeset.
     #[error(transparent)]
     Press(#[from] PressError),
-    /// A file cannot be written.
     #[error(transparent)]
     Output(#[from] OutputError),
 }
@@ -64,7 +62,7 @@ struct Batch {
     cards: Vec<AdmitCard>,
 }
 
-/// One run of the program.
+/// One run of `pariksha-cards`, which turns a stream of cards into files.
 pub struct Making<'a> {
     /// The typesetter, which all threads of the run share.
     pub press: &'a Press,

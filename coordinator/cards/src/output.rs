@@ -14,14 +14,12 @@ use card_format::Filing;
 const OWNER_ALONE: u32 = 0o600;
 const FOLDER_OWNER_ALONE: u32 = 0o700;
 
-/// The reason why an output file cannot be written.
 #[derive(Debug, thiserror::Error)]
 pub enum OutputError {
     #[error("{} exists and is not overwritten: give another name with --out, or remove it", .0.display())]
     Exists(PathBuf),
     #[error("{}: {error}", .path.display())]
     File { path: PathBuf, error: io::Error },
-    /// The name cannot be used for a file.
     #[error("{} is not the name of a file; write e.g. --out cards.pdf", .0.display())]
     Name(PathBuf),
 }
@@ -32,13 +30,13 @@ pub struct Output {
     out: PathBuf,
     /// Whether `out` is a folder that this job created, and therefore removes as a whole on failure.
     is_folder: bool,
-    /// The files of a series that were created so far.
+    /// The files created so far, to be removed on failure. It stays empty if `out` is a folder.
     written: Mutex<Vec<PathBuf>>,
 }
 
 impl Output {
-    /// Prepares the output. For a series, `out` is the file name. Otherwise it is a folder, which is created here and
-    /// must not exist yet.
+    /// Prepares the output. For [`Filing::Series`], `out` is the file name. Otherwise it is a folder, which is created
+    /// here and must not exist yet.
     pub fn new(out: &Path, filing: Filing) -> Result<Self, OutputError> {
         let is_folder = filing != Filing::Series;
         if is_folder {
@@ -54,8 +52,8 @@ impl Output {
         })
     }
 
-    /// Returns the path of a new file: `cards.pdf` or `cards-001.pdf` in a series, and `name.pdf` or `name_001.pdf` in
-    /// a folder. Fails if the file exists.
+    /// Returns the path of a new file: `cards.pdf` or `cards-001.pdf` for [`Filing::Series`], and `name.pdf` or
+    /// `name_001.pdf` in a folder. `part` is the number in that name. Fails if the file exists.
     pub fn path(&self, name: &str, part: Option<usize>) -> Result<PathBuf, OutputError> {
         let path = if self.is_folder {
             self.in_folder(name, part)

@@ -33,16 +33,13 @@ pub struct Photo(pub(crate) Bytes);
 /// The reason why a file cannot be used as a photo. Each message is worded to follow the file's name.
 #[derive(Debug, thiserror::Error)]
 pub enum PhotoError {
-    /// Opening or reading the file failed.
     #[error("cannot be read: {0}")]
     File(#[from] io::Error),
-    /// The file or the decoded picture exceeds the size limits.
     #[error("has more than {FILE_MEGABYTES_MAX} MB or too many pixels; make it smaller")]
     TooLarge,
     /// The file has another format, such as HEIC or PDF, whatever its extension.
     #[error("is no JPEG, PNG or WebP picture; save it as JPEG")]
     Format,
-    /// The picture is corrupt or truncated.
     #[error("is damaged or cut short; get it again")]
     Damaged,
 }

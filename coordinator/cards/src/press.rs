@@ -25,25 +25,20 @@ use crate::{
 /// The photos of one document, by candidate number.
 pub type Photos = BTreeMap<u32, Photo>;
 
-/// The maximum number of cards in one document.
 pub const CARDS_PER_DOCUMENT_MAX: usize = 1_000;
 
-/// The maximum number of instructions in a job. With [`INSTRUCTION_CHARS_MAX`], it keeps them within the page.
+/// The maximum number of instruction lines on a card. With [`INSTRUCTION_CHARS_MAX`], it keeps them within the page.
 pub const INSTRUCTIONS_MAX: usize = 10;
-/// The maximum number of characters in one instruction.
 pub const INSTRUCTION_CHARS_MAX: usize = 250;
 
-/// The number of cards after which Typst's cache is evicted. For small documents, only entries that were unused since
-/// the previous eviction go, so what all cards share stays cached.
+/// Typst's cache is evicted after this many cards. A document of at least this size clears the whole cache. Smaller
+/// documents evict only the entries unused since the previous eviction, so what all cards share stays cached.
 const CARDS_REMEMBERED: usize = 16;
 
-/// The reason why cards cannot be typeset.
 #[derive(Debug, thiserror::Error)]
 pub enum PressError {
-    /// Some characters are in none of the fonts.
     #[error(transparent)]
     Font(#[from] FontError),
-    /// The candidate's sign-in address is missing, or too long for a QR code.
     #[error(
         "the address of candidate {0} is empty or too long for a QR code; give a shorter one with --address"
     )]
@@ -55,12 +50,10 @@ pub enum PressError {
         "instructions are at most {INSTRUCTIONS_MAX} lines of at most {INSTRUCTION_CHARS_MAX} characters; shorten them"
     )]
     Instructions,
-    /// The candidate's card does not fit its page, even when shrunk.
     #[error(
         "the card of candidate {0} does not fit its page: shorten its longest texts, the titles or the instructions"
     )]
     Overflow(u32),
-    /// Typst could not lay the cards out; the text is its message.
     #[error("the cards cannot be typeset: {0}")]
     Typeset(String),
 }

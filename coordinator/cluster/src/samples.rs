@@ -45,7 +45,7 @@ pub fn paper(items: u16) -> [Command; 2] {
     [put, publish]
 }
 
-/// Returns the command that plans a sitting of [`PAPER`] in the first district. Its times may be long past.
+/// Returns the command that plans a sitting of [`PAPER`] in the first district. `opens` and `closes` may be long past.
 pub fn sitting(title: &str, opens: Instant, closes: Instant) -> Command {
     Command::CreateSitting(NewSitting {
         title: title.to_owned(),

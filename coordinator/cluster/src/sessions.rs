@@ -33,20 +33,17 @@ pub struct NodeSession {
     pub checkpoint: Option<Checkpoint>,
     /// The age of the node's oldest record that the centre has not acknowledged.
     pub lag_ms: u64,
-    /// The counters from the node's latest report.
     pub counts: Counts,
-    /// The version of the node's program.
     pub version: String,
 }
 
-/// The reasons that a node has reported for not being ready.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeReasons {
     pub node: NodeId,
     /// When the report arrived. The latest report wins, because a node that has moved to another coordinator reports
     /// there while its old link may linger here.
     pub told: Instant,
-    /// Sentences for the status; empty when the node is ready.
+    /// Sentences for the status page; empty when the node is ready.
     pub reasons: Vec<String>,
 }
 
@@ -56,7 +53,7 @@ pub struct NodeHealth {
     pub node: NodeId,
     /// When the report arrived.
     pub told: Instant,
-    /// Since when the reported `is_replicated` is known to have had its current value.
+    /// When the reported `health.is_replicated` was first seen to have its current value.
     pub since: Instant,
     /// `None` if the node's version does not report its health.
     pub health: Option<Health>,
@@ -100,8 +97,8 @@ pub struct SessionSnapshot {
 #[derive(Debug, Clone, Default)]
 pub struct Sessions {
     book: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
-    /// Each node's last session for a different log than its current one. A clone of the node may still be writing that
-    /// log.
+    /// For each node that has switched to a new log, its last session with the previous log. A clone of the node may
+    /// still be writing that log.
     before: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
     not_ready: Arc<Mutex<BTreeMap<NodeId, NodeReasons>>>,
     /// Each node's latest health, including reports that other coordinators received.
@@ -122,7 +119,6 @@ pub struct LinkOpen {
 }
 
 impl Sessions {
-    /// Counts a new link of `node` as open until the returned guard is dropped.
     pub fn opened(&self, node: NodeId, now: Instant) -> LinkOpen {
         self.with(node, now, |session| session.links += 1);
         LinkOpen {
@@ -171,7 +167,7 @@ impl Sessions {
         locked(&self.not_ready).insert(node, said);
     }
 
-    /// Returns the latest reasons for not being ready of each node that is connected here. A ready node's list is
+    /// For each node that is connected here, returns its latest reasons for not being ready. A ready node's list is
     /// empty.
     pub fn reasons(&self) -> Vec<NodeReasons> {
         let linked: Vec<NodeId> = locked(&self.book)
@@ -314,8 +310,8 @@ impl Drop for LinkOpen {
     }
 }
 
-/// Reduces sessions from all coordinators to one per node: the most recently heard, with the links of all sessions
-/// added up.
+/// Reduces sessions from all coordinators to one per node: the most recently heard, preferring one that has a report.
+/// Its `links` is the sum over all the node's sessions.
 pub fn freshest(all: impl IntoIterator<Item = NodeSession>) -> BTreeMap<NodeId, NodeSession> {
     let mut freshest: BTreeMap<NodeId, NodeSession> = BTreeMap::new();
     for session in all {
@@ -336,14 +332,12 @@ pub fn freshest(all: impl IntoIterator<Item = NodeSession>) -> BTreeMap<NodeId, 
     freshest
 }
 
-/// Returns each node's latest health report.
 pub fn latest_health(said: impl IntoIterator<Item = NodeHealth>) -> BTreeMap<NodeId, NodeHealth> {
     let mut said: Vec<NodeHealth> = said.into_iter().collect();
     said.sort_by_key(|one| one.told);
     said.into_iter().map(|one| (one.node, one)).collect()
 }
 
-/// Returns each node's latest preparation report.
 pub fn latest_preparations(
     said: impl IntoIterator<Item = NodePreparation>,
 ) -> BTreeMap<NodeId, NodePreparation> {
@@ -352,7 +346,6 @@ pub fn latest_preparations(
     said.into_iter().map(|one| (one.node, one)).collect()
 }
 
-/// Returns each node's latest checkup.
 pub fn latest_checkups(said: impl IntoIterator<Item = NodeCheckup>) -> BTreeMap<NodeId, NodeCheckup> {
     let mut said: Vec<NodeCheckup> = said.into_iter().collect();
     said.sort_by_key(|one| one.told);

@@ -1,4 +1,4 @@
-//! Words remedies and alarms as command-line instructions, because most callers of the ops API use `parikshactl`.
+//! Phrases remedies and alarms as command-line instructions, because most callers of the ops API use `parikshactl`.
 
 use std::any::Any;
 

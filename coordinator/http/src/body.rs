@@ -24,8 +24,8 @@ impl AsRef<[u8]> for Upload {
     }
 }
 
-/// Reads an operation's body, with the size limit for the kind that `spec` declares. `silence` is the idle timeout. An
-/// operation that anyone may call gets a small limit, and `silence` as its total timeout.
+/// Reads a request's body, with the size limit for the kind of body that `spec` declares. `silence` is the idle
+/// timeout. For an operation without authentication, the size limit is small and `silence` is also the total timeout.
 pub async fn read(
     service: &Service,
     body: Body,

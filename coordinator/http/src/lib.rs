@@ -18,7 +18,6 @@ pub use self::{
     router::router,
 };
 
-/// The ops API's settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct OpsSettings {
@@ -47,7 +46,6 @@ impl Default for OpsSettings {
 }
 
 impl OpsSettings {
-    /// Returns the URL that operators' tools should use.
     pub fn public_url(&self) -> String {
         if self.url.is_empty() {
             format!("https://{}", self.address)

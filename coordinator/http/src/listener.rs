@@ -24,16 +24,13 @@ use tokio::{
 };
 use tokio_rustls::{TlsAcceptor, rustls::ServerConfig};
 
-/// How long a TLS handshake may take.
 const HANDSHAKE_WITHIN: Duration = Duration::from_secs(10);
 /// How long requests in flight may take to finish when the coordinator stops.
 const DRAIN_WITHIN: Duration = Duration::from_secs(5);
-/// The maximum size of a request's headers.
 const HEADER_BYTES_MAX: usize = 32 * 1024;
 /// The pause after a failed accept, which typically means that the system is out of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
-/// Why the API cannot be served.
 #[derive(Debug, thiserror::Error)]
 pub enum ListenerError {
     #[error(
@@ -49,7 +46,6 @@ pub enum ListenerError {
 /// Returns the TLS settings for the next connection. They change when a certificate is renewed.
 pub type TlsSource = Box<dyn Fn() -> Arc<ServerConfig> + Send + Sync>;
 
-/// A bound socket with its TLS settings.
 pub struct Listener {
     socket: TcpListener,
     tls: Option<TlsSource>,

@@ -14,7 +14,6 @@ use crate::advice::advice;
 /// The retry delay suggested to clients while the centre is unavailable, for example without a leader.
 const RETRY_AFTER_MS: u64 = 2_000;
 
-/// An error that is ready to be sent as a response.
 #[derive(Debug)]
 pub(crate) struct Problem {
     status: StatusCode,

@@ -26,10 +26,10 @@ const FILE: &str = "time.json";
 
 const EVERY: Duration = Duration::from_millis(250);
 
-/// The interval between writes of the file, and between queries of the operating system about network time.
+/// The interval between writes of `time.json`, and between checks of whether the machine's clock is synchronised by
+/// NTP.
 const SLOW_STEP_MS: u64 = 10_000;
 
-/// How long to wait for the state to catch up with the Raft log.
 const CURRENT_WITHIN: Duration = Duration::from_secs(10);
 
 /// A sitting counts as planned for this long after its end, because extra time lets attempts outlast it.
@@ -67,9 +67,8 @@ pub(super) struct Watch {
     clock: CentreClock,
     centre: Centre,
     file: PathBuf,
-    /// The time that was last saved.
     saved: Option<Instant>,
-    /// The monotonic time of the next query about network time.
+    /// The monotonic time at which the operating system is next asked whether its clock is synchronised by NTP.
     next_question_ms: u64,
 }
 
@@ -98,7 +97,7 @@ impl Watch {
             }
         })
         .await;
-        // The time may have been confirmed a moment ago.
+        // Save once more at shutdown, because the time may have been confirmed a moment ago.
         self.save().await;
     }
 
@@ -109,8 +108,8 @@ impl Watch {
             && self.clock.machine_ahead_ms().abs() <= WATCH_ERROR_MS
             && !self.clock.doubts().is_empty()
         {
-            // A typed time is accurate only to a minute or so. The PC's clock has since been set to about the same
-            // time, and is more precise.
+            // A time that an operator typed in is accurate only to a minute or so. The PC's clock now shows about the
+            // same time and is more precise, so adopt it.
             self.clock.confirm(0);
         }
         self.save().await;
@@ -187,7 +186,8 @@ fn write(file: &Path, saved: Option<&Saved>) -> io::Result<()> {
     }
 }
 
-/// Whether a clock that is ahead could release a paper, or end a sitting or an attempt.
+/// Returns whether anything is scheduled that a clock running ahead could trigger early: a paper's release, or the end
+/// of a sitting or an attempt.
 fn is_anything_planned(state: &State, now: Instant) -> bool {
     let open = state.sittings().filter(|sitting| !state.is_closed(sitting.id));
     let mut terms = open.flat_map(|sitting| state.all_terms(sitting));

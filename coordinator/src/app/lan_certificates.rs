@@ -1,5 +1,5 @@
-//! Creates the LAN CA of an installation that began on one PC, and issues and renews the certificate of this
-//! coordinator's console.
+//! Creates the certificate authority for the local network (LAN CA), in an installation that began on one PC. Also
+//! issues and renews the certificate of this coordinator's console.
 
 use std::{fs, path::Path};
 

@@ -1,6 +1,6 @@
-//! The leader's background tasks. They release a paper's key when its time has come or two officers have approved,
-//! create keys' check values and sites' keys, keep sittings' gates up to date, and apply changes of district that were
-//! waiting for an exam to end.
+//! The leader's background tasks. They release a paper's key when its time has come or two officers have approved. They
+//! create check values for paper keys, and the sites' keys. They update each sitting's gate (the hashes and versions
+//! that a node must match to serve it). They move candidates to another district once their exam has ended.
 //!
 //! Every coordinator runs them but only the leader acts, so a change of leader loses nothing. They only carry out what
 //! has already been decided or planned.
@@ -27,26 +27,27 @@ use state::{
     sites::{GATES_PER_COMMAND_MAX, SiteCommand},
 };
 
-/// The polling interval. It is far below the two seconds within which a release must arrive.
+/// The polling interval. It is far below the two seconds within which a released paper key must reach the nodes.
 const EVERY: Duration = Duration::from_millis(100);
 
-/// Deferred changes of district and hall keys are checked once in this many polls.
+/// Candidates' deferred moves to another district, and renewals of the keys for hall codes, are checked once in this
+/// many polls.
 const TURNS_A_MOVE: u64 = 10;
 
-/// How often sittings that are long over are retired. The first run waits a whole interval, because a wrong clock at
-/// startup must not erase any photos.
+/// How often sittings that are long over are retired, which removes them from the nodes. The first run waits a whole
+/// interval, because a wrong clock at startup must not erase any photos.
 pub(crate) const RETIRE_EVERY: Duration = Duration::from_hours(1);
 
-/// The maximum number of check values created in one poll.
+/// The maximum number of check values for paper keys that one poll creates.
 const CHECKS_AT_ONCE: usize = 16;
 
-/// A sitting's gates are kept up to date for this long after it closes.
+/// A sitting's gates (what a node must match to serve it) are kept up to date for this long after it closes.
 const GATES_AFTER_MS: i64 = 24 * 3_600_000;
 
-/// The name in the audit log for a scheduled release.
+/// The actor that the audit log names for a scheduled release of a paper.
 const BY: &str = "schedule";
 
-/// The name in the audit log for a deferred change of district.
+/// The actor that the audit log names for a candidate's deferred move to another district.
 const BY_ROSTER: &str = "roster";
 
 pub(crate) struct LeaderTasks {
@@ -117,8 +118,8 @@ impl LeaderTasks {
         }
     }
 
-    /// Applies the deferred changes of district whose candidates have finished their exams. Sittings planned since then
-    /// do not delay them further.
+    /// Moves candidates to their new district, where that was deferred until their exams ended. Sittings that were
+    /// planned after the request do not delay the move further.
     async fn move_due(&self) {
         let now = self.now();
         let due = self.centre.read(|state| state.due_moves(now));
@@ -147,7 +148,8 @@ impl LeaderTasks {
             .is_ok()
     }
 
-    /// Sets the secret behind the sites' keys if it is missing. Returns `false` if that must be retried.
+    /// Sets the secret from which the sites' keys are derived, if it is missing. Returns `false` if that must be
+    /// retried.
     async fn make_site_keys(&self) -> bool {
         let is_due = self
             .centre
@@ -158,8 +160,8 @@ impl LeaderTasks {
                 .await
     }
 
-    /// Proposes a retirement review for each district for which `is_due` is true. Returns `false` if that must be
-    /// retried.
+    /// For each district for which `is_due` is true, proposes a review of which past sittings its nodes may delete.
+    /// Returns `false` if that must be retried.
     async fn review_retirements(&self, is_due: fn(&State, DistrictId, Instant) -> bool) -> bool {
         let now = self.now();
         let districts: Vec<_> = self
@@ -188,7 +190,8 @@ impl LeaderTasks {
         }
     }
 
-    /// Creates missing check values for paper keys, at most [`CHECKS_AT_ONCE`]. Returns `false` if work remains.
+    /// Creates the missing check values, by which a node recognises a paper's key. It creates at most
+    /// [`CHECKS_AT_ONCE`], and returns `false` if work remains.
     async fn make_checks(&self) -> bool {
         let papers = self.centre.read(State::unchecked_papers);
         for paper in papers.iter().take(CHECKS_AT_ONCE) {
@@ -204,8 +207,9 @@ impl LeaderTasks {
         papers.len() <= CHECKS_AT_ONCE
     }
 
-    /// Sets the district's telephone key if it is missing. The key is derived, so a restored centre arrives at the key
-    /// that a cut-off district still has. Returns `false` if this must be retried.
+    /// Sets the secret for the district's telephone codes if it is missing. It is derived from the cluster key, so a
+    /// centre restored from a backup gets the same secret that a cut-off district still has. Returns `false` if this
+    /// must be retried.
     async fn make_telephone_key(&self, district: DistrictId) -> bool {
         if !self
             .centre
@@ -219,8 +223,9 @@ impl LeaderTasks {
             .is_ok()
     }
 
-    /// Updates the gates of current sittings. Returns `false` if that must be retried. It locks the state separately
-    /// for each gate, because computing one iterates over its candidates.
+    /// Updates the gates of current sittings: the hashes and versions that a node must match to serve them. Returns
+    /// `false` if that must be retried. It locks the state separately for each gate, because computing a gate iterates
+    /// over its candidates.
     async fn make_gates(&self) -> bool {
         let now = self.now();
         let current: Vec<(SittingId, Vec<DistrictId>)> = self.centre.read(|state| {
@@ -252,8 +257,8 @@ impl LeaderTasks {
         true
     }
 
-    /// Updates the gates of a sitting's venues, many per command, so that a release does not queue behind hundreds of
-    /// commands. Returns `false` if that must be retried.
+    /// Updates a sitting's gates at the venues that have their own nodes. Each command carries many gates, so that a
+    /// paper's release does not queue behind hundreds of commands. Returns `false` if that must be retried.
     async fn make_venues_gates(&self, sitting: SittingId) -> bool {
         let venues: Vec<_> = self.centre.read(|state| {
             let sites = state

@@ -24,8 +24,8 @@ use crate::data_dir::{founding_file, lost_file};
 /// The polling interval. Nothing here is urgent, and each poll is cheap.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// The timeout for [`Maintenance::bootstrap`], which takes a single voter about a second. Without it, a full disk could
-/// keep the status from ever being served.
+/// The timeout for [`Maintenance::bootstrap`], which takes about a second in a cluster of one. Without a timeout, a
+/// full disk could keep the status page from ever being served.
 const BOOTSTRAP_WITHIN: Duration = Duration::from_secs(30);
 
 pub(crate) struct Maintenance {
@@ -102,7 +102,8 @@ impl Maintenance {
         }
     }
 
-    /// Proposes the cluster's evidence keys and this coordinator's registration, where the state lacks them.
+    /// Proposes whatever the state lacks of the cluster's evidence keys and of this coordinator's addresses, host names
+    /// and certificates.
     async fn announce(&self) {
         self.make_evidence_keys().await;
         self.register().await;
@@ -111,8 +112,8 @@ impl Maintenance {
     }
 
     /// Proposes the founding command that `init` prepared, retrying until the state has it. A new cluster has no
-    /// coordinator of an earlier version, so it starts at the current level. Returns `false` if there was nothing to
-    /// do.
+    /// coordinator of an earlier version, so it starts at this build's feature level. Returns `false` if there was
+    /// nothing to do.
     async fn found(&self) -> Result<bool> {
         let Some(command) = founding_file::read(&self.data).context("founding.bin cannot be read")? else {
             return Ok(false);
@@ -189,7 +190,7 @@ impl Maintenance {
         }
     }
 
-    /// Registers this coordinator's host names, so that no newcomer can claim them.
+    /// Registers this coordinator's host names, so that no joining machine can claim them.
     async fn note_hosts(&self) {
         let id = self.centre.id();
         let missing = self.centre.read(|state| {
@@ -219,7 +220,7 @@ impl Maintenance {
         }
     }
 
-    /// Creates the cluster's keys for endorsements and exported logs, if it has none yet.
+    /// Creates the cluster's keys for signing evidence (endorsements and exported logs), if it has none yet.
     async fn make_evidence_keys(&self) {
         let due = self
             .centre
@@ -244,8 +245,8 @@ impl Maintenance {
         true
     }
 
-    /// Registers this coordinator's certificates and the URL of its ops API, so that the other coordinators can warn
-    /// about the certificates and refer clients to the URL.
+    /// Registers this coordinator's certificates, so that the other coordinators can warn about them. Also registers
+    /// its ops API URL, so that they can refer clients to it.
     async fn note_own(&self) {
         let (coordinator, url) = (self.centre.id(), self.own_url.clone());
         let is_heard = self.centre.read(|state| {

@@ -26,7 +26,6 @@ const EVERY: Duration = Duration::from_secs(10);
 /// reports.
 const AHEAD_MS_MAX: i64 = 60_000;
 
-/// The task that collects the reports and writes them to the file.
 pub(crate) struct SessionStore {
     path: PathBuf,
     sessions: Sessions,

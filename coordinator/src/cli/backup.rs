@@ -129,7 +129,8 @@ fn write_file(run: &Run, out: &Path) -> Result<()> {
     ))?)
 }
 
-/// Whether the operators' token is derived from the key, as on one PC. A restore then needs no `ops.json`.
+/// Returns whether the ops API's token is derived from the cluster key, as it is on one PC. A restore then needs no
+/// `ops.json`.
 fn key_gives_token(held: &Restored, key: &ClusterKey) -> bool {
     token_hash(&key.one_pc_ops_token()) == held.cluster.ops_token_hash
 }
@@ -264,8 +265,8 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
     place.write_config(&key_file)?;
     if let Some((context, carried)) = context.zip(flags.context.as_ref()) {
         context.write(&place.data)?;
-        // Also update the copy that was passed in, because parikshactl prefers an ops.json in its own folder. That may
-        // fail on a read-only USB drive.
+        // Also update the copy given with `--context`, because parikshactl prefers an ops.json in its own folder. That
+        // may fail on a read-only USB drive.
         let _ = context.write_to(carried);
     } else if key_gives_token(&held, key) {
         let context = ContextFile {

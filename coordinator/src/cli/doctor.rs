@@ -23,10 +23,8 @@ use crate::{config::CoordinatorSettings, data_dir::BACKUP_MARK};
 
 const PACKAGE: Package = Package::COORDINATOR;
 
-/// The maximum number of alarms shown.
 const ALARMS_MAX: usize = 10;
 
-/// A backup older than this gets a warning.
 const BACKUP_DAYS_MAX: i64 = 7;
 const FOLLOW: &str = "sudo pariksha-coordinator backup --follow FOLDER";
 
@@ -117,7 +115,6 @@ fn findings(run: &Run) -> Result<Findings> {
     Ok(findings)
 }
 
-/// Checks that the ports which a coordinator needs are free.
 pub(super) fn ports(settings: &CoordinatorSettings) -> Vec<Finding> {
     let udp = Vec::from_iter(settings.link.address.parse().ok());
     let tunnels = udp
@@ -201,7 +198,7 @@ fn others(status: &HostStatus, identity: &Identity, settings: &CoordinatorSettin
 }
 
 /// Turns the centre's alarms into findings, except the alarm about too few coordinators, which has its own finding. The
-/// text comes from `alarms` rather than `alarm_details`, because a coordinator before 0.2.0 sends only that.
+/// text comes from `Status::alarms`, because a coordinator before 0.2.0 sends no `alarm_details`.
 fn alarms(centre: &Status) -> impl Iterator<Item = Finding> {
     let mut kinds = centre.alarm_details.iter().map(|alarm| &alarm.kind);
     let sentences = centre.alarms.iter();

@@ -62,8 +62,8 @@ pub(super) fn stop(run: &Run) -> Result<()> {
     )?)
 }
 
-/// Validates the folder, mounts it for the service if the package runs one, and returns the path at which the service
-/// sees it.
+/// Validates the backup folder `given`, and returns the path at which the coordinator sees it. If the coordinator runs
+/// as the Debian package's service, the folder is first mounted for that service.
 fn prepare(run: &Run, given: &Path, key: &ClusterKey) -> Result<PathBuf> {
     let check = |folder: &Path| check_folder(folder, &run.data, key);
     let (given, data) = (

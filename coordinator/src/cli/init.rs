@@ -89,8 +89,8 @@ pub(super) fn found(init: &Init) -> Result<PathBuf> {
     Ok(key_path)
 }
 
-/// Writes the ops API's certificate, and returns the link's identity. The caller saves that late, because its presence
-/// marks the data directory as complete.
+/// Writes the ops API's certificate, and returns the identity for the QUIC link. The caller saves that identity late,
+/// because its presence marks the data directory as complete.
 pub(super) fn make_identity(
     place: &MachineArguments,
     ca: &CertificateAuthority,

@@ -17,15 +17,15 @@ use super::Run;
 /// The read timeout. It is long because the coordinator reads years of rows before a backup begins.
 const SILENCE_MAX: Duration = Duration::from_mins(2);
 
-/// The timeout for a status request.
 const STATUS_WITHIN: Duration = Duration::from_secs(20);
 
-/// Calls an operation without parameters, authenticated by the host's token.
+/// Calls an operation that has no parameters, with a GET request.
 pub(super) async fn get<O: Operation>(run: &Run) -> Result<reqwest::Response> {
     call::<O>(run, None).await
 }
 
-/// Calls an operation with the host's token: as a POST if there is a `body`, and otherwise as a GET.
+/// Calls an operation on the local coordinator: as a POST if there is a `body`, and otherwise as a GET. The bearer
+/// token is derived from the coordinator's private key.
 pub(super) async fn call<O: Operation>(
     run: &Run,
     body: Option<serde_json::Value>,
@@ -62,7 +62,6 @@ pub(super) async fn call<O: Operation>(
     Ok(answer)
 }
 
-/// Fetches the status of the local coordinator and its centre.
 pub(super) fn status(run: &Run) -> Result<HostStatus> {
     let asked = async { Ok(get::<GetHostStatus>(run).await?.json().await?) };
     upkeep::block_on(async { tokio::time::timeout(STATUS_WITHIN, asked).await })?

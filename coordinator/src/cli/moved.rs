@@ -1,5 +1,5 @@
-//! `pariksha-coordinator moved` lets a person enter the peers' new addresses, when all coordinators have moved and
-//! cannot find each other.
+//! `pariksha-coordinator moved` lets an administrator enter the peers' new addresses, when several coordinators have
+//! moved at once and cannot find each other.
 
 use std::{path::PathBuf, str::FromStr};
 

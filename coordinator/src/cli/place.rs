@@ -61,22 +61,18 @@ impl MachineArguments {
         Ok(identity)
     }
 
-    /// Returns all names that the ops API's certificate must cover.
     pub(super) fn https_names(&self) -> Vec<String> {
         authority::https_names(&self.names, &[&self.ops_url()])
     }
 
-    /// Returns the link address that is advertised to other machines.
     pub(super) fn advertised(&self) -> &str {
         self.advertise_link_address.as_ref().unwrap_or(&self.link_address)
     }
 
-    /// Returns the URL at which operators' tools reach the ops API.
     pub(super) fn ops_url(&self) -> String {
         authority::reachable_url(&format!("https://{}", self.ops_address), self.advertised())
     }
 
-    /// Writes the ops API's certificate and key.
     pub(super) fn write_https(&self, certificate: &str, key: &PrivateKey) -> Result<()> {
         let directory = self.data.join(IDENTITY_DIRECTORY);
         whole_file::replace(&directory.join(HTTPS_KEY_FILE), key.to_pem().as_bytes())?;
@@ -94,7 +90,6 @@ impl MachineArguments {
         )?)
     }
 
-    /// Returns the message that says how to start the coordinator.
     pub(super) fn how_to_start(&self) -> String {
         format!(
             "Start it with: pariksha-coordinator run --data {}",

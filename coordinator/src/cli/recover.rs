@@ -15,7 +15,7 @@ use crate::{
     data_dir::{lost_file, members_file::MembersFile},
 };
 
-/// The warning that is shown, instead of recovering, without `--yes`.
+/// The warning that `recover` shows, instead of acting, when `--yes` is missing.
 const COST: &str = "\
 Nothing was changed. This makes one machine the whole main server. Do it only if the others are lost, or if this is a copy from a backup:
 - Changes of papers, sittings, registrations, officers and results that only the others had are lost. Look at the newest ones afterwards.

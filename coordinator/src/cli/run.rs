@@ -20,8 +20,8 @@ use crate::{
     config::{self, CoordinatorSettings},
 };
 
-/// The operating system's message for a full disk. Errors are matched by text, because they may have been converted to
-/// strings on the way.
+/// The operating system's message for a full disk. Errors are matched by text, because lower layers may have converted
+/// them to strings.
 const DISK_FULL: &str = "No space left on device";
 
 /// The free space that the coordinator waits for before it restarts.
@@ -76,7 +76,7 @@ async fn until_it_ends(
     let (files, protected) = (running.files(), running.protected_files());
     let outcome = running.join().await;
     if put_back(files).await {
-        // Whoever deleted Raft's files may have deleted the identity and the settings since.
+        // Whoever deleted Raft's files may also have deleted the identity and the settings.
         if let Err(error) = protected.put_back() {
             tracing::error!(%error, "the identity or the settings were deleted, and cannot be written anew");
         }
@@ -86,9 +86,9 @@ async fn until_it_ends(
     Ok(End::Stopped)
 }
 
-/// Waits for free space after a write hit a full disk before the periodic measurement noticed. It releases the ballast
-/// if necessary, and returns early on a stop signal. The failed write was never acknowledged, so the coordinator can
-/// restart from what is on the disk.
+/// Waits for free disk space, after a write failed on a full disk that the periodic check had not yet noticed. It frees
+/// the ballast file if necessary, and returns early on a stop signal. The failed write was never acknowledged, so the
+/// coordinator can restart from what is on the disk.
 async fn await_room(settings: &CoordinatorSettings, data: &Path, signals: &Signals) {
     let disk = Disk::open(data, settings.disk.reserve());
     while disk.free_bytes() < ROOM_BYTES && !signals.were_received() {
@@ -101,8 +101,8 @@ async fn await_room(settings: &CoordinatorSettings, data: &Path, signals: &Signa
     }
 }
 
-/// Rewrites deleted files, and returns whether there were any. It retries for as long as that fails, because this
-/// process may have the only copy. A second signal ends the process.
+/// Recreates Raft's files if somebody deleted them, and returns whether that was so. It retries for as long as that
+/// fails, because this process may have the only copy. A second stop signal ends the process.
 async fn put_back(files: RaftFiles) -> bool {
     loop {
         let again = files.clone();

@@ -124,7 +124,8 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
 }
 
 impl Reached {
-    /// Returns the directory and addresses for the package's coordinator, and the findings from checking this machine.
+    /// Returns the data directory and addresses for a coordinator run by the Debian package, and the findings from
+    /// checking this machine.
     pub(super) fn checked(&self) -> Result<(MachineArguments, Findings)> {
         let mut usual = CoordinatorSettings::default();
         OPS_ADDRESS.clone_into(&mut usual.ops.address);

@@ -32,8 +32,8 @@ impl Running for Run {
         })?;
         let needed = match local_client::status(self) {
             Ok(status) => status.level,
-            // The coordinator does not answer. Assume this program's own level, which is the highest that its data can
-            // need.
+            // The coordinator does not answer. Assume this program's own feature level, which is the highest that the
+            // stored data can need.
             Err(_) => state::LEVEL,
         };
         ensure!(

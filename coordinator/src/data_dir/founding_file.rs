@@ -1,6 +1,6 @@
 //! `founding.bin` contains the command that initialises the cluster. `init` writes it. `run` proposes the command, and
-//! removes the file once it is applied. The file has mode 0600, because it contains the cluster's shared secrets (of
-//! which the CA's key is wrapped).
+//! removes the file once it is applied. The file has mode 0600, because it contains the cluster's shared secrets. Among
+//! them, the CA's key is encrypted with the cluster key.
 
 use std::{io, path::Path};
 

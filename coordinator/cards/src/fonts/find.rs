@@ -17,12 +17,11 @@ const FOLDERS: [&str; 4] = [
 /// The user's font folders, relative to the home folder.
 const FOLDERS_AT_HOME: [&str; 3] = [".local/share/fonts", ".fonts", "Library/Fonts"];
 
-/// The maximum depth of nested folders that is searched.
 const DEPTH_MAX: usize = 6;
 /// The maximum total number of folder entries that are examined.
 const ENTRIES_MAX: usize = 20_000;
 
-/// The known sets of font files, best first. Devanagari is loaded before Latin, because Latin fonts contain some
+/// The known sets of font files for Devanagari, best first. They are loaded before the Latin fonts, which contain some
 /// Devanagari signs too.
 const DEVANAGARI: [&[&str]; 5] = [
     &["NotoSansDevanagari-Regular.ttf", "NotoSansDevanagari-Bold.ttf"],
@@ -43,7 +42,6 @@ const ARABIC: [&[&str]; 2] = [
     &["NotoSansArabic-Regular.ttf", "NotoSansArabic-Bold.ttf"],
 ];
 
-/// Returns the installed font files to use.
 pub(super) fn of_this_machine() -> Vec<PathBuf> {
     let home = env::var_os("HOME").map(PathBuf::from);
     let at_home = home
@@ -74,7 +72,6 @@ fn files(folders: &[PathBuf]) -> HashMap<String, PathBuf> {
 }
 
 fn walk(folder: &Path, depth: usize, left: &mut usize, files: &mut HashMap<String, PathBuf>) {
-    // Skip a folder that is missing or unreadable.
     let Ok(entries) = fs::read_dir(folder) else { return };
     for entry in entries.flatten() {
         if *left == 0 {

@@ -12,11 +12,12 @@ use crate::{
     soft_break::with_soft_breaks,
 };
 
-/// The maximum number of letters in a word without a break: on a full-width line, and (below) on a quarter-width line.
+/// The maximum number of letters in a word without a break, on a full-width line. `NARROW_LETTERS_MAX` is the same for
+/// a quarter-width line.
 const WIDE_LETTERS_MAX: usize = 20;
 const NARROW_LETTERS_MAX: usize = 14;
-/// The maximum number of letters in an address without a break. It is higher, so that most addresses can be copied
-/// whole.
+/// The maximum number of letters without a break in a web address or contact detail. It is higher than for other words,
+/// so that most addresses can be copied whole.
 const ADDRESS_LETTERS_MAX: usize = 44;
 
 #[derive(Serialize)]
@@ -53,7 +54,6 @@ struct QrCode {
     qr: String,
 }
 
-/// Encodes the batch as JSON for the template.
 pub(super) fn batch(
     heading: &Heading,
     cards: &[AdmitCard],

@@ -16,14 +16,12 @@ const FORM: &str = include_str!("../card.typ");
 const FORM_PATH: &str = "card.typ";
 const DATA_PATH: &str = "batch.json";
 
-/// The Typst environment for one batch of cards.
 pub(super) struct BatchWorld<'a> {
     press: &'a Press,
     data: Bytes,
     photos: Option<&'a Photos>,
 }
 
-/// Returns the card's Typst template.
 pub(super) fn form() -> Source {
     Source::new(id(FORM_PATH), FORM.to_owned())
 }

@@ -5,13 +5,10 @@ use super::centre::Centre;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Progress {
     pub term: u64,
-    /// The index of the last entry in this coordinator's log.
     pub last: u64,
-    /// The index of the last applied entry.
     pub applied: u64,
     /// The index of the last entry that the latest snapshot covers.
     pub snapshot: u64,
-    /// The index of the last purged entry.
     pub purged: u64,
     /// The number of proposals in flight at this coordinator.
     pub proposals: u64,

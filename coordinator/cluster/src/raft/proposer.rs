@@ -23,7 +23,7 @@ const COMMAND_BYTES_MAX: usize = protocol::limits::MESSAGE_BYTES_MAX - 16 * 1024
 /// The maximum encoded size of a frame's length prefix.
 const LENGTH_BYTES_MAX: usize = 5;
 
-/// The maximum encoded size of a score apart from its texts and items: its numbers, lengths and digest.
+/// The maximum encoded size of a score's fixed part (numbers, lengths and digest), without its texts and items.
 const SCORE_BYTES_MAX: usize = 96;
 
 /// The length to which the proposer's name, `by`, is truncated.
@@ -36,13 +36,11 @@ const PAUSE: Duration = Duration::from_millis(50);
 /// time.
 const ANSWER_TIME: Duration = Duration::from_millis(250);
 
-/// Why a proposal failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum ProposeError {
     /// The state machine rejected the command. Nothing was changed.
     #[error(transparent)]
     Rejected(#[from] Rejection),
-    /// Too many proposals are in flight at this coordinator. Nothing was proposed.
     #[error(
         "this machine of the main server has {0} proposals under way, no more are taken just now; try again"
     )]
@@ -57,7 +55,6 @@ pub enum ProposeError {
         "the command was proposed but its outcome is not known ({0}); look whether it was done before you repeat it"
     )]
     Uncertain(String),
-    /// The command is too large for a Raft entry.
     #[error("a command of {0} bytes is over the limit of {COMMAND_BYTES_MAX}; split it")]
     TooLarge(usize),
     /// The command needs a finished upgrade, because a coordinator of an earlier version would stop when it reached the
@@ -66,12 +63,10 @@ pub enum ProposeError {
         "not every machine of the main server may know this yet ({0}); when all machines run the new version, finish the upgrade"
     )]
     UpgradeNotFinished(&'static str),
-    /// This coordinator's Raft has shut down.
     #[error("this machine of the main server has stopped ({0}); ask another")]
     Stopped(String),
 }
 
-/// The result of one attempt to propose commands.
 pub(super) enum ProposeAttempt {
     /// The commands were committed and applied, with these results.
     Done(Vec<Result<Outcome, Rejection>>),
@@ -247,7 +242,6 @@ impl Centre {
         }
     }
 
-    /// Forwards several commands to the leader in one message.
     async fn forward_all(
         &self,
         leader: CoordinatorId,
@@ -285,8 +279,8 @@ impl Centre {
             // A dead leader never responds. After an election timeout there is a new leader to retry with.
             within = within.min(Duration::from_millis(self.inner.settings.election_max_ms));
         }
-        // Wait for both links to stall. The command travels on our link, but its entry comes back on the leader's,
-        // behind all entries that this coordinator still lacks.
+        // The timeout expires only once both the outgoing and the incoming link have stalled. The command goes out on
+        // one, but its Raft entry comes back on the other, behind all entries that this coordinator still lacks.
         let expired = |progress: Progress| async move {
             progress.timer(within).expired().await;
             self.inner.receiving.stalled(within).await;

@@ -34,7 +34,7 @@ impl Centre {
             upto
         };
         if upto > purged {
-            // This fails only when Raft has shut down, which the caller watches for.
+            // This fails only when Raft has shut down, which the caller detects itself.
             let _ = inner.raft.trigger().purge_log(upto).await;
         }
     }

@@ -24,7 +24,6 @@ use super::{
     wal::Wal,
 };
 
-/// The result of [`make_alone`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recovered {
     /// The index of the last entry that the coordinator had before the recovery.
@@ -33,7 +32,7 @@ pub struct Recovered {
     pub lost: Vec<CoordinatorId>,
 }
 
-/// Makes this coordinator the only voter of its cluster. No coordinator may be running on `data`. Blocks.
+/// Makes this coordinator the only voter of its cluster. The coordinator must be stopped. Blocks.
 pub fn make_alone(
     id: CoordinatorId,
     data: &Path,
@@ -93,7 +92,7 @@ fn registered_after(wal: &Wal, applied: u64) -> Result<Vec<CoordinatorId>, Start
     Ok(registered)
 }
 
-/// Reads the `Cluster` row from a coordinator's stored state. No coordinator may be running on `data`. Blocks.
+/// Reads the `Cluster` row from a coordinator's stored state. The coordinator must be stopped. Blocks.
 pub fn stored_cluster(data: &Path, settings: &RaftSettings) -> Result<state::Cluster, StartError> {
     let state_dir = data.join(STATE_DIRECTORY);
     let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
@@ -103,8 +102,8 @@ pub fn stored_cluster(data: &Path, settings: &RaftSettings) -> Result<state::Clu
         .ok_or(StartError::Wiped(state_dir))
 }
 
-/// Writes the new addresses of its peers into a stopped coordinator's peer table. That is needed when several
-/// coordinators have moved at once and cannot find each other. Returns the peers that it knew before. Blocks.
+/// Writes the peers' new addresses, `places`, into a stopped coordinator's peer table. That is needed when several
+/// coordinators have moved at once and cannot find each other. Returns the peers that were in the table before. Blocks.
 pub fn place_others(
     data: &Path,
     places: &[(CoordinatorId, String)],

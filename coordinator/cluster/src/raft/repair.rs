@@ -16,8 +16,8 @@ use super::{
     state_disk::{Archive, Span},
 };
 
-/// No further file is started while this many bytes of frames are buffered. A skipped file is repaired in the next pass
-/// over the source.
+/// While more bytes of frames than this are buffered, no further file's repair begins. A skipped file is repaired in
+/// the next pass over the source of the frames.
 const PENDING_BYTES_MAX: usize = 256 << 20;
 
 /// Picks the frames of damaged files out of a stream, in which each log's frames come in order.
@@ -87,7 +87,6 @@ impl Centre {
         self.archive().require_intact(is_wanted)
     }
 
-    /// Begins a repair of all files that are known to be damaged.
     pub(crate) fn archive_repair(&self) -> ArchiveRepair {
         ArchiveRepair::new(
             self,

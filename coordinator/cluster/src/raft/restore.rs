@@ -16,7 +16,6 @@ use super::state_disk::{Manifest, StateDisk, StateDiskError};
 /// The number of frames between two progress messages in the log.
 const PROGRESS_FRAMES: u64 = 50_000;
 
-/// A state that is being rebuilt.
 struct Restoring<'a> {
     state_disk: &'a StateDisk,
     state: State,
@@ -108,8 +107,8 @@ impl Restoring<'_> {
         Ok(more.map(|evicted| (log, evicted)))
     }
 
-    /// Returns the summary of the whole log if all of it can be evicted. Returns `None` if it cannot, which usually
-    /// shows at the first frame, or if it was already evicted whole.
+    /// Returns a summary of the whole log if all its frames can be evicted. Returns `None` if some cannot, which
+    /// usually shows at the first frame, or if `evicted` already covers the whole log.
     fn evict_whole(
         &mut self,
         log: LogId,

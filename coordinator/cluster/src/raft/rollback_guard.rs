@@ -18,7 +18,6 @@ use super::{
 /// another starts.
 const ALL_WITHIN: Duration = Duration::from_secs(2);
 
-/// The result of sending a heartbeat to one peer.
 #[derive(Debug)]
 pub(super) enum HeartbeatOutcome {
     /// No reply came in time.
@@ -35,7 +34,7 @@ pub(super) enum RollbackGuard {
     Asking,
     /// This process is a clone: the peers accept another process with the same id, at this address.
     Second(String),
-    /// The cluster had reached at least this floor when this coordinator started.
+    /// The peers have replied: the cluster had come at least this far when this coordinator started.
     Knows(Floor),
 }
 

@@ -31,7 +31,6 @@ const STREAMS_MAX: usize = 64;
 /// How often the sender of a snapshot receives a [`PeerResponse::Working`] keep-alive.
 const WORKING_EVERY: Duration = Duration::from_secs(1);
 
-/// Serves a coordinator's link until it ends.
 pub(crate) async fn serve(
     centre: &Centre,
     visitors: &Arc<dyn Visitors>,
@@ -251,8 +250,8 @@ async fn install(
         .map_err(|error| error.to_string())
 }
 
-/// Returns the coordinators that may have a snapshot's frames: its sender first, then the other members in the
-/// snapshot. A newcomer knows of no others.
+/// Returns the coordinators that may have a snapshot's frames: its sender first, then the other members listed in
+/// `meta`. A newly joined coordinator has no other list of peers.
 fn holders(own: CoordinatorId, sender: CoordinatorId, meta: &SnapshotMeta) -> Vec<(CoordinatorId, String)> {
     let mut holders: Vec<_> = meta
         .last_membership

@@ -1,4 +1,4 @@
-//! Raft's timeouts and limits, which are a section of the coordinator's configuration. All have working defaults.
+//! The `[raft]` section of the coordinator's configuration. All its timeouts and limits have working defaults.
 
 use std::{sync::Arc, time::Duration};
 
@@ -39,7 +39,6 @@ pub struct RaftSettings {
     pub store: store::Settings,
 }
 
-/// The error for invalid or inconsistent [`RaftSettings`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the raft settings cannot work: {0}")]
 pub struct RaftSettingsError(String);
@@ -62,7 +61,6 @@ impl Default for RaftSettings {
 }
 
 impl RaftSettings {
-    /// Checks that the settings make sense together.
     pub fn check(&self) -> Result<(), RaftSettingsError> {
         if self.snapshot_after_entries == 0 || self.proposals_max == 0 || self.segment_bytes < 4096 {
             let text = "snapshot_after_entries and proposals_max must not be 0, segment_bytes at least 4096";

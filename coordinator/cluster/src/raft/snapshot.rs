@@ -25,7 +25,8 @@ const MAGIC: [u8; 4] = *b"PKS\x01";
 /// A received snapshot larger than this is spilled to a temporary file.
 pub(super) const IN_MEMORY_BYTES_MAX: usize = 16 << 20;
 
-/// The maximum length of a key or value. No stored row is longer, because it has at most 255 parts.
+/// The maximum length of a key or value. No row is longer, because the store saves a row in at most 255 parts of 96
+/// KiB.
 const FIELD_BYTES_MAX: u32 = 24 << 20;
 
 /// A received snapshot's bytes, in memory or in a temporary file. The file has no name, so a crash leaves nothing
@@ -42,7 +43,6 @@ pub(super) fn header(checksum: &Checksum) -> Bytes {
         .into()
 }
 
-/// Encodes rows for the body of a snapshot.
 pub(super) fn encode(rows: &[StoredRow]) -> Bytes {
     let mut bytes = Vec::new();
     for (key, value) in rows {

@@ -51,7 +51,7 @@ This is what the main server knows: papers, candidates, ANSWERS, marks. Delete n
 
 const ASIDE_DIRECTORY: &str = "set-aside";
 
-/// How often the membership is checked for due changes, and the log for entries to purge.
+/// How often to check for pending membership changes and for log entries to purge.
 const TIDY_EVERY: Duration = Duration::from_secs(2);
 
 /// How a coordinator with an empty membership becomes a member.
@@ -63,7 +63,6 @@ pub enum Founding {
     Joined(Vec<(CoordinatorId, String)>),
 }
 
-/// Why Raft could not be started.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
     #[error(transparent)]
@@ -86,7 +85,6 @@ pub enum StartError {
         #[source]
         source: io::Error,
     },
-    /// openraft failed, with this message.
     #[error("Raft does not start: {0}")]
     Raft(String),
 }
@@ -120,7 +118,6 @@ impl StartError {
     }
 }
 
-/// The arguments of [`start`].
 pub struct Start {
     pub id: CoordinatorId,
     /// The data directory, which contains `raft/` and `state/`.
@@ -222,7 +219,7 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
     let raft = Raft::new(start.id.0, config, network, log, machine.clone())
         .await
         .map_err(|error| StartError::Raft(error.to_string()))?;
-    // This cannot fail, because it is the only place that sets the metrics.
+    // This cannot fail, because nothing else sets the metrics.
     let _ = own.metrics.set(raft.metrics());
     let guard = if opened.is_new {
         RollbackGuard::Knows(Floor::default())
@@ -357,8 +354,8 @@ fn open_stores(
         (log.join().unwrap_or_else(|panic| resume_unwind(panic)), machine)
     });
     let (log, machine) = (log?, machine?);
-    // Losing only the log is tolerated: the state has every entry applied here, and the rollback guard makes up for the
-    // lost vote.
+    // Losing only the log is tolerated: the state has every entry applied here, and the rollback guard compensates for
+    // the lost Raft vote.
     if log.is_empty() && machine.last_applied().is_none() && !may_be_empty {
         return Err(StartError::Wiped(log_dir));
     }

@@ -79,7 +79,6 @@ const SET: u8 = b's';
 const NOTE: u8 = b'n';
 const TALLY: u8 = b't';
 
-/// Why the state on the disk cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum StateDiskError {
     #[error(transparent)]
@@ -96,7 +95,7 @@ pub enum StateDiskError {
         "the archive file {0} is damaged or missing; the main server fetches it from its other machines or its backup, so connect those and try again"
     )]
     Archive(std::path::PathBuf),
-    /// A directory cannot be renamed or deleted while the database is shrunk.
+    /// Renaming or deleting a directory failed during compaction.
     #[error("{0}: {1}; check that this user may write there")]
     Io(std::path::PathBuf, io::Error),
     #[error(transparent)]
@@ -104,13 +103,11 @@ pub enum StateDiskError {
     /// The disk stayed full until the coordinator was stopped.
     #[error("the disk is full, and the coordinator stops; what waited comes again from the others")]
     Full,
-    /// A read was abandoned because the coordinator is shutting down.
     #[error("the coordinator stops")]
     Stopped,
     /// A snapshot was installed while the rows were read.
     #[error("this coordinator took a newer state from the others meanwhile; try again")]
     Replaced,
-    /// A received snapshot is incomplete, or its temporary file cannot be read.
     #[error("the snapshot that was received cannot be read: {0}")]
     Spool(io::Error),
 }
@@ -121,7 +118,7 @@ pub enum StateDiskError {
 pub(super) struct Manifest {
     pub(super) applied: Option<EntryId>,
     pub(super) membership: Membership,
-    /// The generation under which the current rows are stored.
+    /// The number in the key prefix of the current rows. Installing a snapshot increments it.
     pub(super) generation: u64,
     /// The checksum over all rows of this generation.
     pub(super) checksum: Checksum,
@@ -133,13 +130,14 @@ pub(super) struct StateDisk {
     store: Durable,
     pub(super) archive: Archive,
     views: Arc<Views>,
-    /// For each log written since the store was opened, an upper bound on the sequences of its frames that are stored
-    /// or in a pending batch.
+    /// An upper bound on the frame sequences that are stored or in a pending batch, for each log written since the
+    /// store was opened.
     frame_bounds: Arc<Mutex<BTreeMap<LogId, Sequence>>>,
 }
 
 impl StateDisk {
-    /// Opens the store, removes what an interrupted snapshot left, and packs what an earlier version left unpacked.
+    /// Opens the store, and removes the remains of an interrupted snapshot install. It also groups into packs any rows
+    /// that an earlier version stored individually.
     pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<(Self, Manifest), StateDiskError> {
         let state_disk = Self {
             store: compaction::open(dir, settings)?,
@@ -204,12 +202,11 @@ impl StateDisk {
         self.store.dir()
     }
 
-    /// Returns whether somebody has deleted the store's files.
     pub(super) fn is_deleted(&self) -> bool {
         self.store.is_deleted()
     }
 
-    /// Rewrites a deleted store. It must be reopened before it can be written again.
+    /// Recreates the store's files after somebody has deleted them. The store must be reopened before the next write.
     pub(super) fn put_back(&self) -> io::Result<()> {
         self.store.put_back()
     }
@@ -218,8 +215,8 @@ impl StateDisk {
         let mut batch = Batch::default();
         for kind in Kind::ALL {
             let kept = rows::prefix(kind, manifest.generation);
-            // Other generations sort before and after the current one. Scan from both ends, to avoid reading the
-            // current one with the scores of all years.
+            // Other generations sort before and after the current one. Scan from both ends to skip the current one,
+            // which is large because it has the scores of all years.
             let all = || self.store.prefix(&[kind as u8]);
             let is_other = |stored: &Result<(Bytes, Bytes), StoreError>| {
                 !stored.as_ref().is_ok_and(|(key, _)| key.starts_with(&kept))

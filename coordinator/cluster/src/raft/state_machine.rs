@@ -38,8 +38,8 @@ use super::{
 };
 use crate::raft::state_disk::{COMMIT_BYTES, Manifest, StateDisk, StateDiskError};
 
-/// The maximum number of alarms remembered from the entries that this process applied. The state stores its own alarms
-/// separately.
+/// The maximum number of recent alarms kept in memory, as raised while this process applied entries. `State` stores its
+/// own alarms separately.
 const ALARMS_MAX: usize = 256;
 
 /// The free disk space that a write waits for: one commit of [`COMMIT_BYTES`], plus the space that sled allocates at a
@@ -203,8 +203,8 @@ impl Machine {
     /// Applies entries; blocks until they are on the disk.
     pub(super) fn apply_entries(&self, entries: Vec<Entry>) -> Result<Vec<Applied>, StateDiskError> {
         let mut manifest = self.manifest();
-        // Raise the failure before unlocking the manifest, so that the next holder knows that memory is ahead of the
-        // disk.
+        // Raise the failure before unlocking the manifest, so that whoever locks it next knows that the in-memory state
+        // is ahead of the disk.
         self.apply_to(&mut manifest, entries)
             .inspect_err(|error| self.core.failure.raise(error))
     }

@@ -22,19 +22,17 @@ use crate::evidence_files::{EvidenceFiles, EvidenceId};
 const POLL_EVERY: Duration = Duration::from_secs(1);
 
 impl Centre {
-    /// Returns the latest report of each member. For a member that does not answer, that is its last report.
+    /// Returns each coordinator's latest storage report. A coordinator that stops answering keeps its last report.
     #[must_use]
     pub fn storage_reports(&self) -> BTreeMap<CoordinatorId, StorageReport> {
         self.reports().clone()
     }
 
-    /// Returns this coordinator's own report.
     #[must_use]
     pub fn storage_report(&self) -> StorageReport {
         self.reports().get(&self.id()).cloned().unwrap_or_default()
     }
 
-    /// Changes this coordinator's own report.
     pub fn report_storage(&self, change: impl FnOnce(&mut StorageReport)) {
         change(self.reports().entry(self.id()).or_default());
     }
@@ -65,7 +63,6 @@ impl Centre {
         }
     }
 
-    /// Returns all members except this coordinator.
     #[must_use]
     pub fn other_members(&self) -> Vec<Member> {
         self.members()
@@ -74,7 +71,6 @@ impl Centre {
             .collect()
     }
 
-    /// Returns the evidence folder on this coordinator's disk.
     #[must_use]
     pub fn evidence(&self) -> &EvidenceFiles {
         &self.inner.evidence

@@ -19,8 +19,8 @@ use super::{
 /// A transfer is abandoned after this long without moving data. openraft then retries.
 pub(super) const TRANSFER_SILENCE: Duration = Duration::from_secs(10);
 
-/// The timeout of a heartbeat during a transfer, in heartbeat intervals, and so the most that can be outstanding. They
-/// queue behind the transfer.
+/// The timeout of a heartbeat during a transfer, counted in heartbeat intervals. It therefore also limits how many
+/// heartbeats can be queued behind the transfer.
 const HEARTBEATS_WAITING_MAX: u32 = 10;
 
 /// The peer that RPCs are sent to, and the means to reach it.

@@ -8,7 +8,6 @@ use state::{Outcome, Rejection, Stamped};
 use super::snapshot::Spool;
 
 openraft::declare_raft_types!(
-    /// The types that openraft is instantiated with.
     pub(super) TypeConfig:
         D = Stamped,
         R = Applied,

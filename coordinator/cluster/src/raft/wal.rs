@@ -30,7 +30,6 @@ use super::types::EntryId;
 /// The maximum size of the entries in one limited read. At least one entry is always returned.
 pub(super) const READ_BYTES_MAX: usize = 512 * 1024;
 
-/// Why the log cannot be opened or written.
 #[derive(Debug, thiserror::Error)]
 pub enum WalError {
     #[error("{path}: {source}; check the disk, that it has room and that this user may write there")]
@@ -44,15 +43,10 @@ pub enum WalError {
         "the Raft log {path} is damaged at byte {at}: keep the directory for an inquiry, and join this machine anew with a new token"
     )]
     Damaged { path: PathBuf, at: u64 },
-    /// A segment is missing.
     #[error(
         "the Raft log in {dir} has a gap before entry {index}: keep the directory for an inquiry, and join this machine anew with a new token"
     )]
-    Gap {
-        dir: PathBuf,
-        /// The index of the first entry after the gap.
-        index: u64,
-    },
+    Gap { dir: PathBuf, index: u64 },
     #[error(transparent)]
     Codec(#[from] CodecError),
     /// An earlier write failed, or this one could not be started.

@@ -1,6 +1,6 @@
-//! The interface to *visitors*: the nodes and guests that connect to this coordinator, as opposed to other
-//! coordinators. The gateway implements it. `accept` hands their connections to it, and `raft` uses it to answer the
-//! other coordinators' status queries.
+//! The interface to *visitors*: peers other than coordinators, namely nodes and guests (machines that have no
+//! certificate yet). The gateway implements it. `accept` hands their connections to it, and `raft` uses it to answer
+//! the other coordinators' status queries.
 
 use futures::future::BoxFuture;
 use link::{Connection, Guest};
@@ -25,7 +25,7 @@ pub trait Visitors: Send + Sync + 'static {
     /// Reads this coordinator's clocks, for the other coordinators.
     fn clock(&self) -> ClockReading;
 
-    /// Returns the reasons for not being ready that the nodes connected here have reported.
+    /// For each node that is connected here, returns its reasons for not being ready.
     fn not_ready(&self) -> Vec<NodeReasons> {
         Vec::new()
     }

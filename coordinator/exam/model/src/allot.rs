@@ -2,7 +2,7 @@
 //!
 //! Candidates are ordered by a keyed hash of their number, and each takes the first seat that the rules allow. Halls
 //! are filled one after another, so that as few as possible are opened, and the seats within a hall are shuffled
-//! separately. No seat is ever given back, so a candidate who is left without one had no allowed seat.
+//! separately. No assignment is ever undone, so a candidate who is left without a seat had no allowed one.
 //! `docs/reference/lists.md` lists the rules.
 
 mod halls;
@@ -23,7 +23,7 @@ use self::halls::Halls;
 pub use self::joint::draw_together;
 use crate::{Shift, Stay, Venue};
 
-/// All the inputs of a draw.
+/// All the inputs of a seat draw.
 #[derive(Debug, Clone, Default)]
 pub struct Request {
     /// The exam's name. It is mixed into the seed, so that two exams with the same seed get different seatings.
@@ -34,7 +34,7 @@ pub struct Request {
     pub spare_percent: u8,
     /// The venues, in the order in which they are filled.
     pub venues: Vec<Venue>,
-    /// The exam's sittings that can still be begun.
+    /// The exam's sittings that can still be begun, with one shift for each sitting and district.
     pub shifts: Vec<Shift>,
     /// The seats that are already assigned, in any exam.
     pub taken: Vec<Taken>,
@@ -45,13 +45,10 @@ pub struct Request {
 /// The position of a hall within [`Request::venues`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HallIndex {
-    /// The index of the hall's venue.
     pub venue: usize,
-    /// The index of the hall within that venue.
     pub hall: usize,
 }
 
-/// A seat that is already assigned.
 #[derive(Debug, Clone, Copy)]
 pub struct Taken {
     pub hall: HallIndex,
@@ -93,7 +90,6 @@ pub enum Elsewhere {
     Unlisted,
 }
 
-/// A seat that was drawn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Seated {
     pub id: CandidateId,
@@ -131,7 +127,7 @@ pub struct Allotment {
     pub unseated: Vec<(CandidateId, Reason)>,
 }
 
-/// Which venues a candidate may get in one shift.
+/// Whether a candidate is tied to one venue in a shift, by a manual assignment or by another exam on the same day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Bond {
     Free,
@@ -158,7 +154,7 @@ pub fn draw(request: &Request) -> Allotment {
     queue.sort_by_cached_key(|one| (class(one), one.sitting.is_none(), lot.draw(&[one.id.0]), one.id));
     let mut allotment = Allotment::default();
     for class in queue.chunk_by(|a, b| class(a) == class(b)) {
-        // Everybody's first choice comes before anybody's second.
+        // Try every candidate's first choice of district before any candidate's second.
         let (mut waiting, mut round) = (class.to_vec(), 0);
         while !waiting.is_empty() {
             waiting.retain(|one| {
@@ -208,8 +204,9 @@ impl Applicant {
         ]
     }
 
-    /// Returns the districts to try in `round`, or `None` if no choices are left. The rounds go through the
-    /// preferences, and then the districts of the venues that the applicant is bound to.
+    /// Returns the districts to try in `round`, or `None` if no choices are left. Each round tries one district: first
+    /// the preferences, and then the districts of venues that the applicant already has. Without preferences, round 0
+    /// tries all districts.
     fn choice(&self, round: usize, request: &Request) -> Option<Range<DistrictId>> {
         let bound = self
             .other_papers
@@ -255,8 +252,8 @@ impl Applicant {
         }
     }
 
-    /// Returns whether the applicant may be seated in `shift`. It must be in a district that they chose or are bound
-    /// to, and be their assigned sitting if they have one.
+    /// Returns whether the applicant may be seated in `shift`. Its district must be that of the venue they are tied to,
+    /// or otherwise one that they prefer. If they have an assigned sitting, the shift must belong to it.
     fn may_get(&self, shift: &Shift, venues: &[Venue]) -> bool {
         let is_wanted = match self.bond(shift) {
             Bond::To(Elsewhere::Listed(index)) => venues[index].district == shift.district,

@@ -1,4 +1,5 @@
-//! A blueprint says how many questions each section of a drawn paper takes, by their tags and marks.
+//! A blueprint specifies papers that are drawn at random from a question bank: how many questions each section takes,
+//! by their tags and marks.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -14,14 +15,13 @@ use crate::fold;
 pub const PAPERS_MAX: usize = 200;
 /// The maximum number of sealed papers from which one draw takes its questions.
 pub const SOURCES_MAX: usize = 200;
-/// The maximum number of rows in a blueprint.
 pub const ROWS_MAX: usize = 200;
 /// The maximum total number of questions in all papers of one draw.
 pub const DEALT_MAX: usize = 20_000;
-/// The maximum number of values that a kind of tag may have to be used for grouping. With more, it describes individual
-/// questions rather than groups.
+/// The maximum number of distinct values that a kind of tag may have and still be used to group questions. With more,
+/// it describes individual questions rather than groups.
 const UNITS_MAX: usize = 100;
-/// The kinds of tag by which a bank can be divided into units. The first one that the bank uses is chosen.
+/// The kinds of tag by which a question bank can be divided into units, in order of preference.
 const DIVIDING: [&str; 3] = ["unit", "topic", "section"];
 
 /// A question's tags, each as its kind and its value, such as `unit` and `Unit 2`.
@@ -119,8 +119,9 @@ impl fmt::Display for BlueprintRow {
     }
 }
 
-/// Groups questions by unit, marks and elective, so that a setter can choose a number from each group. Each input is a
-/// question's tags, marks and elective. Each returned row's `questions` is the number that the bank has.
+/// Groups questions by unit, marks and elective, so that a paper setter can choose how many to take from each group.
+/// Each input is a question's tags, marks and elective. In each returned row, `questions` is how many such questions
+/// the bank has.
 pub fn units<'a>(
     questions: impl Iterator<Item = (&'a Tags, &'a str, Option<&'a str>)> + Clone,
 ) -> Vec<BlueprintRow> {

@@ -74,8 +74,8 @@ impl Arguments {
     }
 }
 
-/// A function that runs `parikshactl` in this process and returns its exit code. It calls its second argument if a
-/// command that needs the centre has failed.
+/// A function that runs `parikshactl` in this process and returns its exit code. Its second argument is a callback,
+/// which it calls if a command that needs the centre has failed.
 pub type RunCtl = fn(Vec<OsString>, &dyn Fn()) -> u8;
 
 pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {

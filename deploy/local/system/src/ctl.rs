@@ -16,14 +16,12 @@ use crate::role::{Role, own_program};
 /// The exit code with which `parikshactl` reports that it reached no coordinator.
 const NOT_REACHABLE: i32 = 3;
 
-/// `parikshactl --json` as a child process.
 #[derive(Debug, Clone)]
 pub(crate) struct Ctl {
     context: PathBuf,
 }
 
 impl Ctl {
-    /// Creates a client for the cluster that the file `context` describes.
     pub(crate) fn new(context: PathBuf) -> Self {
         Self { context }
     }

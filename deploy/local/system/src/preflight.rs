@@ -4,7 +4,7 @@ use std::{fs, os::unix::fs::DirBuilderExt, path::Path};
 
 use anyhow::{Context, bail};
 
-/// Free space that is needed to start, in bytes.
+/// The free space needed to start, in bytes.
 const SPACE_MIN: u64 = 1 << 30;
 
 /// Creates a directory that only its owner can access. An existing directory keeps its permissions, because it may also

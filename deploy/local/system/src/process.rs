@@ -18,14 +18,11 @@ use crate::role::{PIPE_VARIABLE, Role, own_program};
 /// How long a child may take to stop when asked, before it is killed.
 const STOP_GRACE: Duration = Duration::from_secs(15);
 
-/// The specification of a child process.
 #[derive(Debug, Clone)]
 pub struct Job {
     /// The name that commands use, such as `mumbai-1`.
     pub name: String,
-    /// Which of the programs the child acts as.
     pub role: Role,
-    /// The program's arguments.
     pub arguments: Vec<OsString>,
     /// The environment variables that override the program's settings.
     pub settings: Vec<(&'static str, String)>,
@@ -33,14 +30,12 @@ pub struct Job {
     pub log: PathBuf,
 }
 
-/// The child processes, by name.
 #[derive(Debug, Default)]
 pub struct Processes {
     jobs: BTreeMap<String, Job>,
     running: BTreeMap<String, Child>,
 }
 
-/// The state of a child process.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ProcessState {
@@ -66,8 +61,8 @@ impl Processes {
             .env(PIPE_VARIABLE, "1")
             .env_remove("NOTIFY_SOCKET")
             .env_remove("WATCHDOG_PID")
-            // By default, nodes ignore the coordinators' addresses in the directory and dial only the relays. Otherwise
-            // no line could be cut.
+            // By default, nodes ignore the coordinators' addresses that the centre advertises, and dial only the
+            // relays. Otherwise no line could be cut.
             .env(FOLLOWS, std::env::var_os(FOLLOWS).unwrap_or_else(|| "false".into()))
             .envs(job.settings.clone())
             .envs(own_clock(&job.log))
@@ -139,7 +134,6 @@ impl Processes {
         }
     }
 
-    /// Returns the state of the child `name`.
     pub fn life(&mut self, name: &str) -> ProcessState {
         match self.running.get_mut(name) {
             None => ProcessState::Stopped,

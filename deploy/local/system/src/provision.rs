@@ -8,9 +8,9 @@ use serde_json::Value;
 
 use crate::{ctl::role_stdout, preflight::make_private_directory, role::Role};
 
-/// Runs the `command` that creates a program's data directory, and returns its output. The directory is built under a
-/// temporary name and renamed once it is complete, so an interrupted run starts afresh. An existing directory, which
-/// may be a mount point, is filled in place.
+/// Runs the `command` that creates a program's data directory, and returns what it printed. The directory is built
+/// under a temporary name and renamed once it is complete, so an interrupted run starts afresh. An existing directory,
+/// which may be a mount point, is filled in place.
 pub(crate) async fn make(
     role: Role,
     data: &Path,

@@ -27,11 +27,9 @@ pub enum Role {
 /// The environment variable that tells a child that its stdin is the parent's pipe.
 pub const PIPE_VARIABLE: &str = "PARIKSHA_LOCAL_CHILD";
 
-/// The prefix of the flag `--data=DIR`.
 const DATA_IS: &[u8] = b"--data=";
 
 impl Role {
-    /// Returns the command-line argument that selects this role.
     pub fn argument(self) -> &'static str {
         match self {
             Self::Node => "as-node",

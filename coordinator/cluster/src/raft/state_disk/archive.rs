@@ -25,7 +25,6 @@ use super::{
 
 const NOTE: &str = "These are the ANSWERS of past exams. Delete nothing here, also when the disk is full.\n";
 
-/// The catalogue's record of one archive file.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(in crate::raft) struct ArchiveEntry {
     pub(in crate::raft) span: Span,
@@ -39,7 +38,7 @@ pub(in crate::raft) struct ArchiveEntry {
 /// The entries by their log and last sequence. A log's files have no gap, and begin with its first frame.
 type Catalogue = BTreeMap<(LogId, Sequence), ArchiveEntry>;
 
-/// A handle to the archive. Clones share its catalogue.
+/// A handle to the directory of archive files. Clones share its catalogue.
 #[derive(Debug, Clone)]
 pub(in crate::raft) struct Archive {
     dir: PathBuf,

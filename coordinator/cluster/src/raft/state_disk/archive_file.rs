@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! magic "PKA" and the format version, then sections: length (4, big-endian), BLAKE3 (32), bytes
-//! the first section: a `Header` in the one codec
+//! the first section: a `Header`, encoded with `codec`
 //! each further one: a run of frames as the database stores it, compressed with zstd
 //! ```
 
@@ -30,7 +30,8 @@ const MAGIC: [u8; 4] = *b"PKA\x01";
 const SECTION_BYTES_MAX: usize = 256 * 1024;
 const ZSTD_LEVEL: i32 = 3;
 
-/// Identifies the frames of one file. Frames form a hash chain, so the two ends fix all of them.
+/// The range of frames in one archive file. Frames form a hash chain, so the two watermarks determine every frame
+/// between them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::raft) struct Span {
     pub(in crate::raft) log: LogId,
@@ -45,7 +46,7 @@ struct Header {
     runs: Vec<(Sequence, u32)>,
 }
 
-/// Reads a file run by run.
+/// Reads an archive file, one run of consecutive frames at a time.
 pub(super) struct Reader {
     file: File,
     runs_left: usize,

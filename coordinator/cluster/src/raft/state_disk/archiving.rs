@@ -21,7 +21,7 @@ use super::{
 /// The approximate size of the frames in one file, before compression. A file is built in memory, when it is written
 /// and when it is repaired.
 const FILE_BYTES: usize = if cfg!(test) { 100 << 10 } else { 16 << 20 };
-/// Removals are committed in batches of this size, because each commit blocks the applying of entries.
+/// Removals are committed in batches of this size, because Raft entries cannot be applied during a commit.
 const REMOVALS_PER_COMMIT: usize = 1000;
 
 impl StateDisk {

@@ -15,8 +15,8 @@ use upkeep::drives;
 
 use super::{BULK_BYTES, FRAME, FREED, StateDiskError};
 
-/// Compaction is due once the removed rows exceed the file's size divided by this. In the file they occupy about three
-/// times their size.
+/// Compaction is due once the removed rows' size exceeds the database file's size divided by this. Rows occupy about
+/// three times their own size in the file.
 const FREED_DIVISOR: u64 = if cfg!(test) { 1000 } else { 8 };
 
 /// Opens the database, compacting it first if that is due. If the copy fails, the database is used unchanged.
@@ -54,8 +54,8 @@ pub(super) fn freed_bytes(store: &Durable) -> Result<u64, StateDiskError> {
         .unwrap_or_default())
 }
 
-/// Returns whether compaction is due. It is not while the database has more than a few frames, so that a restart during
-/// the next exam is not delayed. That exam's frames reuse the freed space anyway.
+/// Returns whether compaction is due. It is postponed while the database has more than a few frames, so that a restart
+/// during an exam is not delayed. That exam's frames reuse the freed space anyway.
 fn is_due(store: &Durable) -> Result<bool, StateDiskError> {
     let (freed, mut frame_bytes) = (freed_bytes(store)?, 0);
     if freed * FREED_DIVISOR <= store.bytes_on_disk() {

@@ -40,7 +40,6 @@ impl StateDisk {
         Ok(self.store.commit(batch)?)
     }
 
-    /// Adds the writes for `frames` to `batch`.
     pub(super) fn add_frames(&self, batch: &mut Batch, frames: &[Frame]) -> Result<(), StateDiskError> {
         let mut bounds = self.frame_bounds.lock().unwrap_or_else(PoisonError::into_inner);
         for run in Run::of(frames) {
@@ -80,7 +79,7 @@ impl StateDisk {
                 return Ok(());
             }
         }
-        // The frames after the end of `run` that are in the rows it replaces. They must be stored again.
+        // `beyond` collects the frames of replaced rows that come after the end of `run`. They must be stored again.
         let mut beyond: Vec<Frame> = Vec::new();
         for stored in self.store.range_from(&key) {
             let (within, value) = stored?;
@@ -129,7 +128,6 @@ impl StateDisk {
     }
 }
 
-/// Returns the key prefix for a log's values of this `kind`.
 pub(super) fn log_key(kind: u8, log: LogId) -> Vec<u8> {
     let mut key = vec![kind];
     key.extend_from_slice(&log.node.0.to_be_bytes());

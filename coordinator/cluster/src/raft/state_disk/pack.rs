@@ -12,10 +12,8 @@ use crate::raft::state_disk::StateDiskError;
 
 const VERSION: u8 = 1;
 
-/// The rows of one pack, as borrowed keys and values.
 pub(super) type Pack<'a> = BTreeMap<&'a [u8], &'a [u8]>;
 
-/// Encodes a pack.
 pub(super) fn write(pack: &Pack<'_>) -> Vec<u8> {
     let bytes = pack.iter().map(|(key, value)| 6 + key.len() + value.len());
     let mut out = Vec::with_capacity(1 + bytes.sum::<usize>());
@@ -29,7 +27,6 @@ pub(super) fn write(pack: &Pack<'_>) -> Vec<u8> {
     out
 }
 
-/// Decodes a pack.
 pub(super) fn read(bytes: &[u8]) -> Result<Pack<'_>, StateDiskError> {
     let damaged = |what: &str| StateDiskError::Damaged(format!("a pack of rows {what}"));
     let Some((&VERSION, mut rest)) = bytes.split_first() else {

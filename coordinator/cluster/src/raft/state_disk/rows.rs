@@ -93,7 +93,7 @@ impl StateDisk {
         })
     }
 
-    /// Returns the unpacked rows from the key `first` to the key `last`, inclusive.
+    /// Returns the individually stored rows (not those in packs) from the key `first` to the key `last`, inclusive.
     pub(in crate::raft) fn rows_between(
         &self,
         generation: u64,

@@ -5,12 +5,13 @@
 //! ```text
 //! a frame alone: its bytes, which begin with "PKF"
 //! a run: magic "PKR" and the format version, the last sequence (8, big-endian), then
-//!     version 2: the frames as a [`Chain`] in the one codec
+//!     version 2: the frames as a [`Chain`], encoded with `codec`
 //!     version 1, which is read and no longer written: for each frame its length (4) and bytes
 //! ```
 //!
 //! A chain omits the fields that can be derived, which during an exam are more than half of a frame's bytes. Reading a
-//! run rebuilds them and verifies them against the last hash. Each frame's hash would be computed then anyway.
+//! run rebuilds them and verifies them against the last hash. That costs no extra hashing, because reading hashes each
+//! frame anyway.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use protocol::{
@@ -29,8 +30,8 @@ const WHOLE: u8 = 1;
 const CHAINED: u8 = 2;
 const LENGTH_BYTES: usize = 4;
 
-/// The maximum size of a run's frames. That is hundreds of small frames, or about 28 KiB as a chain, and always below
-/// the store's limit for a row.
+/// The maximum total size of a run's frames. That is hundreds of small frames, or about 28 KiB once encoded as a
+/// [`Chain`], and always below the store's limit for a row.
 const RUN_BYTES: usize = 64 * 1024;
 
 /// Consecutive frames of one log that are stored in one row.
@@ -102,7 +103,6 @@ impl Run {
     }
 }
 
-/// Decodes the frames in a row's value.
 pub(super) fn frames(value: Bytes) -> Result<Vec<Frame>, StateDiskError> {
     let frames = match version(&value) {
         None => return Ok(vec![parse(value)?]),

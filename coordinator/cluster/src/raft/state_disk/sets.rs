@@ -59,7 +59,7 @@ impl StateDisk {
         Ok((result, sums))
     }
 
-    /// Sends the unpacked rows in order, until they end or the receiver is dropped.
+    /// Sends the individually stored rows (not those in packs) in key order, until they end or the receiver is dropped.
     fn send_rows(&self, generation: u64, chunks: &SyncSender<Vec<StoredRow>>) -> Result<(), StateDiskError> {
         let mut rows = self.values_from(Kind::Alone, generation, &[]).fuse();
         loop {
@@ -129,8 +129,8 @@ impl StateDisk {
         )))
     }
 
-    /// Stores a bogus checksum that belongs to no set. The next startup then reads every score, and so finds the damage
-    /// too.
+    /// Marks the store as damaged, by storing a bogus checksum that belongs to no set of scores. The next startup then
+    /// reads every score, and so finds the damage too.
     pub(super) fn invalidate_set_checksums(&self) {
         let noted = || -> Result<(), StateDiskError> {
             let mut batch = Batch::default();

@@ -14,7 +14,7 @@ use crate::raft::checksum::Checksum;
 /// The amount read at once. Commits are blocked meanwhile, for a few milliseconds.
 const CHUNK_BYTES: usize = 128 * 1024;
 
-/// The original values of the rows and packs that changed since the view was opened. `None` means that one did not
+/// The original values of the rows and packs that changed since the view was opened. `None` means that the key did not
 /// exist then.
 type Overwritten = Mutex<BTreeMap<(Kind, Vec<u8>), Option<Vec<u8>>>>;
 

@@ -20,7 +20,7 @@ use crate::raft::{
     state_disk::{Manifest, StateDisk, StateDiskError},
 };
 
-/// How long after its end a sitting may be evicted.
+/// Allows a sitting to be evicted `after_ms` after its end.
 #[derive(Debug, Clone)]
 pub(in crate::raft) struct EvictionPolicy {
     clock: Arc<dyn Clock>,
@@ -124,8 +124,8 @@ impl Machine {
         Ok(())
     }
 
-    /// Evicts table pages that were unused for `idle_ticks` calls or exceed their table's bound, and the watermarks of
-    /// old frames. Blocks.
+    /// Evicts the table pages that were unused for the last `idle_ticks` calls of this function, and those over their
+    /// table's size limit. Also evicts the watermarks of old frames. Blocks.
     pub(in crate::raft) fn evict_pages(&self, idle_ticks: u32) {
         if !self.read(|state| state.tick_pages(idle_ticks) || state.has_marks_to_evict()) {
             return;
@@ -156,8 +156,8 @@ impl Machine {
         Ok(loaded)
     }
 
-    /// Pins the attempts that count for results: the answer sheets of a closed sitting, and otherwise the same as
-    /// [`Self::load`]. Blocks.
+    /// Pins the attempts that count for results. For a closed sitting those are its answer sheets. For any other
+    /// sitting this is the same as [`Self::load`]. Blocks.
     pub(in crate::raft) fn load_counted(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
         if self.read(|state| state.is_closed(sitting)) {
             return Ok(LoadedSitting(self.load_scores(sitting)?, Source::Sheets));
@@ -228,7 +228,8 @@ impl Machine {
         Ok(())
     }
 
-    /// Returns whether the centre has `log` up to the watermark `said`, but none of its frames ends at that watermark.
+    /// Returns whether the reported watermark `said` conflicts with the centre's copy of `log`: the copy reaches that
+    /// sequence, but no frame of it ends at that watermark.
     pub(in crate::raft) fn contradicts(&self, log: LogId, said: Watermark) -> Result<bool, StateDiskError> {
         // Make both calls under one lock, because the frame's watermark could be evicted between them.
         let in_memory = |state: &State| {
@@ -243,7 +244,7 @@ impl Machine {
     }
 }
 
-/// Folds a sitting's attempts from its evicted frames.
+/// Rebuilds a sitting's attempts from its evicted frames.
 fn reload(
     state_disk: &StateDisk,
     sitting: SittingId,

@@ -31,7 +31,8 @@ impl Machine {
                 done => return done,
             }
         }
-        // Without the summaries, the next startup finds the damage and replicates everything from the peers.
+        // The repair did not come in time. Delete the summaries of evicted frames, so that the next startup reads every
+        // frame, finds the damage, and replicates everything from the peers.
         self.core.state_disk.forget_evicted()?;
         read()
     }

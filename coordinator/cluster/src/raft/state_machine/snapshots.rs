@@ -14,11 +14,11 @@ use crate::raft::{
     types::{Snapshot, SnapshotMeta},
 };
 
-/// The state as it was at one entry. Its rows are read while it is sent, and applying goes on meanwhile.
+/// A snapshot of the state at one Raft entry. Its rows are read lazily as it is sent, while later entries continue to
+/// be applied.
 #[derive(Debug)]
 pub(in crate::raft) struct OpenSnapshot {
     pub(in crate::raft) meta: SnapshotMeta,
-    /// The watermark of each log in the snapshot.
     pub(in crate::raft) logs: Vec<(LogId, Watermark)>,
     rows: View,
 }

@@ -1,10 +1,10 @@
 //! The encoding of a record in a segment of the Raft log. It does no I/O, and only `wal` uses it.
 //!
 //! ```text
-//! 0   4  length of the payload, little-endian as all numbers here
-//! 4   8  how many bytes of this segment were on the disk, by the writer's knowledge, when this was written
-//! 12  8  the first 8 bytes of BLAKE3 over length, that number and payload
-//! 20  n  the payload: a kind byte, then the value in the one codec
+//! 0   4  length of the payload (all numbers here are little-endian)
+//! 4   8  how many bytes of this segment were known to be synced when this record was written
+//! 12  8  the first 8 bytes of BLAKE3 over the two fields above and the payload
+//! 20  n  the payload: a kind byte, then the value, encoded with `codec`
 //! ```
 //!
 //! The second field distinguishes damage from a torn tail. If a later record shows that a bad record had already been
@@ -30,7 +30,6 @@ const KIND_ENTRY: u8 = 2;
 pub(super) enum Mark {
     /// The first record of a segment, with the metadata that resulted from all earlier segments.
     Start(Metadata) = 0,
-    /// A vote was saved.
     Vote(Vote) = 1,
     /// The entries from this one onwards are deleted.
     Truncate(EntryId) = 2,
@@ -49,14 +48,12 @@ pub(super) struct Metadata {
     pub(super) committed: Option<EntryId>,
 }
 
-/// A record's decoded payload.
 #[derive(Debug)]
 pub(super) enum Payload {
     Mark(Mark),
     Entry(Box<Entry>),
 }
 
-/// The result of reading at an offset in a segment.
 pub(super) enum Read<'a> {
     /// The payload of a valid record.
     Record(&'a [u8]),
@@ -66,12 +63,10 @@ pub(super) enum Read<'a> {
     Bad,
 }
 
-/// Encodes a mark as a payload.
 pub(super) fn mark(mark: &Mark) -> Result<Vec<u8>, CodecError> {
     payload(KIND_MARK, mark)
 }
 
-/// Encodes an entry as a payload.
 pub(super) fn entry(entry: &Entry) -> Result<Vec<u8>, CodecError> {
     payload(KIND_ENTRY, entry)
 }

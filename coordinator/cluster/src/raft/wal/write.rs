@@ -1,5 +1,5 @@
-//! Writes to the Raft log: votes, entries, marks and new segments. Nothing is acknowledged before it is synced, and
-//! nothing is written after a failure.
+//! Writes to the Raft log: votes, entries, marks (metadata records) and new segments. Nothing is acknowledged before it
+//! is synced, and nothing is written after a failure.
 
 use std::{
     fs::{self, File, OpenOptions},

@@ -13,18 +13,18 @@ use crate::Stay;
 pub(super) struct Halls<'a> {
     request: &'a Request,
     lot: Lot,
-    /// For each shift, the halls that may still have room: the ordinary ones, and the accessible ones.
+    /// For each shift, the halls that may still have room: ordinary halls at index 0, and accessible halls at index 1.
     open: Vec<[BTreeSet<HallIndex>; 2]>,
     /// The number of candidates that this draw has seated in each shift.
     seated: Vec<u32>,
-    /// By shift and hall, the seats that may still be free, in the order of the lot.
+    /// For each shift and hall, the seats that may still be free, in shuffled order. They are assigned from the end.
     free: HashMap<(usize, HallIndex), Vec<u16>>,
     /// For each hall, the periods in which each usable seat is occupied. Index 0 is seat 1.
     stays: HashMap<HallIndex, Vec<Vec<Stay>>>,
 }
 
-/// A free seat. The smallest offer is the best: the earliest hall, and then the emptiest shift, so that an open hall
-/// fills evenly in all sittings and the sittings stay comparable.
+/// A free seat that a candidate could get. The lowest-sorting offer is the best: the earliest hall, and then the
+/// emptiest shift. An open hall therefore fills evenly in all sittings, and the sittings stay comparable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Offer {
     pub(super) hall: HallIndex,
@@ -67,8 +67,8 @@ impl<'a> Halls<'a> {
         halls
     }
 
-    /// Marks the already assigned seats as occupied. A seat outside the usable numbers occupies the highest free one
-    /// instead, so that the same number of computers stays spare.
+    /// Marks the already assigned seats as occupied. A seat with no number, or a number outside the usable range,
+    /// occupies the highest free seat instead, so that the same number of computers stays spare.
     fn take_given(&mut self, taken: &[Taken]) {
         let mut unnumbered = Vec::new();
         for one in taken {

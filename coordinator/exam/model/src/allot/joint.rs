@@ -1,8 +1,8 @@
-//! A joint draw for the exams of one day. It seats people rather than registrations: a person gets seats for all their
-//! exams at one venue, or none at all.
+//! A joint seat draw for the exams of one day. It seats people rather than registrations: a person gets seats for all
+//! their exams at one venue, or none at all.
 //!
-//! The order and the rounds are the same as in a single exam's draw. Afterwards [`room`] makes room for people whose
-//! districts were full.
+//! As in a single exam's draw, people are ordered by a keyed hash, and each round tries their next preferred district.
+//! Afterwards [`room`] makes room for people whose districts were full.
 
 mod room;
 
@@ -15,7 +15,7 @@ use super::{
     halls::{Halls, Offer},
 };
 
-/// One of a person's registrations.
+/// A person's registration for one exam.
 struct Paper<'a> {
     /// The index of the exam's request.
     exam: usize,
@@ -110,8 +110,8 @@ pub fn draw_together(requests: &[Request]) -> Vec<Allotment> {
 impl<'a> Person<'a> {
     fn new(id: CandidateId, papers: Vec<Paper<'a>>, requests: &[Request]) -> Self {
         let class_of = |paper: &Paper<'_>| paper.applicant.class(&requests[paper.exam].shifts);
-        // If the registrations differ, one that is bound to a venue decides, or else the first with preferences, as if
-        // its exam were drawn first.
+        // Choose the registration whose district choices count for the person: one that is tied to a venue, or else the
+        // first that has preferences.
         let leading = papers
             .iter()
             .min_by_key(|paper| (class_of(paper)[0], paper.applicant.preferences.is_empty()));
@@ -125,7 +125,8 @@ impl<'a> Person<'a> {
     }
 }
 
-/// Returns the districts to try in each round. A venue that the applicant has on another day adds no round.
+/// Returns the districts to try in each round. It omits a district that the applicant did not ask for and only has a
+/// venue in on another day.
 fn choices(one: &Applicant, request: &Request) -> Vec<Range<DistrictId>> {
     let is_wanted = |districts: &Range<DistrictId>| {
         let mut there = request
@@ -143,7 +144,7 @@ fn choices(one: &Applicant, request: &Request) -> Vec<Range<DistrictId>> {
 }
 
 impl Day<'_> {
-    /// Seats `people` in rounds, so that everybody's first choice comes before anybody's second.
+    /// Seats `people` in rounds, so that every person's first choice of district is tried before any person's second.
     fn seat_in_rounds(&mut self, people: &mut [Person<'_>]) {
         let rounds = people.iter().map(|one| one.choices.len()).max().unwrap_or(0);
         for round in 0..rounds {
@@ -165,8 +166,8 @@ impl Day<'_> {
         )
     }
 
-    /// Finds a free seat for each paper, at the first venue that has seats for all. It tries only the preferred kind of
-    /// hall at first, and then both kinds.
+    /// Finds a free seat for each of a person's papers, at the first venue that has seats for all of them. It first
+    /// tries only the preferred kind of hall (ordinary or accessible), and then both kinds.
     fn find(&mut self, papers: &[Paper<'_>], districts: &Range<DistrictId>) -> Option<Vec<Offer>> {
         [1, 2].into_iter().find_map(|kinds| {
             let mut venue = 0;
@@ -188,8 +189,8 @@ impl Day<'_> {
         })
     }
 
-    /// Returns the first free seat in each sitting and kind of hall, starting at the index `venue`. The best offer
-    /// comes first.
+    /// Returns the first free seat in each sitting and kind of hall (ordinary or accessible), searching from the venue
+    /// with index `venue`. `kinds` is 1 to try only the preferred kind, or 2 for both. The best offer comes first.
     fn offers(
         &mut self,
         paper: &Paper<'_>,
@@ -215,7 +216,7 @@ impl Day<'_> {
     }
 
     /// Picks one offer for each paper so that their times do not overlap. It tries every offer of the first paper, and
-    /// greedily gives each other paper the first that fits.
+    /// greedily gives each other paper its first offer that fits.
     fn without_overlap(&self, papers: &[Paper<'_>], offers: &[Vec<Offer>]) -> Option<Vec<Offer>> {
         let stay = |paper: &Paper<'_>, offer: &Offer| {
             self.merged.shifts[offer.shift].stay(paper.applicant.extra_permille)

@@ -234,7 +234,7 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     say("waiting for every exam server to be ready");
     system.wait_until_ready().await?;
     let sittings = system.ask(&["sitting", "list"]).await?;
-    // Strict mode refuses this command, and the welcome message then names no hall.
+    // If the centre refuses this command, as it does in strict mode, the welcome message names no hall.
     let sheets = system
         .ask(&["hall", "sheet", "--district", DISTRICTS[0].0, "--day", "today"])
         .await

@@ -5,14 +5,12 @@ use std::{fmt, time::Duration};
 use anyhow::{Context, bail};
 use serde::{Deserialize, Serialize};
 
-/// The longest delay of a line, in milliseconds.
 pub(crate) const DELAY_MS_MAX: u16 = 10_000;
 
-/// The highest rate of a line, in kbit/s.
 const RATE_KBIT_MAX: u32 = 1_000_000;
 
-/// A change to a line. Loss, delay and rate combine, and each of them also ends a cut. `LineName` defines which end of
-/// a line is its *home* end.
+/// A change to a line. Loss, delay and rate combine, and each of them also ends a cut. The *home* end of a WAN line is
+/// the district, and that of a peer link is the district's first node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Line {
@@ -35,9 +33,8 @@ pub enum Line {
 /// The direction of a datagram on a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Way {
-    /// Away from the home end.
+    /// Away from the home end: the district on a WAN line, or the district's first node on a peer link.
     FromHome,
-    /// Towards the home end of the line.
     ToHome,
 }
 
@@ -96,7 +93,6 @@ pub(crate) fn parse_rate(text: &str) -> anyhow::Result<u32> {
 // === impl Conditions ===
 
 impl Conditions {
-    /// Returns the conditions after applying `change`.
     #[must_use]
     pub fn with(self, change: Line) -> Self {
         let (mut reach, mut quality) = (Reach::Whole, self.quality);

@@ -32,13 +32,11 @@ use crate::{
 /// The maximum length of a command or an answer.
 const LINE_BYTES_MAX: u64 = 64 * 1024;
 
-/// The maximum number of queued commands.
 const WAITING_MAX: usize = 16;
 
 /// The time that a client has to send its command after connecting.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// A command to a running system.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Command {
@@ -46,14 +44,11 @@ pub enum Command {
     Wan {
         /// The district's name, or `all`.
         district: String,
-        /// The change to apply.
         line: Line,
     },
     /// Degrades or heals the link between the nodes of a district.
     Peer {
-        /// The district's name.
         district: String,
-        /// The change to apply.
         line: Line,
     },
     /// Kills the named process with `kill -9`.
@@ -62,7 +57,6 @@ pub enum Command {
     Start(String),
     /// Deletes the named coordinator's data, and joins it again under a new id.
     Wipe(String),
-    /// Requests an [`Answer::Status`].
     Status,
 }
 
@@ -76,16 +70,12 @@ pub enum Answer {
     Failed(String),
     /// The state of the system's processes and lines.
     Status {
-        /// The state of each child process, by its name.
         processes: BTreeMap<String, ProcessState>,
-        /// The conditions of each WAN line, by name.
         wan: BTreeMap<String, Conditions>,
         /// The traffic that each WAN line has carried since the start.
         #[serde(default)]
         carried: BTreeMap<String, Traffic>,
-        /// The first of the system's ports.
         port_base: u16,
-        /// The machines that the system has.
         #[serde(default)]
         topology: Topology,
     },
@@ -189,7 +179,6 @@ pub(crate) fn none_runs(data: &Path) -> String {
     )
 }
 
-/// Sends one command to the control socket `socket`, and returns the answer.
 pub async fn send(socket: PathBuf, command: &Command) -> anyhow::Result<Answer> {
     let data = socket.parent().unwrap_or(&socket);
     let Ok(stream) = UnixStream::connect(&socket).await else {

@@ -1,6 +1,5 @@
 //! The state of the demonstration's simulated lines: cut, one-way, lossy, delayed or slow. Commands set it, and the
-//! relays read it for every datagram. There is one switch for each district's WAN, and one for the link between its
-//! nodes.
+//! relays read it for every datagram. Each district has one line for its WAN, and one for the link between its nodes.
 
 use std::{
     collections::BTreeMap,
@@ -21,7 +20,7 @@ pub const HEADER_BYTES: u64 = 28;
 const QUEUE_TIME: Duration = Duration::from_secs(1);
 const QUEUE_BYTES_MIN: u64 = 16 * 1024;
 
-/// The switches of all lines. Clones share them.
+/// The state of all simulated lines. Clones share it.
 #[derive(Debug, Clone)]
 pub struct Lines {
     lines: Arc<BTreeMap<LineName, Mutex<Switch>>>,
@@ -57,9 +56,8 @@ pub struct Carried {
 /// The traffic that a line has carried in both directions since the start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize)]
 pub struct Traffic {
-    /// Away from the home end.
+    /// Traffic away from the home end: the district on a WAN line, or the district's first node on a peer link.
     pub from_home: Carried,
-    /// Towards the home end of the line.
     pub to_home: Carried,
 }
 
@@ -98,7 +96,6 @@ impl Lines {
         Some(switch.conditions)
     }
 
-    /// Returns a line's current conditions.
     pub fn get(&self, name: LineName) -> Conditions {
         self.switch(name)
             .map(|switch| switch.conditions)

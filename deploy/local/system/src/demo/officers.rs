@@ -60,9 +60,9 @@ pub(crate) async fn both(plan: &Plan, command: &[&str]) -> Result<()> {
     Ok(())
 }
 
-/// Returns `refusal` as an error, unless `requests` already has a pending request by `officer`. An interrupted start
-/// can leave such a first approval behind, and it is as good as a new one. A refusal with any other cause will recur
-/// for the second officer.
+/// Returns `refusal` as an error, unless `requests` already has a pending approval request by `officer`. An interrupted
+/// start can leave such a request behind, and it still counts as the first approval. A refusal with any other cause
+/// will recur for the second officer.
 pub(crate) fn unless_asked(
     refusal: anyhow::Error,
     officer: &str,

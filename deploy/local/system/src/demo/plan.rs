@@ -25,31 +25,25 @@ pub const VENUE: VenuePlan = VenuePlan {
     nodes: ["school-1", "school-2"],
 };
 
-/// The name of the portal's process.
 pub const PORTAL: &str = "portal";
 
-/// The default first port.
 pub const PORT_BASE: u16 = 7400;
 
 /// The number of consecutive ports that a system uses.
 pub const PORTS: u16 = 90;
 
-/// The greatest first port that leaves room for the others.
+/// The highest port base that leaves room for all [`PORTS`] ports.
 pub const PORT_BASE_MAX: u16 = u16::MAX - PORTS + 1;
 
-/// The plan of one local system.
 #[derive(Debug, Clone)]
 pub struct Plan {
-    /// The system's data directory.
     pub data: PathBuf,
-    /// The first of the system's ports.
     pub port_base: u16,
-    /// The machines that the system has.
     pub topology: Topology,
 }
 
-/// The machines that a system has, by default all. Tests leave out those that they do not need, and the rest keep their
-/// names and ports.
+/// The machines that a system has. The default is all of them. Tests leave out machines that they do not need, and the
+/// rest keep their names and ports.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Topology {
     /// The number of coordinators, from 1 to [`COORDINATORS`].
@@ -65,13 +59,12 @@ pub struct VenuePlan {
     pub district: &'static str,
     /// The venue's name in the sample's list of venues.
     pub name: &'static str,
-    /// The name of the venue's lines in the commands `wan` and `peer`.
+    /// The name by which the commands `wan` and `peer` refer to the venue's network lines.
     pub line: &'static str,
     /// The names of the venue's nodes. Their indexes follow those of the districts' nodes.
     pub nodes: [&'static str; 2],
 }
 
-/// The name, directory and ports of one local coordinator.
 #[derive(Debug, Clone)]
 pub struct CoordinatorPlan {
     /// The name that commands use, such as `coordinator-1`.
@@ -81,20 +74,18 @@ pub struct CoordinatorPlan {
     pub data: PathBuf,
     /// The address of its QUIC link.
     pub link: SocketAddr,
-    /// The address of its ops API.
     pub ops: SocketAddr,
     /// The address of its console, over plain HTTP.
     pub console: SocketAddr,
 }
 
-/// The name, district, directory and ports of one local node.
 #[derive(Debug, Clone)]
 pub struct NodePlan {
     /// The name that commands use, such as `mumbai-1`.
     pub name: String,
-    /// The name of the district that it serves.
     pub district: &'static str,
-    /// The name of its lines: its district's name, or [`VenuePlan::line`].
+    /// The name by which the commands `wan` and `peer` refer to its network lines: its district's name, or
+    /// [`VenuePlan::line`].
     pub line: &'static str,
     /// Its position among all nodes, from 1; its ports derive from it.
     pub index: u16,
@@ -105,17 +96,14 @@ pub struct NodePlan {
     pub https: SocketAddr,
     /// The address of its plain HTTP listener. It is on loopback, which browsers treat as a secure context.
     pub plain: SocketAddr,
-    /// The address of its operator port.
     pub operator: SocketAddr,
 }
 
-/// The directory and ports of the sample's portal.
 #[derive(Debug, Clone)]
 pub struct PortalPlan {
     pub data: PathBuf,
     /// The address of its plain HTTP listener, for candidates and the centre.
     pub plain: SocketAddr,
-    /// The address that serves its `/metrics`.
     pub metrics: SocketAddr,
 }
 
@@ -133,11 +121,9 @@ pub enum LineName {
 pub struct RelayPlan {
     /// The line whose conditions apply to the relay.
     pub line: LineName,
-    /// Whether the line's home end is the one that dials.
+    /// Whether the dialling node is at the line's home end (see [`LineName`]).
     pub home_dials: bool,
-    /// The address on which the relay listens.
     pub listen: SocketAddr,
-    /// The address to which the relay forwards.
     pub to: SocketAddr,
 }
 
@@ -278,14 +264,13 @@ impl Plan {
         let (line, nodes) = all.find(|(line, _)| *line == node.line)?;
         (nodes.len() > 1).then(|| RelayPlan {
             line: LineName::Peers(line),
-            // The home end is the first node, so it dials the relay of every node but itself.
+            // The line's home end is the district's first node. It is the dialler at every peer relay except its own.
             home_dials: nodes.first() != Some(&node.name.as_str()),
             listen: self.at(80 + node.index),
             to: node.link,
         })
     }
 
-    /// Returns the relays of all nodes.
     pub fn all_relays(&self) -> Vec<RelayPlan> {
         let of_node = |node: &NodePlan| self.relays(node).into_iter().chain(self.peer_relay(node));
         self.nodes()
@@ -300,7 +285,6 @@ impl Plan {
         self.data.join(crate::role::CONTEXT_FILE)
     }
 
-    /// Returns the path of the socket of [`crate::demo::control`].
     pub fn control_socket(&self) -> PathBuf {
         self.data.join("control.sock")
     }
@@ -320,18 +304,17 @@ impl Plan {
         self.data.join("portal-codes.csv")
     }
 
-    /// Returns the path of the marker file that means that the system has the nodes of [`VENUE`].
+    /// Returns the path of the marker file that exists if the system has the nodes of [`VENUE`].
     pub fn venue_mark(&self) -> PathBuf {
         self.data.join("venue.sample")
     }
 
-    /// Returns the path of the marker file that means that the system's sample consists of exams. Without it, any
-    /// sample is the older one, with sittings by batch.
+    /// Returns the path of the marker file for a sample that consists of exams. Without that file, any sample is the
+    /// older one, whose sittings are planned by batch.
     pub fn exams_mark(&self) -> PathBuf {
         self.data.join("exams.sample")
     }
 
-    /// Returns the path of the log file of the process `name`.
     pub fn log_of(&self, name: &str) -> PathBuf {
         self.data.join(format!("{name}.log"))
     }
@@ -400,14 +383,12 @@ impl Plan {
         }
     }
 
-    /// Returns this plan with only the machines of `topology`.
     #[must_use]
     pub fn with(self, topology: Topology) -> Self {
         Self { topology, ..self }
     }
 }
 
-/// The transport protocol of a port.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Transport {
     /// For QUIC links and their relays.

@@ -17,7 +17,6 @@ use crate::{
     invocation::to_type,
 };
 
-/// The name of a coordinator's settings file in its data directory.
 const CONFIG_FILE: &str = "coordinator.toml";
 
 /// How long to wait for the processes of a killed system to exit and release their ports.

@@ -12,7 +12,6 @@ use tokio::{net::UdpSocket, time::Instant};
 pub use crate::demo::line::{Line, Lines};
 use crate::demo::{line::Way, plan::RelayPlan};
 
-/// The maximum size of a UDP datagram.
 const DATAGRAM_BYTES_MAX: usize = 65_535;
 
 /// The maximum number of datagrams that a relay holds back. Further ones are dropped, as in any router.
@@ -62,7 +61,7 @@ struct Relay {
     speaker: Option<SocketAddr>,
     /// The held datagrams, ordered by when they are due and then by `taken`.
     held: BTreeMap<(Instant, u64), Held>,
-    /// The number of datagrams held so far, which keeps the keys of `held` unique and in order.
+    /// The number of datagrams that have ever been delayed. It keeps the keys of `held` unique and in order.
     taken: u64,
 }
 

@@ -28,10 +28,10 @@ pub(crate) const SITTING_NOW: [&str; 4] = [
 pub(crate) const APPLICANTS_HEADER: &str =
     "number,application,name,district,venue,hall,seat,extra_minutes_per_hour,access_code\n";
 
-/// The first paper's title in the sample by batch.
+/// The first paper's title in the older sample, `Sample::ByBatch`.
 pub(crate) const PAPER_TITLE: &str = "Sample paper";
 
-/// The default number of candidates per district in the sample by batch.
+/// The default number of candidates per district in the older sample, `Sample::ByBatch`.
 pub(crate) const CANDIDATES_PER_DISTRICT: usize = 40;
 
 /// The batch of the sitting that is under way. `IN_OTHER_BATCHES`, below, is the number of each district's candidates
@@ -42,7 +42,7 @@ pub(crate) const IN_OTHER_BATCHES: usize = 20;
 /// The batch of the finished sitting.
 pub(crate) const ESSAY: &str = "essay";
 
-/// The hall of each district's first candidates, including the candidate whose sign-in is printed.
+/// The hall of each district's first candidates, including the one whose sign-in the welcome message prints.
 pub(crate) const FIRST_HALL: &str = "Hall 1";
 const ROWS: [char; 6] = ['A', 'B', 'C', 'D', 'E', 'F'];
 const SEATS_PER_ROW: usize = 10;
@@ -164,7 +164,7 @@ pub(crate) fn roster_of(places: RangeInclusive<usize>, batch: fn(usize) -> &'sta
     csv
 }
 
-/// Returns the roster of the sample by batch, with halls and seats.
+/// Returns the roster of the older sample (`Sample::ByBatch`), with halls and seats.
 pub(crate) fn seated_roster(places: RangeInclusive<usize>) -> String {
     let cells = std::iter::once("centre,hall,seat".to_owned()).chain(places.clone().map(seat).cycle());
     let roster = roster_of(places, batch);

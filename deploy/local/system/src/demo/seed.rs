@@ -51,7 +51,8 @@ const BOARD_DETAILS: [[&str; 2]; 7] = [
 pub enum Sample {
     /// The default sample: only exams, with a portal and a venue that has its own nodes.
     Exams,
-    /// For tests: a roster and sittings by batch. Nothing is added in the background, so a test knows the numbers of its own papers and sittings.
+    /// For tests: a roster whose sittings are planned by batch, not by exam. Nothing is added in the background, so a
+    /// test knows the numbers of its own papers and sittings.
     ByBatch,
 }
 
@@ -99,9 +100,9 @@ async fn most_in_a_district(system: &mut System, counts: &[&str]) -> anyhow::Res
     Ok(rows(&status["districts"]).iter().map(of).max().unwrap_or(0))
 }
 
-/// Loads the sample into an empty system, resuming if an earlier start was interrupted. In a system that has the
-/// sample, it opens a new sitting if the last has ended. Returns whether it opened a sitting. An exam that it opens has
-/// enough candidates for `teachers` simulated teachers.
+/// Loads the sample into an empty system, resuming if an earlier start was interrupted. In a system that already has
+/// the sample, it opens a new sitting if the last one has ended. Returns whether it opened a sitting. A newly opened
+/// exam gets enough candidates for `teachers` simulated teachers.
 pub async fn with_sample(
     system: &mut System,
     wanted: Sample,
@@ -163,7 +164,7 @@ async fn fill(system: &mut System, found: &Found, teachers: usize, say: &dyn Fn(
     staff::add(system).await
 }
 
-/// Registers more sample candidates if fewer than `teachers` are left who have not sat yet.
+/// Registers more sample candidates, if needed so that at least `teachers` of them have yet to sit.
 pub async fn with_candidates(system: &mut System, teachers: usize, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     if system.plan.exams_mark().exists() {
         running::with_candidates(system, teachers, say).await
@@ -195,7 +196,6 @@ async fn ensure_paper(system: &mut System, title: &str) -> anyhow::Result<Value>
     }
 }
 
-/// Imports `csv` as a paper with this `title`, and returns the paper's row.
 async fn import_paper(system: &mut System, (title, csv): (&str, &str)) -> anyhow::Result<Value> {
     let name = title.to_lowercase().replace(' ', "-");
     let file = system.plan.data.join(name).with_extension("csv");

@@ -71,7 +71,8 @@ async fn init(system: &mut System, first: &CoordinatorPlan) -> anyhow::Result<()
     system.start_coordinator(&first.name)
 }
 
-/// Writes the system's context file: that of the coordinator `first`, with the ops API URLs of all coordinators.
+/// Writes the system's context file, which is a copy of the coordinator `first`'s `ops.json` with the ops API URLs of
+/// all coordinators.
 fn write_context(system: &System, first: &CoordinatorPlan) -> anyhow::Result<()> {
     let text = fs::read(first.data.join("ops.json")).context("init did not write ops.json")?;
     let mut context: Value = serde_json::from_slice(&text).context("ops.json is not JSON")?;
@@ -119,8 +120,8 @@ async fn forget(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::R
         let Some(id) = ids_of(system, coordinator).await?.pop() else {
             return Ok(());
         };
-        // The removal is refused while the others still think that it is the leader. They notice within seconds that it
-        // is gone.
+        // The removal is refused while the other coordinators still think that the wiped one is the leader. They notice
+        // within seconds that it is gone.
         refused = system
             .ask(&["coordinator", "remove", &id.to_string()])
             .await
@@ -292,7 +293,8 @@ async fn join_node(system: &mut System, node: &NodePlan) -> anyhow::Result<()> {
     make(Role::Node, &node.data, "join", flags).await.map(drop)
 }
 
-/// Starts the sample's portal, if the system has one. One that is new, or has lost its disk, is invited and set up first.
+/// Starts the sample's portal, if the system has one. A portal that is new, or has lost its disk, is invited and set up
+/// first.
 pub async fn portal(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     if !system.plan.portal_codes().exists() {
         return Ok(());

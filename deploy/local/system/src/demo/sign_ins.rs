@@ -8,7 +8,6 @@ use protocol::ids::CandidateId;
 
 use crate::demo::{plan::DISTRICTS, sample};
 
-/// One candidate's number and access code, with their name, district and batch.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Deserialize)]
 pub(crate) struct SignIn {
     #[serde(rename = "number")]
@@ -27,7 +26,7 @@ pub(crate) fn read(codes: &Path) -> anyhow::Result<Vec<SignIn>> {
     }
     let rows = csv::Reader::from_path(codes).and_then(|reader| reader.into_deserialize().collect());
     let mut rows: Vec<SignIn> = rows.with_context(|| format!("{} cannot be read", codes.display()))?;
-    // The file may have a district's new name, which the plan does not know. Derive the planned name from the
+    // A district may have been renamed, and the plan knows only its original name. Derive that name from the
     // candidate's number.
     for row in &mut rows {
         if DISTRICTS.iter().all(|(name, _)| *name != row.district)
@@ -39,7 +38,6 @@ pub(crate) fn read(codes: &Path) -> anyhow::Result<Vec<SignIn>> {
     Ok(rows)
 }
 
-/// Returns the sign-ins of one district.
 pub(crate) fn of_district<'a>(all: &'a [SignIn], district: &'a str) -> impl Iterator<Item = &'a SignIn> {
     all.iter().filter(move |one| one.district == district)
 }

@@ -31,7 +31,7 @@ use crate::{
 };
 
 /// The number of teachers who sit in the background: twelve of the twenty candidates in each district. The other
-/// candidates are left for people.
+/// candidates are left for the user.
 const BACKGROUND_TEACHERS: u32 = 60;
 
 /// The teachers arrive at random within this time.
@@ -40,16 +40,17 @@ const ARRIVAL: Duration = Duration::from_secs(20);
 /// Seconds between two answers of one teacher.
 const THINK_SECONDS: std::ops::Range<f64> = 1.0..5.0;
 
-/// The interval between a teacher's heartbeats. It is well below the silence that the hall page flags.
+/// The interval between a teacher's heartbeats. It is well below the time after which the invigilator's page flags a
+/// candidate as silent.
 const HEARTBEAT: Duration = Duration::from_secs(10);
 
 /// The interval at which a waiting teacher checks whether the exam can be started.
 const LOOK_AGAIN: Duration = Duration::from_secs(2);
 
-/// The refusals of a start after which a teacher waits and tries again.
+/// The errors from starting an attempt after which a teacher waits and tries again.
 const COMES_LATER: [&str; 3] = ["not-open", "not-released", "no-paper"];
 
-/// The refusals of a start that mean that the attempt is open at another device.
+/// The errors from starting an attempt that mean it is open on another device.
 const IS_ELSEWHERE: [&str; 2] = ["open-elsewhere", "unlock-needed"];
 
 /// The maximum number of retries of a call while nodes are busy or unreachable.
@@ -82,7 +83,7 @@ pub(crate) fn start_background(plan: &Plan, tasks: &Tasks) -> anyhow::Result<()>
     Ok(())
 }
 
-/// Has the essay batch of the sample by batch sit its paper, without any pauses.
+/// Has the essay batch of the older sample (`Sample::ByBatch`) sit its paper, without any pauses.
 pub(crate) async fn write_essays(plan: &Plan) -> anyhow::Result<()> {
     let mut hall = Hall::open(plan, sample::ESSAY)?;
     let teachers = (0..)

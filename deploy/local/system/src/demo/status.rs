@@ -18,10 +18,8 @@ use crate::{
     process::ProcessState,
 };
 
-/// The timeout for a node's status request.
 const ASK_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Prints the status of the running system.
 pub async fn show(plan: &Plan, as_json: bool) -> anyhow::Result<()> {
     let (processes, wan, plan) = match control::send(plan.control_socket(), &Command::Status).await? {
         Answer::Status {

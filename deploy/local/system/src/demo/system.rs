@@ -32,10 +32,8 @@ const READY_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long relays and the control socket may take to stop.
 const STOP_GRACE: Duration = Duration::from_secs(5);
 
-/// A running system.
 pub struct System {
     pub plan: Plan,
-    /// Runs `parikshactl` commands against the centre.
     ctl: Ctl,
     pub(crate) processes: Processes,
     pub(crate) lines: Lines,
@@ -69,7 +67,6 @@ impl System {
         })
     }
 
-    /// Starts a coordinator that has already been initialised or joined.
     pub fn start_coordinator(&mut self, name: &str) -> anyhow::Result<()> {
         // Pass the key's path explicitly. The settings have its original path, and the directory may have been moved
         // since.
@@ -77,12 +74,10 @@ impl System {
         self.start_role(name, Role::Coordinator, key.to_vec())
     }
 
-    /// Starts a node that has already joined.
     pub fn start_node(&mut self, name: &str) -> anyhow::Result<()> {
         self.start_role(name, Role::Node, Vec::new())
     }
 
-    /// Starts the portal, which has been set up.
     pub fn start_portal(&mut self) -> anyhow::Result<()> {
         self.start_role(PORTAL, Role::Portal, Vec::new())
     }

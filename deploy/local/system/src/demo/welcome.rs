@@ -144,8 +144,8 @@ pub(crate) fn hall(plan: &Plan, sheets: &Value) -> Option<String> {
     ))
 }
 
-/// Returns the paper to suggest for a new sitting: that of the first sitting, if it is by batch, has ended, and no
-/// sitting is open. An exam's paper cannot be planned again.
+/// Returns the paper to suggest for a new sitting. That is the first sitting's paper, provided that this sitting has
+/// ended and belongs to no exam, and that no sitting is open. An exam's paper cannot be planned again.
 fn paper_of_the_past(sittings: &Value, now_ms: i64) -> Option<&str> {
     let sittings = sittings.as_array()?;
     let is_past = |time: &Value| time.as_i64().is_some_and(|time| time <= now_ms);

@@ -22,7 +22,7 @@ pub(super) enum Demand {
 }
 
 pub(super) struct AddressChoice<'a> {
-    /// The address of the first start, or of the last `--address`.
+    /// The preferred address: the one used at the first start, or the last one given with `--address`.
     pub(super) chosen: IpAddr,
     pub(super) in_use: IpAddr,
     /// The network card that last had the address in use. It is unknown for a data folder from version 0.6.0.

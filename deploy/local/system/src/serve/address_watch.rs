@@ -1,4 +1,5 @@
-//! Watches this PC's addresses and the node's candidates, and decides when the servers must wait or move.
+//! Watches this PC's addresses and whether candidates are sitting or expected, and decides when the servers must wait
+//! or move to another address.
 
 use std::{fs, net::IpAddr, time::Duration};
 
@@ -28,11 +29,12 @@ const REPLY_WITHIN: Duration = Duration::from_secs(10);
 /// How long another address must remain the best before the servers move, so that a loose cable restarts nothing.
 const MOVE_AFTER: Duration = Duration::from_secs(15);
 
-/// How long the node's last reported demand stays valid while the node is not running. It covers the length of a test,
-/// and a clock in the wrong time zone.
+/// How long the node's last reported [`Demand`] stays valid while the node is not running. It covers the length of an
+/// exam, and a clock in the wrong time zone.
 const DEMAND_HOURS_MAX: u64 = 12;
 
-/// The state that `serve` needs after a power cut, before it can start the node and query it.
+/// What `serve` stores about the network and the candidates, so that after a power cut it can choose an address before
+/// the node runs.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 struct Observed {
@@ -55,8 +57,8 @@ struct NodeReport {
 
 pub(super) struct AddressWatch {
     observed: Observed,
-    /// The lowest demand to assume. With `--address`, the servers stay on their network card even while nobody is
-    /// expected.
+    /// The lowest [`Demand`] to assume. `--address` raises it, so that the servers stay on their network card even
+    /// while no candidate is expected.
     demand_min: Demand,
     is_waiting: bool,
     /// Whether the console may currently show the hint to try the address from another computer.
@@ -114,8 +116,8 @@ impl AddressWatch {
 
     fn choose(&mut self, folder: &Folder, own: &Interfaces) -> Option<IpAddr> {
         let in_use = folder.place.address;
-        // Keep the old name if the card is unknown now: a card that goes down loses its routes, which name it, before
-        // its address.
+        // Keep the old card name if none is known now. The name comes from the routing table, and a card that goes down
+        // loses its routes before its address.
         if let Some(card) = own.get(in_use).and_then(|one| one.card.clone()) {
             self.observed.card = Some(card);
         }
@@ -137,8 +139,8 @@ impl AddressWatch {
         best
     }
 
-    /// Tells the console whether any other computer has reached this address yet. The coordinator keeps this only in
-    /// memory, so it is checked again for as long as nobody has connected.
+    /// Tells the console whether any other computer has reached this address yet. The coordinator keeps that flag only
+    /// in memory, so it is resent whenever it is lost, until somebody has connected.
     async fn update_console(&mut self, folder: &Folder, client: &Client) -> Result<()> {
         let in_use = folder.place.address;
         let untried = self.observed.reached_at != Some(in_use) && !in_use.is_loopback();
@@ -193,8 +195,8 @@ fn interfaces(folder: &Folder) -> Interfaces {
     Interfaces::read().including(folder.place.chosen_address)
 }
 
-/// Builds the message that is shown while the servers wait for an address. `reported` is the node's own demand, whereas
-/// `--address` may have raised the demand in `choice`.
+/// Builds the message that is shown while the servers wait for an address. `reported` is the [`Demand`] that the node
+/// reported, whereas `--address` may have raised `choice.demand`.
 fn waiting_message(
     folder: &Folder,
     choice: &AddressChoice<'_>,

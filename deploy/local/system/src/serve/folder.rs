@@ -21,8 +21,8 @@ use crate::{
     role::{CONTEXT_FILE, Role},
 };
 
-/// The file with the listen settings, which also marks the directory as belonging to `serve`. It is written before any
-/// data.
+/// The file with the listen settings. Its presence also marks the directory as belonging to `serve`, so it is written
+/// before any data.
 const PLACE_FILE: &str = "serve.toml";
 const NAME_FILE: &str = "name";
 const KEY_FILE: &str = "cluster.key";
@@ -39,7 +39,7 @@ pub(crate) fn owns(data: &Path) -> bool {
     data.join(PLACE_FILE).exists()
 }
 
-/// Returns the error for running a command of the demonstration on a directory of `serve`.
+/// Returns the error for running a demonstration command on a directory that belongs to `serve`.
 pub(crate) fn refusal_of_demonstration(data: &Path) -> anyhow::Error {
     anyhow::anyhow!(
         "{} holds a real installation, and this command is for the demonstration. Nothing was changed.\n  Start it:       {}\n  See how it is:  {}",
@@ -140,8 +140,8 @@ impl Folder {
             {
                 say(format_args!("{line}"));
             }
-            // `restore` can derive the operators' token from the key, and so write `ops.json`, only for an installation
-            // that began on one PC.
+            // `restore` writes `ops.json` only for an installation that began on one PC, because only there can it
+            // derive the ops API's token from the cluster key.
             if folder.context().is_err() {
                 fs::remove_dir_all(&directory)?;
                 bail!(

@@ -18,7 +18,7 @@ use crate::invocation::to_type;
 const CERTIFICATES_WITHIN: Duration = Duration::from_secs(30);
 
 /// Builds the greeting, or fails if the installation is not ready. `former` is the address that candidates typed before
-/// this start, if it has changed. `last_words` ends the text.
+/// this start, if it has changed. `last_words` is the closing sentence.
 pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str) -> Result<String> {
     let (client, address) = (Client::new(folder)?, folder.typed_address()?);
     let lan = client.get("lan").await?;
@@ -38,7 +38,8 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
         format!("\n{} runs on this PC.\n", client::text(&installation, "name")?),
         format!("  Console:          {console}"),
     ];
-    // In strict mode the operators' token may not make this request, but accounts already exist in that case.
+    // In strict mode the ops API's token is refused for this request. Accounts already exist in that case, so no link
+    // for the first account is needed.
     if let Some(path) = client.get("one-pc/first-link").await.unwrap_or_default()["path"].as_str() {
         lines.push(format!("  First account:    {console}{path}"));
     }

@@ -14,7 +14,7 @@ const HOST_ONLY: [&str; 7] = ["docker", "podman", "virbr", "lxcbr", "lxdbr", "vb
 
 pub(super) struct Interfaces(pub(super) Vec<Interface>);
 
-/// One address of this PC.
+/// One of this PC's IP addresses, with its network and network card.
 #[derive(Debug, Clone)]
 pub(super) struct Interface {
     pub(super) address: IpAddr,
@@ -45,8 +45,8 @@ impl Interfaces {
         Self(all)
     }
 
-    /// Adds `address` if it belongs to this PC but is not listed. That is how loopback and IPv6 addresses are used, and
-    /// only if somebody chose them.
+    /// Adds `address` if it belongs to this PC but is not listed. Loopback and IPv6 addresses get into the list only
+    /// this way, when the user has chosen one.
     pub(super) fn including(mut self, address: IpAddr) -> Self {
         if self.get(address).is_none() && is_own(address) {
             self.0.push(Interface {

@@ -28,7 +28,7 @@ const LEAVING_MAX: Duration = Duration::from_secs(20);
 pub(super) struct ListenSettings {
     /// The address of the first start, or of the last `--address`. Its network is taken to be the candidates' network.
     pub(super) chosen_address: IpAddr,
-    /// The address in use.
+    /// The address that the servers listen on now. It can differ from `chosen_address` after a change of network.
     pub(super) address: IpAddr,
     pub(super) ports: Ports,
 }

@@ -2,7 +2,7 @@
 
 use std::{net::IpAddr, path::PathBuf};
 
-/// The maximum length of an installation's name that the centre's state accepts.
+/// The maximum length of an installation's name. The centre's state machine accepts no more.
 const NAME_BYTES_MAX: usize = 64;
 
 #[derive(Debug, clap::Args)]

@@ -32,7 +32,8 @@ pub(crate) async fn setup(data: &Path, options: &Options, backup: Option<&Path>)
         );
     } else {
         let opened = Folder::open(data, options).await.map(drop);
-        // Do this even if opening failed: the service must be able to read whatever root has written.
+        // Hand the files to the service's user even if opening failed, because the service must be able to read
+        // whatever root has written.
         let given = give_to_user(data);
         opened.and(given)?;
         say(format_args!("The service starts …"));

@@ -33,7 +33,8 @@ pub(super) fn is_set_up(folder: &Folder) -> bool {
     settings.is_ok_and(|text| text.contains(&format!("\"{}\"", address(folder))))
 }
 
-/// Invites and sets up the portal, unless it is already set up. So a portal that an officer has removed stays removed.
+/// Invites and sets up the portal, unless its data directory is already set up. A portal that an officer has removed is
+/// therefore not invited again.
 pub(super) async fn set_up(folder: &Folder) -> Result<()> {
     if is_set_up(folder) {
         return Ok(());

@@ -1,12 +1,12 @@
-//! Detects a child that hangs. It takes systemd's part in the `sd_notify` protocol, so a child is monitored just as it
-//! is in its own package.
+//! Detects a child that hangs. It plays systemd's role in the `sd_notify` protocol, so a child is monitored just as it
+//! would be as a systemd service.
 
 use std::{io, os::unix::net::UnixDatagram, time::Duration};
 
 use tempfile::TempDir;
 use tokio::time::Instant;
 
-/// The longest allowed silence of a child. It equals `WatchdogSec` in the packages' units.
+/// How long a child may go without a heartbeat. It equals `WatchdogSec` in the packages' systemd units.
 pub(super) const SILENCE_MAX: Duration = Duration::from_mins(1);
 
 const SOCKET: &str = "notify";

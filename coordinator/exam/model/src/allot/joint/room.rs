@@ -2,7 +2,7 @@
 //!
 //! This is the augmenting path method of bipartite matching, over districts. People with the same [`Demand`] can take
 //! over each other's seats, so only one person in a chain needs free seats. Nobody who has a seat loses it without
-//! getting another, and those last in the lot are moved first. Only a joint draw does this: a single exam's draw moves
+//! getting another, and those drawn last are moved first. Only a joint draw does this: a single exam's draw moves
 //! nobody.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -14,7 +14,7 @@ use protocol::{
 
 use super::{Day, Paper, Person};
 
-/// Everything that decides whether a seat suits a paper, apart from its district.
+/// Everything except the district that decides whether a seat suits a person's registration for one exam.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Demand {
     exam_rank: usize,
@@ -25,18 +25,18 @@ struct Demand {
     busy: Vec<(Instant, Instant)>,
 }
 
-/// People with the same demands, in the order of the lot.
+/// People with the same [`Demand`]s, in the order in which they were drawn.
 struct Group<'p, 'a> {
     people: Vec<&'p mut Person<'a>>,
     /// The indices of the people who could move, by their current district and then by another district that they asked
     /// for.
     movers: BTreeMap<DistrictId, BTreeMap<DistrictId, BTreeSet<usize>>>,
-    /// The districts from which no chain leads to a free seat.
+    /// The districts from which no chain of moves leads to a free seat.
     exhausted: BTreeSet<DistrictId>,
 }
 
-/// Moves seated people to make room for unseated ones. `people` must be of one class, in the order of the lot, and have
-/// had all their rounds.
+/// Moves seated people to make room for unseated ones. `people` must all have the same priority class and be in draw
+/// order. All their district choices must have been tried.
 pub(super) fn make(day: &mut Day<'_>, people: &mut [Person<'_>]) {
     let mut groups = BTreeMap::<Vec<Demand>, Vec<_>>::new();
     for one in people {
@@ -139,7 +139,8 @@ impl Group<'_, '_> {
         None
     }
 
-    /// Applies a chain: the first person gets free seats, and each of the others takes the previous person's old seats.
+    /// Applies a chain of moves: the first person gets free seats, and each of the others takes the previous person's
+    /// old seats.
     fn shift(&mut self, day: &mut Day<'_>, chain: &[usize]) {
         let first = &self.people[chain[0]];
         let Some(mut seats) = first

@@ -8,7 +8,7 @@ use rand::{Rng, SeedableRng, rngs::StdRng};
 
 pub(crate) const PAPER: &str = include_str!("../../../../sample/essay-paper.csv");
 
-/// The question that people mark.
+/// The essay question, which is marked manually.
 pub(crate) const ESSAY: ItemNo = ItemNo(11);
 
 /// The correct option of each question. The paper's key for question 5 is wrong on purpose, for the item analysis to

@@ -14,11 +14,9 @@ use protocol::{
 use super::essays;
 use crate::demo::plan::{DISTRICTS, Plan};
 
-/// One of the sample's closed exams.
 pub(crate) struct Exam {
     pub(crate) name: &'static str,
     pub(crate) title: &'static str,
-    /// Returns the exam's paper as CSV.
     pub(crate) paper: fn() -> String,
     /// Returns the answers of each candidate, in the order of their numbers.
     pub(crate) answers: fn() -> Vec<Vec<(ItemNo, Response)>>,
@@ -66,14 +64,14 @@ pub(crate) const RULES: &str = "pass = \"60%\"\nrounding = \"exact\"\n";
 pub(crate) const DISPUTED: ItemNo = ItemNo(8);
 pub(crate) const RIGHT_OPTION: (&str, OptionId) = ("B", OptionId(2));
 
-/// The number of questions, from the paper's first, that each candidate answers correctly. The first candidate passes
+/// For each candidate, how many questions at the start of the paper they answer correctly. The first candidate passes
 /// only once the key is corrected.
 const KNOWN: [u16; 12] = [19, 27, 12, 22, 16, 30, 21, 9, 25, 19, 14, 23];
 
 /// The exams' districts, as indexes into [`DISTRICTS`]. Mumbai is left out, because new users cut its line.
 const PLACES: [usize; 2] = [1, 2];
 
-/// The number of candidates of both [`EXAMS`] together in each of their districts.
+/// The number of candidates per district, counting both [`EXAMS`] together.
 pub(crate) const PER_DISTRICT: usize = EXAMS.len() * KNOWN.len() / PLACES.len();
 
 #[derive(serde::Deserialize)]
@@ -86,7 +84,7 @@ struct Row {
 // === impl Exam ===
 
 impl Exam {
-    /// Returns the candidate whose sign-in is printed.
+    /// Returns the candidate whose sign-in the welcome message prints.
     pub(crate) fn first_candidate(&self) -> CandidateId {
         CandidateId(self.numbers_after + 1)
     }
@@ -98,8 +96,8 @@ impl Exam {
     }
 }
 
-/// Returns the closed exams of this system. The sample by batch has no essay exam, because its essays are in a sitting
-/// by batch.
+/// Returns the closed exams of this system. The older sample (`Sample::ByBatch`) lacks [`ESSAY`], because it has its
+/// own essay sitting.
 pub(crate) fn closed_exams(plan: &Plan) -> Vec<&'static Exam> {
     EXAMS
         .iter()

@@ -1,5 +1,5 @@
-//! The sample of versions up to 0.5.0: a roster with three sittings by batch, and two exams with drawn seats. A data
-//! directory that has this sample keeps it, and the tests of sittings by batch request it. Those tests rely on the
+//! The sample of versions up to 0.5.0: a roster with three sittings planned by batch, and two exams with allotted
+//! seats. A data directory that has this sample keeps it. The tests of batch sittings request it, and rely on the
 //! numbers of its papers and sittings.
 
 use std::{fs, path::PathBuf, time::Duration};
@@ -155,8 +155,8 @@ async fn score_essay_sitting(system: &mut System) -> anyhow::Result<()> {
     system.ask(&["result", "score", "2"]).await.map(drop)
 }
 
-/// Registers more sample candidates if fewer than `teachers` have yet to sit. It does nothing if the user has
-/// registered other candidates, because their numbers might clash with the sample's.
+/// Registers more sample candidates if fewer than `teachers` have yet to sit. Except to finish an interrupted import,
+/// it does nothing if the user has registered other candidates, because their numbers might clash with the sample's.
 pub(super) async fn with_candidates(
     system: &mut System,
     teachers: usize,
@@ -166,7 +166,7 @@ pub(super) async fn with_candidates(
     let in_each = DISTRICTS.map(|(district, _)| sign_ins::of_district(&all, district).count());
     let there = in_each.into_iter().min().unwrap_or(0);
     let sat = most_in_a_district(system, &["open", "submitted"]).await?;
-    // The first candidate of each district is reserved for a person.
+    // The `1` is each district's first candidate, who is reserved for the user.
     let needed = 1 + sample::IN_OTHER_BATCHES + sat as usize + teachers.div_ceil(DISTRICTS.len());
     let applicants = if upcoming::codes(system).exists() {
         upcoming::PER_DISTRICT
@@ -187,13 +187,13 @@ pub(super) async fn with_candidates(
 }
 
 /// Returns the path of the temporary file to which an import writes access codes before registering anybody. It exists
-/// until they are merged into the main file.
+/// until they are merged into the system's file of codes.
 fn new_codes(system: &System) -> PathBuf {
     system.plan.codes().with_extension("new")
 }
 
 /// Registers each district's sample candidates at the positions `from` to `to`, and appends their access codes to the
-/// main file.
+/// system's file of codes.
 async fn register(system: &mut System, from: usize, to: usize) -> anyhow::Result<()> {
     let (roster, codes) = (system.plan.data.join("sample-roster.csv"), system.plan.codes());
     let new_codes = new_codes(system);

@@ -27,8 +27,8 @@ use crate::{
     teacher::Client,
 };
 
-/// The officers who close and publish, using secret files. The sample's other two officers would need a fresh one-time
-/// code for each action, and an authenticator produces one only every 30 seconds.
+/// The officers who close and publish exams. They authenticate with secret files. The sample's other two officers would
+/// need a fresh one-time code for each action, and an authenticator produces one only every 30 seconds.
 const DEPUTIES: [&str; 2] = ["Deputy controller", "Deputy secretary"];
 
 /// The number of polls, two minutes in total, to wait for the nodes to deliver all hand-ins.

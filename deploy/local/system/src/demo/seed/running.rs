@@ -19,7 +19,8 @@ use crate::demo::{
 /// The number of candidates per district, unless more simulated teachers are requested.
 const PER_DISTRICT_MIN: usize = 20;
 
-/// Returns the name and the title of a round's exam. Rounds count from 1.
+/// Returns the name and the title of the sample exam for `round`. Each reopening of the exam is a new round, counted
+/// from 1.
 fn names(round: usize) -> (String, String) {
     let (name, title) = ("aptitude", "Teaching Aptitude Test");
     match round {
@@ -39,7 +40,8 @@ fn last_round(exams: &Value) -> Option<(usize, &Value)> {
     (1..=rows(exams).len()).map_while(row).last()
 }
 
-/// Returns whether nobody can sit `exam` any more. An exam whose sitting was cancelled returns to the step `plan`.
+/// Returns whether nobody can sit `exam` any more. The step `plan` counts too, because an exam returns to it when its
+/// sitting is cancelled.
 fn has_ended(exam: &Value) -> bool {
     !rows(&exam["sittings"]).is_empty()
         && matches!(
@@ -114,8 +116,8 @@ pub(super) async fn with_candidates(system: &mut System, teachers: usize, say: &
     Ok(())
 }
 
-/// Returns the number of candidates that a district needs if `begun` of them have already begun. Its first candidate is
-/// reserved for a person.
+/// Returns the number of candidates that a district needs for its share of `teachers`, if `begun` candidates have
+/// already begun. One more, the district's first candidate, is reserved for the user.
 fn per_district(teachers: usize, begun: usize) -> usize {
     PER_DISTRICT_MIN.max(1 + begun + teachers.div_ceil(DISTRICTS.len()))
 }

@@ -3,7 +3,8 @@
 use super::rows;
 use crate::demo::{officers, plan::DISTRICTS, system::System};
 
-/// Creates the sample's accounts. The officers are activated last, because from then on every change needs two of them.
+/// Creates the sample's accounts. The officers are activated last, because from then on every change needs the approval
+/// of two officers.
 pub(super) async fn add(system: &mut System) -> anyhow::Result<()> {
     let mut people = vec![("Duty engineer".to_owned(), vec!["engineer"])];
     for (district, _) in DISTRICTS {

@@ -9,7 +9,6 @@ use protocol::{hall::Day, time::Instant};
 use super::{ensure_exam, ensure_paper, rows};
 use crate::demo::{plan::DISTRICTS, sample, system::System};
 
-/// The number of applicants in each district.
 pub(super) const PER_DISTRICT: usize = 12;
 
 /// The first applicant's number. It is above the numbers of today's candidates, whose list grows with the number of
@@ -26,7 +25,7 @@ pub(super) struct Planned {
     pub(super) opens_minute: i64,
 }
 
-/// The exam whose seats, admit cards and release are left for the user to do.
+/// The exam that is left for the user to finish preparing: its seats, its admit cards and its paper's release.
 pub(super) const WINTER: Planned = Planned {
     name: "winter",
     title: "Teacher Eligibility Test, winter",
@@ -73,7 +72,7 @@ fn venues() -> String {
     "district,venue,address,hall,seats,accessible\n".to_owned() + &halls.concat()
 }
 
-/// Prepares one or two exams up to the point where their seats can be drawn.
+/// Prepares one or two exams up to the point where their seats can be allotted.
 pub(super) async fn add(system: &mut System, exams: &[Planned]) -> anyhow::Result<()> {
     let mut known = Vec::new();
     for exam in exams {

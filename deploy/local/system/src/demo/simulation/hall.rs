@@ -21,7 +21,7 @@ pub(super) struct Hall {
 impl Hall {
     pub(super) fn open(plan: &Plan, batch: &str) -> anyhow::Result<Self> {
         let mut all = in_turn(&sign_ins::read(&plan.codes())?);
-        // Only the sample by batch has candidates of several sittings in this file.
+        // Only in the older sample (`Sample::ByBatch`) does this file have candidates of several sittings.
         if all.iter().all(|one| !one.batch.is_empty()) {
             all.retain(|one| one.batch == batch);
         }
@@ -47,7 +47,7 @@ impl Hall {
 }
 
 /// Interleaves the candidates of all districts. It omits each district's first candidate, whose sign-in the welcome
-/// message prints for a person to use.
+/// message prints for the user.
 fn in_turn(all: &[SignIn]) -> Vec<SignIn> {
     let mut of_districts = DISTRICTS.map(|(name, _)| sign_ins::of_district(all, name).skip(1));
     let mut order = Vec::with_capacity(all.len());

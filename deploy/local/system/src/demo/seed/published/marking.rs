@@ -12,7 +12,7 @@ use crate::{
     role::Role,
 };
 
-/// The number of marks by which two markers may differ without needing a moderator.
+/// The largest difference between two markers' marks that needs no moderator.
 const TOLERANCE: &str = "3";
 
 struct Marker {

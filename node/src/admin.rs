@@ -63,7 +63,6 @@ impl Default for Settings {
     }
 }
 
-/// The dependencies of the operator port's handlers.
 #[derive(Clone)]
 pub struct Deps {
     /// Runs the invigilator's operations, and knows the node's state.
@@ -72,11 +71,9 @@ pub struct Deps {
     pub relocator: Option<Relocator>,
     /// Used by the diagnostics, drill and bundle routes. With `None`, they return 404.
     pub diagnostics: Option<DiagnosticsDeps>,
-    /// The registry that `/metrics` encodes.
     pub metrics: Metrics,
 }
 
-/// The error returned when the operator port cannot be bound.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "the operator port {address} cannot be bound: {source}; another process may use it: set operator.address"
@@ -129,8 +126,8 @@ fn plain_text(status: StatusCode, sentence: &str) -> Response {
     (status, format!("{sentence}\n")).into_response()
 }
 
-/// Periodically passes the node's readiness, health, preparation and checkup to the shipper, which reports them to the
-/// centre.
+/// Periodically passes the node's readiness, health, exam preparation and `doctor` findings to the shipper, which
+/// reports them to the centre.
 async fn report_readiness_loop(service: Service, diagnostics: Option<DiagnosticsDeps>) {
     loop {
         let drill = diagnostics.as_ref().and_then(|deps| deps.drills.last());

@@ -68,7 +68,6 @@ const PUT_BACK_EVERY: Duration = Duration::from_secs(1);
 /// candidates.
 const REFETCH_GRACE: Duration = Duration::from_secs(3);
 
-/// A running node.
 pub struct App {
     tasks: Tasks,
     endpoint: Endpoint,
@@ -91,12 +90,11 @@ pub struct Addresses {
     pub link: SocketAddr,
 }
 
-/// This node's id and keys.
 struct Own {
     node: NodeId,
     identity: Identity,
     signing_key: SigningKey,
-    /// Signs exported logs. `None` if the node joined before endorsements existed.
+    /// Signs exported logs. `None` if the node joined before the centre began to endorse nodes' signing keys.
     maker: Option<ExportSigner>,
 }
 
@@ -203,7 +201,6 @@ impl App {
         })
     }
 
-    /// Returns the service that runs the staff's operations.
     pub fn service(&self) -> &Service {
         &self.service
     }
@@ -354,7 +351,6 @@ impl Own {
     }
 }
 
-/// Builds the backend that the candidates' HTTP handlers call.
 fn backend_of(
     own: &Own,
     attempts: &Attempts,
@@ -381,7 +377,7 @@ fn backend_of(
     }
 }
 
-/// Builds the log exporter, or returns `None` if this node has no endorsement.
+/// Builds the log exporter, or returns `None` if the centre has not endorsed this node's signing key.
 fn exporter_of(maker: Option<ExportSigner>, on_disk: &LogsOnDisk, time: &DistrictTime) -> Option<Exporter> {
     maker.map(|maker| Exporter::new(maker, on_disk.clone(), time.clone()))
 }

@@ -136,7 +136,7 @@ struct PathArgs {
 }
 
 impl PathArgs {
-    /// Returns the paths that the packaged service uses.
+    /// Returns the paths that the systemd service of the Debian package uses.
     fn packaged() -> Self {
         Self {
             data: Package::NODE.data.into(),
@@ -154,7 +154,6 @@ impl PathArgs {
     }
 }
 
-/// A command's error and its exit code.
 struct Failure {
     error: anyhow::Error,
     code: u8,

@@ -4,7 +4,7 @@
 //!
 //! If only the process restarts, the machine's uptime carries the time across (see `same_start`). After a reboot, the
 //! time must be confirmed by a coordinator, another node, or a person with a watch. Until then it continues from the
-//! persisted floor, whatever the machine's clock shows, so that no exam ends too early.
+//! floor (the last time that was persisted), whatever the machine's clock shows, so that no exam ends too early.
 //!
 //! A measurement that contradicts the current estimate is ignored and raises an alarm, unless a majority of the
 //! coordinators supports it ([`TimeCore`]). A small correction never moves the time backwards: it pauses until the true
@@ -38,10 +38,11 @@ pub use self::{
 };
 use same_start::SameStart;
 
-/// How often the floor is written. It is also written after the first measurement and after each step of the time.
+/// How often the [`Floor`] is persisted. It is also persisted after the first measurement and after each jump of the
+/// time.
 const FLOOR_EVERY: Duration = Duration::from_secs(10);
 
-/// The correction by the first measurement above which a warning is logged.
+/// A warning is logged if the first measurement corrects the time by more than this.
 const LARGE_MS: i64 = 5_000;
 
 /// The handle to district time. Clones share their state.
@@ -55,7 +56,7 @@ struct Shared {
     clock: Arc<dyn Clock>,
     floor_file: PathBuf,
     stopped_at: Option<Instant>,
-    /// The current contents of the `same-start` file.
+    /// The current contents of the `same-start` file, which carries the time across a process restart without a reboot.
     same_start: Mutex<Option<SameStart>>,
     judged: Mutex<State>,
     /// Notified when the time was set rather than merely advanced, so that the floor is written at once.
@@ -68,7 +69,7 @@ struct Shared {
 #[derive(Debug)]
 struct State {
     core: TimeCore,
-    /// The coordinators whose clocks have already been logged as contradicting.
+    /// The coordinators for which a contradicting clock has already been logged.
     alarmed: BTreeSet<CoordinatorId>,
 }
 
@@ -114,7 +115,7 @@ impl DistrictTime {
         self.lock().core.is_one_pc
     }
 
-    /// Starts the task that periodically persists the floor.
+    /// Starts the task that periodically persists the current time as the [`Floor`].
     pub fn start(&self, tasks: &Tasks) {
         let (time, shutdown) = (self.clone(), tasks.shutdown_token());
         tasks.spawn("time-floor", async move {
@@ -136,7 +137,8 @@ impl DistrictTime {
         });
     }
 
-    /// Returns when this node last ran before the current start, to within ten seconds. `None` if no floor was stored.
+    /// Returns when this node last ran before the current start, to within ten seconds. `None` if no [`Floor`] was
+    /// stored.
     pub fn stopped_at(&self) -> Option<Instant> {
         self.shared.stopped_at
     }
@@ -173,9 +175,9 @@ impl DistrictTime {
         self.lock().core.is_in_question()
     }
 
-    /// Returns the times against which certificates are validated: district time, plus the machine's clock if the time
-    /// is in question or that clock is ahead. A machine that was suspended for months has not counted them, and must be
-    /// able to connect to learn the true time.
+    /// Returns the times against which certificates are validated: district time, plus the machine's clock if district
+    /// time is unconfirmed after a reboot or that clock is ahead. District time does not advance while the machine is
+    /// suspended, even for months, and the node must be able to connect to learn the true time.
     pub fn may_be(&self) -> Vec<Instant> {
         let (now, wall) = (self.now(), Instant(self.shared.clock.wall_ms()));
         if self.is_in_question() || wall > now {
@@ -185,7 +187,7 @@ impl DistrictTime {
         }
     }
 
-    /// Notes that the centre made a bundle at `at`, so it is at least that late. See [`TimeCore::not_before`].
+    /// Notes that the centre made a bundle at `at`, so the true time is at least `at`. See [`TimeCore::not_before`].
     pub fn not_before(&self, at: Instant) {
         let clock = &self.shared.clock;
         let (now_ms, wall_ms) = (clock.monotonic_ms(), clock.wall_ms());
@@ -226,7 +228,7 @@ impl DistrictTime {
             .collect()
     }
 
-    /// Processes a measurement of a coordinator's clock, and logs any new contradiction or step.
+    /// Processes a measurement of a coordinator's clock, and logs any new contradiction or jump of the time.
     pub fn observe(&self, sample: ClockSample, from: CoordinatorId) {
         // A coordinator reports -1 while its own time is unconfirmed.
         if sample.theirs == Instant(-1) {

@@ -24,10 +24,10 @@ use self::server::Server;
 pub use self::{settings::Settings, view::View};
 use crate::feed::Feed;
 
-/// How often a failed bind is retried, and the directory, the routes and the machine's name servers are read again.
+/// How often a failed bind is retried, and how often the list of nodes, the routes and the machine's name servers are
+/// re-read.
 const REFRESH_EVERY: Duration = Duration::from_secs(2);
 
-/// Starts the DNS server if `settings.answer` is set.
 pub fn start(settings: &Settings, own: NodeId, feed: Feed, tasks: &Tasks) {
     if !settings.answer {
         return;
@@ -59,7 +59,7 @@ pub fn start(settings: &Settings, own: NodeId, feed: Feed, tasks: &Tasks) {
     });
 }
 
-/// Runs `server` and refreshes its view periodically. Returns when this node's address changes.
+/// Runs `server`, and refreshes its configuration ([`View`]) periodically. Returns when this node's address changes.
 async fn serve(server: &Server, first: View, current: &impl Fn() -> Option<View>) {
     let address = first.address;
     let (sender, view) = watch::channel(first);

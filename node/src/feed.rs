@@ -80,8 +80,8 @@ struct Shared {
     readiness: Mutex<Readiness>,
     /// The path of the marker file that exists if the centre has removed this node.
     left: PathBuf,
-    /// The path of the marker file that exists once the whole feed was fetched by a version that understands gate
-    /// documents.
+    /// The path of a marker file. It exists once the whole feed was fetched by a version that understands
+    /// `Document::Gate` (what a node needs to serve a sitting).
     knows_gates: PathBuf,
 }
 
@@ -95,7 +95,6 @@ struct Disk {
     amendments: Amendments,
     unlocked: Unlocked,
     as_of: AsOfFile,
-    /// Whether the centre has removed this node.
     has_left: bool,
     /// The current drill. It is kept only in memory, so a restart ends it.
     drill: Option<Drill>,
@@ -130,7 +129,6 @@ impl Disk {
     }
 }
 
-/// An error in accessing the feed's files.
 #[derive(Debug, thiserror::Error)]
 pub enum FeedError {
     #[error(
@@ -219,7 +217,7 @@ impl Feed {
         )
     }
 
-    /// Returns the blob, verified against its hash, or `None` if it has not been fetched completely.
+    /// Returns the blob (a sealed paper), verified against its hash, or `None` if it has not been fetched completely.
     pub fn blob(&self, hash: Hash) -> Option<Bytes> {
         if hash == drill::BLOB {
             return Some(Bytes::new());
@@ -252,8 +250,8 @@ impl Feed {
             .iter()
             .any(|entry| disk.lapsed.contains(&entry.document.key()))
         {
-            // The centre has reused the key of a document that it had lost. The new document replaces the old one,
-            // whatever its revision.
+            // The centre has reused the key of a document that it had lost in a restore. The new document replaces the
+            // old one, whatever its revision.
             drop(disk);
             return self.reconcile(entries, &[]);
         }
@@ -282,12 +280,12 @@ impl Feed {
     }
 
     /// Reconciles the feed with the centre's, after the centre was restored from a backup or this node missed some
-    /// changes. The documents in `instead` replace the stored ones whatever their revisions, and those in `gone` are
-    /// dropped or marked as lapsed. Blocks on the disk.
+    /// changes. The documents in `instead` replace the stored ones whatever their revisions. Those in `gone` are
+    /// dropped, or kept and marked as lapsed if a running exam may need them. Blocks on the disk.
     pub(crate) fn reconcile(&self, instead: Vec<FeedEntry>, gone: &[DocumentKey]) -> Result<(), FeedError> {
         let mut disk = self.disk();
-        // Skip documents that have already lapsed. This node lists a lost edition at each connection, so the centre
-        // reports it as gone each time.
+        // Skip documents that are already marked as lapsed (lost by the centre). This node lists a lapsed `Edition`
+        // document at each connection, so the centre reports it as gone each time.
         let mut gone = gone.to_vec();
         gone.retain(|key| !disk.lapsed.contains(key));
         let is_put_back = |entry: &FeedEntry| {
@@ -308,7 +306,8 @@ impl Feed {
         self.rewrite(&mut disk, &instead, &gone)
     }
 
-    /// Stores `instead` and drops or lapses `gone`, by rewriting the documents' file in one step.
+    /// Stores the documents `instead`, and drops those in `gone` or marks them as lapsed (lost by the centre). It
+    /// rewrites the documents' file in one step.
     fn rewrite(&self, disk: &mut Disk, instead: &[Stored], gone: &[DocumentKey]) -> Result<(), FeedError> {
         disk.amendments
             .keep(amendments::among(instead))
@@ -389,9 +388,12 @@ impl Feed {
         self.shared.blobs.put_back()
     }
 
-    /// Lists the stored documents, for the centre to compare with its own. Of the lapsed documents, only editions are
-    /// listed, since their loss may be known only from a bundle, or the centre may have been restored again. They are
-    /// listed with revision 0, because their revisions are meaningless now.
+    /// Lists the stored documents, for the centre to compare with its own.
+    ///
+    /// Lapsed documents (those that the centre lost in a restore) are left out, except `Edition` documents, which
+    /// record that an exam was closed. The centre may not know that it lacks those: their loss may be known only from a
+    /// bundle, or the centre may have been restored again. They are listed with revision 0, because their revisions are
+    /// meaningless now.
     fn held(&self) -> Vec<HeldDocument> {
         let disk = self.disk();
         let named = |held: HeldDocument| match held.key {
@@ -410,8 +412,8 @@ impl Feed {
         self.shared.disk.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the revision from which to follow the feed. A centre that sends gate documents is asked once for the
-    /// whole feed, because an older version of this program may have skipped them.
+    /// Returns the revision from which to follow the feed. If the centre sends `Document::Gate` (`sends_gates`), the
+    /// whole feed is requested once, because an older version of this program may have skipped those documents.
     fn follow_from(&self, sends_gates: bool) -> Revision {
         if sends_gates && !self.shared.knows_gates.exists() {
             return Revision(0);
@@ -419,7 +421,8 @@ impl Feed {
         self.catalogue().revision
     }
 
-    /// Records that the whole feed of a centre that sends gate documents has been stored. Blocks on the disk.
+    /// Records that the whole feed has been stored, including its `Document::Gate` documents, so that it is not
+    /// requested again. Blocks on the disk.
     fn caught_up_with_gates(&self) -> io::Result<()> {
         if self.shared.knows_gates.exists() {
             return Ok(());

@@ -87,8 +87,8 @@ pub struct Settings {
     pub token_hours: u32,
     /// A font file (TTF or WOFF2) for devices that cannot show Devanagari. If the file is missing, no font is served.
     pub devanagari_font: PathBuf,
-    /// The address of a portal on this machine, to which `/marks/` is proxied. If it is set, the pages use a class's
-    /// wording, such as "slip". `pariksha serve` sets it.
+    /// The address of a portal on this machine, to which `/marks/` is proxied. If it is set, the pages use a school
+    /// class's wording, such as "slip" for "admit card". `pariksha serve` sets it.
     pub portal_address: Option<SocketAddr>,
     /// The name at the top of the exam page. If it is empty, the page shows Pariksha's name. `pariksha serve` sets it.
     pub institution: String,
@@ -127,7 +127,8 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// Returns the JSON of the texts that replace a board's wording on the pages, if this node serves a class.
+    /// Returns the JSON of the texts that replace an examination board's wording on the pages, if this node serves a
+    /// school class.
     ///
     /// Known gap: the choice depends on the node, not on the exam. The pages speak of slips on the PC that runs
     /// `pariksha serve`, and of admit cards everywhere else.

@@ -43,7 +43,6 @@ use crate::{
 pub struct DiagnosticsDeps {
     /// Dials the other nodes.
     pub endpoint: Endpoint,
-    /// This node's drill state.
     pub drills: Drills,
     /// Imports bundles and forwards them to the peers.
     pub exchange: Exchange,
@@ -59,7 +58,7 @@ pub struct DiagnosticsDeps {
 pub struct Diagnostics {
     /// The district time at which this report was built.
     pub now: Instant,
-    /// This node's entry in the centre's directory, or `None` if it has not arrived yet.
+    /// This node's entry in the centre's list of nodes, or `None` if that list has not arrived yet.
     pub own: Option<NodeEntry>,
     /// The district's other nodes, each with its view of this node or the reason why it did not answer.
     pub others: Vec<(NodeEntry, Result<Seen, Unanswered>)>,
@@ -67,11 +66,10 @@ pub struct Diagnostics {
     /// reports from earlier versions.
     #[serde(default)]
     pub occupant: Option<Occupant>,
-    /// The coordinators' link addresses, according to the directory.
+    /// The coordinators' link addresses, as listed in the feed.
     pub coordinators: Vec<String>,
     /// The status of the publicly trusted HTTPS certificate.
     pub web: web_certificate::WebCertificateStatus,
-    /// The reasons why this node should not be restarted now.
     pub hindrances: Vec<RestartBlocker>,
     /// Whether the whole installation is this one PC.
     #[serde(default)]

@@ -15,7 +15,6 @@ use serde::{Deserialize, Serialize};
 
 use super::{Port, plain_text};
 
-/// A log that can be exported.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExportableLog {
     /// The log's id, in the form that `/exports/{log}` accepts.
@@ -68,7 +67,8 @@ pub(super) async fn file(
     }
 }
 
-/// Builds the refusal for a node that joined before endorsements existed, and therefore cannot sign an export.
+/// Builds the refusal for a node that cannot sign an export, because it joined before the centre began to endorse
+/// nodes' signing keys.
 fn no_endorsement() -> Response {
     let sentence = "the main server has not given its word for this exam server (identity/cluster.json is missing): join it anew";
     plain_text(StatusCode::CONFLICT, sentence)

@@ -16,13 +16,12 @@ use serde::{Deserialize, Serialize};
 use super::{Port, plain_text};
 use crate::feed::bundles::{ImportError, Imported, PeerDelivery};
 
-/// The timeout for each chunk of the upload. A USB drive may be slow, but a stalled one must not block other imports.
+/// The timeout for each chunk of the upload. A USB drive may be slow, but a stalled drive must not block other imports.
 const SILENCE_MAX: Duration = Duration::from_mins(1);
 
 /// How long the response waits for the peers to receive the bundle.
 const DELIVERY_WITHIN: Duration = Duration::from_secs(15);
 
-/// The response to a bundle import.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct ImportedBundle {
     /// What the import changed on this node.

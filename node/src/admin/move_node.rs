@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 use super::{Port, plain_text};
 use crate::identity::relocation::MoveError;
 
-/// The node's new addresses.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MoveForm {

@@ -18,7 +18,6 @@ use tower_http::timeout::TimeoutLayer;
 
 use super::{Port, auth, diagnostics, exports, import_bundle, monitoring, move_node, operations, renew};
 
-/// The maximum number of requests that are handled concurrently.
 const REQUESTS_MAX: usize = 16;
 
 /// The default body size limit of a route. [`TIME_MAX`] is the default timeout.
@@ -28,8 +27,8 @@ const TIME_MAX: Duration = Duration::from_secs(5);
 /// The size limit for a body that contains a free-text reason.
 const REASON_BYTES_MAX: usize = 8 * 1024;
 
-/// The size limit for a body that contains a list: all shares of a paper, the candidates of a large venue, or all names
-/// of a certificate.
+/// The size limit for a body that contains a list: all key shares of a paper, the candidates of a large venue, or all
+/// names of a certificate.
 const LIST_BYTES_MAX: usize = 32 * 1024;
 
 /// The timeout for routes that write many records durably, which must also suffice on a slow disk.
@@ -38,7 +37,6 @@ const WRITING_TIME_MAX: Duration = Duration::from_mins(1);
 /// The timeout for routes that query the peers or the centre, possibly over a satellite link.
 const REMOTE_TIME_MAX: Duration = Duration::from_secs(30);
 
-/// Who may call a route.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Access {
     /// Anyone who can connect to the port.
@@ -103,7 +101,7 @@ pub(crate) fn routes() -> Vec<Route> {
     ]
 }
 
-/// `own` is the address that the port listens on.
+/// Builds the operator port's router. `own` is the address that the port listens on.
 pub(super) fn router(own: SocketAddr, port: Arc<Port>) -> Router {
     let mut router = Router::new();
     for route in routes() {

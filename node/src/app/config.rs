@@ -29,7 +29,6 @@ pub struct NodeSettings {
     pub operator: crate::admin::Settings,
     /// The links to the centre and to peers.
     pub link: crate::uplink::Settings,
-    /// Following the feed.
     pub feed: crate::feed::Settings,
     /// Shipping frames to the centre.
     pub ship: crate::ship::Settings,
@@ -38,7 +37,6 @@ pub struct NodeSettings {
     pub answer_log: crate::log::Settings,
     /// How long logs stay on this disk.
     pub retention: crate::storage::retention::Settings,
-    /// The options of the storage engine.
     pub store: store::Settings,
     /// How attempts expire, and whether a move to another device needs an unlock.
     pub attempts: crate::attempts::Settings,
@@ -68,7 +66,6 @@ impl Default for NodeSettings {
     }
 }
 
-/// The node's data directory, with the paths of its contents.
 #[derive(Debug, Clone)]
 pub struct DataDirectory(pub PathBuf);
 
@@ -89,7 +86,6 @@ impl DataDirectory {
         }
     }
 
-    /// Returns the directory of the copies of peers' logs.
     pub fn copies(&self) -> PathBuf {
         self.0.join("copies")
     }
@@ -119,7 +115,7 @@ impl DataDirectory {
         self.0.join("origins.json")
     }
 
-    /// Returns the file that lists the older peers with which this node has yet to catch up.
+    /// Returns the file that lists the peers that joined before this node and with which it has never caught up.
     pub fn contacts(&self) -> PathBuf {
         self.0.join("contacts.json")
     }

@@ -18,7 +18,6 @@ use crate::{
     photos::Photos,
 };
 
-/// The dependencies of the erasure task.
 pub(super) struct Erasure {
     pub(super) feed: Feed,
     pub(super) table: AttemptTable,

@@ -1,5 +1,6 @@
-//! Sends this node's directory entry and endorsement to the centre on each new connection. A centre that was restored
-//! from a backup older than this node's joining uses the endorsement to recognise the node again.
+//! Introduces this node to the centre on each new connection, by sending its entry in the list of nodes and its
+//! endorsement (the centre's signature on its key). With the endorsement, a centre that was restored from a backup
+//! taken before this node joined recognises the node again.
 
 use daemon::Tasks;
 use link::{Connection, StreamError};
@@ -51,7 +52,8 @@ async fn introduce(
     let version = connection.protocol_version();
     let open = match site {
         Some(site) if version >= EXAMS_SINCE => Open::IntroduceAt(Box::new((introduction, site))),
-        // An older centre would take a venue's node for its district's, and send it the district's candidates.
+        // An older centre would mistake a venue's node for a node of the district, and send it the district's
+        // candidates.
         Some(info) if info.site.venue.is_some() => return Ok(()),
         _ if version < HELD_SINCE => return Ok(()),
         _ => Open::Introduce(Box::new(introduction)),

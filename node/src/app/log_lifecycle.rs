@@ -25,10 +25,8 @@ use crate::{
     storage::retention::{self, Retention},
 };
 
-/// How often the node checks whether it is time to rotate the log.
 const POLL_EVERY: Duration = Duration::from_mins(1);
 
-/// The dependencies of retention and log rotation.
 pub(super) struct LogLifecycle<'a> {
     own: &'a Own,
     feed: &'a Feed,
@@ -56,7 +54,6 @@ pub(super) struct RestartCauses {
     pub(super) files: LogFiles,
 }
 
-/// The inputs to the decision whether a running node rotates its log now.
 #[derive(Debug, Clone, Copy)]
 struct RotationFacts {
     /// The time of the log's first record, or `None` if the log is empty or unreadable.

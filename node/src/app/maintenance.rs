@@ -35,7 +35,6 @@ use crate::{
     photos::Photos,
 };
 
-/// The dependencies of the maintenance tasks.
 pub(super) struct Maintenance<'a> {
     pub(super) endpoint: &'a Endpoint,
     pub(super) network: &'a Network,

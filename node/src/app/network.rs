@@ -37,7 +37,6 @@ use crate::{
 /// second.
 const LINKED_PEERS_EVERY: Duration = Duration::from_millis(500);
 
-/// The handles of the node's networking components.
 pub(super) struct Network {
     pub(super) gossip: Gossip,
     pub(super) peers: Peers,
@@ -131,8 +130,8 @@ impl Network {
     }
 }
 
-/// Returns a function that lists the connections that this node has dialled. A peer serves streams only on such a
-/// connection.
+/// Returns a function that lists this node's outgoing connections to peers. A peer accepts streams only on a connection
+/// that this node dialled.
 fn dialled(peers: &Peers, links: &Links) -> LinkedPeers {
     let (peers, links) = (peers.clone(), links.clone());
     Arc::new(move || {
@@ -202,7 +201,7 @@ async fn leave_when_dismissed(mut uplink: Uplink, feed: Feed) {
     }
 }
 
-/// Tells the shipper which peers deliver their logs themselves.
+/// Tells the shipper which peers are connected to the centre, and so deliver their logs themselves.
 fn watch_linked_peers(gossip: Gossip, ship: Ship, tasks: &Tasks) {
     tasks.spawn_endless("linked-peers", async move {
         loop {
@@ -215,8 +214,8 @@ fn watch_linked_peers(gossip: Gossip, ship: Ship, tasks: &Tasks) {
     });
 }
 
-/// Returns the coordinators to dial: the configured addresses and, if `follow_directory` is set, those currently in the
-/// centre's directory.
+/// Returns the coordinators to dial: the configured addresses and, if `follow_directory` is set, those that the feed
+/// currently lists.
 pub(super) fn coordinators(settings: &uplink::Settings, feed: &Feed) -> Coordinators {
     let feed = settings.follow_directory.then(|| feed.clone());
     Coordinators::of(&settings.coordinators, move || {

@@ -1,7 +1,9 @@
-//! Lets candidates go on after the node of `pariksha serve` has got another address in mid-exam. A browser keeps its device token by
-//! origin, so at the new address every computer is another device, and one person would have to unlock a whole lab seat by seat.
+//! Lets candidates continue after the address of a `pariksha serve` node changes in mid-exam. A browser stores its
+//! device token by origin, so at the new address every computer counts as a new device. Without this module, one person
+//! would have to unlock a whole lab seat by seat.
 //!
-//! An attempt that was last used at the new address needs no unlock, and must not have one: its own browser still has the token.
+//! An attempt that was last used at the new address needs no unlock, and must not have one: its own browser still has
+//! the token.
 
 use std::{collections::BTreeMap, fs, path::PathBuf, time::Duration};
 
@@ -26,9 +28,9 @@ type Holder = (AttemptKey, DeviceTag);
 /// Records at which of this node's URLs each browser stores its token.
 #[derive(Default, Serialize, Deserialize)]
 struct Origins {
-    /// The node's URL since its last move. It is the origin of every device that is not listed.
+    /// The node's URL since its last change of address. It is the origin of every device that is not in `listed`.
     current: Option<String>,
-    /// The attempts that were open at the last move, each with the URL at which it was last used.
+    /// The attempts that were open at the last change of address, each with the URL at which it was last used.
     listed: Vec<(Holder, String)>,
 }
 
@@ -43,15 +45,16 @@ impl Origins {
     }
 }
 
-/// Starts the task that unlocks open attempts after a change of address. Must be called before the node serves or
-/// moves. The unlocks are ordinary ones: logged, valid for one device, and for ten minutes.
+/// Starts the task that unlocks open attempts after a change of address. Must be called before the node serves
+/// candidates or changes its address. The unlocks are ordinary ones: logged, and valid for one device and ten minutes.
 pub(super) fn start(file: PathBuf, feed: Feed, attempts: Attempts, tasks: &Tasks) {
     let own = attempts.table().own();
     let url = move || feed.catalogue().node(own).map(|node| node.candidate_url.clone());
     let mut origins: Origins =
         serde_json::from_slice(&fs::read(&file).unwrap_or_default()).unwrap_or_default();
     origins.current = origins.current.or_else(&url);
-    // `serve` restarts the node for each move, so a device that comes after this moment is at the new address.
+    // `serve` restarts the node for each change of address, so any device that connects from now on uses the new
+    // address.
     let at_start = holders(&attempts);
     tasks.spawn_endless("readmission", async move {
         loop {
@@ -77,7 +80,8 @@ pub(super) fn start(file: PathBuf, feed: Feed, attempts: Attempts, tasks: &Tasks
     });
 }
 
-/// Lists the attempts that this node serves and that are not handed in. A move does not concern those at a second PC.
+/// Returns the device of each unsubmitted attempt that this node serves. Attempts at a second node are unaffected by
+/// this node's address.
 fn holders(attempts: &Attempts) -> BTreeMap<AttemptKey, DeviceTag> {
     let (table, mut found) = (attempts.table(), BTreeMap::new());
     table.each_slot(|slot| {

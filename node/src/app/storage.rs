@@ -19,7 +19,6 @@ use crate::{
     storage::salvage,
 };
 
-/// The handles of the node's on-disk state.
 pub(super) struct Storage {
     pub(super) time: DistrictTime,
     pub(super) feed: Feed,

@@ -28,7 +28,6 @@ const AT_ONCE: usize = 256;
 /// An upper bound on how long an attempt can run after its sitting's closing time.
 const OVERRUN_MS: i64 = 48 * 3_600_000;
 
-/// The reason why a telephone code is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CodeRefusal {
     /// The feed has no telephone key, because it came from a centre that issued no codes.
@@ -44,7 +43,6 @@ pub enum CodeRefusal {
     NoReserve,
 }
 
-/// Starts the task. It ends when the daemon stops.
 pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     let shutdown = tasks.shutdown_token();
     tasks.spawn("board-changes", async move {
@@ -56,7 +54,8 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     });
 }
 
-/// Verifies a telephone code against every known sitting, and returns its order and the amendment that the order makes.
+/// Verifies a telephone code against every known sitting. Returns the board's order that the code encodes, and the
+/// resulting amendment of the sitting.
 pub fn read_code(catalogue: &Catalogue, code: Code) -> Result<(Order, SittingAmendment), CodeRefusal> {
     let key = catalogue.telephone_key.ok_or(CodeRefusal::NoKey)?;
     let found = catalogue

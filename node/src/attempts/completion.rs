@@ -5,7 +5,6 @@ use protocol::{deadline, time::Instant};
 
 use super::state::AttemptState;
 
-/// Whether an attempt, or a group of attempts, is over.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Completion {
     /// The attempt may still be written to, or is unknown here. A group is open if any of its attempts is.

@@ -1,5 +1,5 @@
-//! An attempt's entries about the computers that it used. They are kept parsed, because the hall page polls them every
-//! two seconds. Pure.
+//! The log entries that record which computers an attempt used. They are kept parsed, because the hall page polls them
+//! every two seconds. Pure.
 
 use protocol::{
     computer::Computer,
@@ -47,7 +47,7 @@ impl Computers {
         })
     }
 
-    /// Returns whether an invigilator has allowed `device` to sit without a locked computer.
+    /// Returns whether an invigilator has waived the lockdown requirement for `device`.
     pub fn is_waived(&self, device: DeviceTag) -> bool {
         let is_its = |deed: &Deed| matches!(deed, Deed::LockWaived { device: named, .. } if *named == device);
         self.0.iter().any(|(.., deed)| is_its(deed))

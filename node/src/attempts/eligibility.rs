@@ -1,6 +1,6 @@
 //! Decides which candidates may sit a sitting at this node. The roster or the exam's list decides, but **a candidate
-//! who has begun an exam keeps it**, with its answers and its receipt. That holds even if the roster later moves them
-//! to another batch or district or drops them, and even if the centre was restored from a backup that lacks the
+//! who has begun an exam keeps it**, with its answers and its receipt. That holds even if the roster later drops them
+//! or moves them to another batch or district, and even if the centre was restored from a backup that lacks the
 //! sitting. Only simulated candidates sit a drill, and they sit nothing else.
 
 use std::collections::BTreeSet;
@@ -74,7 +74,7 @@ pub fn is_needed(catalogue: &Catalogue, table: &AttemptTable, former: &Candidate
     })
 }
 
-/// Pre-filters for [`is_theirs`]: `false` here implies `false` there. It decodes no roster page, so call it first when
+/// A cheap pre-filter: if it returns `false`, so does [`is_theirs`]. It decodes no roster page, so call it first when
 /// iterating over earlier years' candidates.
 pub fn may_be_theirs(
     catalogue: &Catalogue,

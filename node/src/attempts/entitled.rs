@@ -1,7 +1,7 @@
 //! Grants open attempts the extra time that the roster currently specifies, so that a disability entered after the
-//! start counts as if it had been there before. Needs entered after the start are recorded in the same way. The task
-//! polls every few seconds, because the roster and the attempt may reach this node in either order. It is harmless if
-//! two nodes make the same grant.
+//! start counts as if it had been there before. Other accessibility needs entered after the start are recorded in the
+//! same way. The task polls every few seconds, because the roster and the attempt may reach this node in either order.
+//! It is harmless if two nodes make the same grant.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -18,7 +18,6 @@ use crate::feed::{Catalogue, Feed};
 /// The polling interval, which bounds how long a candidate waits for the extra time.
 const EVERY: Duration = Duration::from_secs(2);
 
-/// Starts the task. It ends when the daemon stops.
 pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     let shutdown = tasks.shutdown_token();
     tasks.spawn("entitled-time", async move {
@@ -35,7 +34,7 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
                     .and_then(|exam| catalogue.listed(*exam, key.candidate));
                 listing.map(|one| one.needs()).unwrap_or_default()
             };
-            // Extra time counts as a need, so this selects every attempt that may be due time.
+            // Extra time counts as an accessibility need, so this selects every attempt that may be due time.
             for key in attempts.table().select_keys(|key| !needs_of(key).is_empty()) {
                 give(&attempts, &catalogue, key).await;
                 attempts.note_needs(key, &needs_of(key)).await;

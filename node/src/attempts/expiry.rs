@@ -1,6 +1,6 @@
 //! The expiry task, which submits attempts whose time is over. By default it scans once a second. It submits the
-//! attempts that this node serves, every attempt while no peer is live, and attempts that their own node has failed to
-//! submit. It is harmless if two nodes submit the same attempt.
+//! attempts that this node serves. It also submits a peer's attempts if no peer is live, or if the peer has failed to
+//! submit them. It is harmless if two nodes submit the same attempt.
 
 use std::time::Duration;
 
@@ -14,10 +14,9 @@ use protocol::{
 
 use super::{Attempts, Settings, state::AttemptState};
 
-/// How long this node waits for another node, which may be live, to submit that node's own expired attempts.
+/// How long this node leaves an expired attempt to the peer that serves it, before submitting the attempt itself.
 const OTHERS_PATIENCE_MS: i64 = 60_000;
 
-/// Starts the task. It ends when the daemon stops.
 pub fn start(attempts: Attempts, settings: &Settings, tasks: &Tasks) {
     let shutdown = tasks.shutdown_token();
     let every = Duration::from_millis(settings.expiry_every_ms.max(1));
@@ -64,8 +63,9 @@ fn is_ours(state: &AttemptState, own: NodeId) -> bool {
     state.node().is_none_or(|node| node == own)
 }
 
-/// Returns whether the attempt expired long ago and its own node has still not submitted it. This covers a district of
-/// three nodes in which one is down, so that neither of the others is alone.
+/// Returns whether the attempt expired [`OTHERS_PATIENCE_MS`] ago and is still not submitted. This covers three nodes
+/// of which one is down: each survivor still has a live peer, so neither would otherwise submit the dead node's
+/// attempts.
 fn is_left_behind(state: &AttemptState, now: Instant) -> bool {
     is_due(state, now.plus_ms(-OTHERS_PATIENCE_MS))
 }

@@ -58,10 +58,8 @@ pub struct Attempts {
     feed: Option<Feed>,
 }
 
-/// The reason why an operation on an attempt failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Failure<R: std::error::Error + 'static> {
-    /// The rules refused the request.
     #[error(transparent)]
     Refused(R),
     /// The append to the log failed. Nothing was acknowledged, and the request may be retried.
@@ -69,14 +67,14 @@ pub enum Failure<R: std::error::Error + 'static> {
     Log(#[from] AppendError),
 }
 
-/// The outcome of saving a batch of responses.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Saved {
     /// The weakest durability among the stored responses.
     pub durability: Durability,
     /// Each response's verdict, in request order, with the position of its record if it has one.
     pub answers: Vec<(Verdict, Option<RecordPosition>)>,
-    /// Whether the sender's epoch still holds the attempt.
+    /// Whether the sender's epoch is still the attempt's latest. `false` once the attempt has moved to another device
+    /// or node.
     pub is_epoch_current: bool,
     /// The deadline against which the responses were judged.
     pub deadline: Instant,
@@ -85,9 +83,8 @@ pub struct Saved {
 /// The outcome of a submission: this node's receipt for the submission that is in force.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandedIn {
-    /// The candidate's signed proof of the submission.
     pub receipt: SignedReceipt,
-    /// Whether the submission in force is a different one from the one requested.
+    /// Whether the attempt had already been submitted under a different submission id.
     pub already: bool,
 }
 
@@ -150,8 +147,8 @@ impl Attempts {
             .map(drop)
     }
 
-    /// Begins, resumes or moves an attempt. On success, the table contains its epoch and deadline. `lock` is `None` for
-    /// a sitting by batch.
+    /// Begins, resumes or moves an attempt. On success, the table contains its epoch and deadline. With `lock` set to
+    /// `None`, the computer's lockdown is not checked.
     pub async fn start(
         &self,
         key: AttemptKey,
@@ -160,7 +157,8 @@ impl Attempts {
     ) -> Result<Arc<Slot>, Failure<StartRefusal>> {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
-        // Check the unlock while the turn is held, so that only one of two concurrent devices can use it.
+        // Check the unlock while holding the attempt's lock (`turn`), so that only one of two concurrent devices can
+        // use it.
         let request = self.require_unlock(&slot, request, when.at);
         let mut events = slot
             .read(|state| decide_start(state, request, when.at))
@@ -185,8 +183,8 @@ impl Attempts {
         Ok(slot)
     }
 
-    /// Saves responses, and returns once they are durable. Responses that arrive after a person has submitted the
-    /// attempt are refused, but still logged.
+    /// Saves responses, and returns once they are durable. Responses that arrive after the candidate or an invigilator
+    /// has submitted the attempt are refused, but still logged.
     pub async fn save(
         &self,
         key: AttemptKey,
@@ -234,8 +232,8 @@ impl Attempts {
                     RecordPosition { log, sequence }
                 }),
                 Verdict::AlreadySaved { place, .. } => {
-                    // The duplicate was within this request, which has now been committed, so the table has its
-                    // position.
+                    // The response repeats an earlier one in this same request. That request is now committed, so the
+                    // table has the position.
                     let state = |state: &AttemptState| {
                         let epoch = sender.epoch_of(request, state);
                         Some(state.answer_of(request.item, epoch, request.seq)?.place)
@@ -282,7 +280,7 @@ impl Attempts {
         let already = outcome == SubmitOutcome::Already;
         match outcome {
             SubmitOutcome::Record(events) => self.append_all(key, when, events, turn).await?,
-            // Release the turn, because `receipt` may need to take it.
+            // Release the attempt's lock, because `receipt` may need to take it.
             SubmitOutcome::Repeated | SubmitOutcome::Already => drop(turn),
         }
         let receipt = self.receipt(key).await?;
@@ -341,7 +339,7 @@ impl Attempts {
         Err(AppendError::Busy)
     }
 
-    /// Calls `decide` while holding the attempt's turn, and logs the events that it returns. They are durable on
+    /// Calls `decide` while holding the attempt's lock, and logs the events that it returns. They are durable on
     /// return.
     pub async fn complete(
         &self,
@@ -381,7 +379,7 @@ impl Attempts {
     }
 
     /// Like [`Self::append`], but splits events that exceed the size limit of one append, such as submitted long texts.
-    /// The pieces are not committed atomically. The turn is held until the last piece is committed.
+    /// The pieces are not committed atomically. The attempt's lock (`turn`) is held until the last piece is committed.
     async fn append_all(
         &self,
         attempt: AttemptKey,
@@ -435,8 +433,8 @@ impl std::fmt::Debug for Attempts {
     }
 }
 
-/// Encodes a record. This cannot fail, because the rules check options and numbers against the outline, which keeps a
-/// record far below its size limit.
+/// Encodes a record. This cannot fail, because the rules check options and numbers against the paper's outline, which
+/// keeps a record far below its size limit.
 fn encoded(record: &Record) -> EncodedRecord {
     EncodedRecord::new(record).expect("the rules bound every part of a record")
 }

@@ -1,5 +1,5 @@
-//! Carries out the centre's orders to reopen attempts. It polls every second, because the order and the attempt may
-//! reach this node in either order. If several nodes carry out the same order, it counts once.
+//! Carries out the centre's orders to reopen attempts. It polls every second, because an order may reach this node
+//! before or after the attempt does. If several nodes carry out the same order, it counts once.
 
 use std::time::Duration;
 
@@ -12,7 +12,6 @@ use crate::feed::{Catalogue, Feed};
 /// The polling interval. It is short because somebody at the centre is waiting for the result.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// Starts the task. It ends when the daemon stops.
 pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     let shutdown = tasks.shutdown_token();
     tasks.spawn("ordered-reopenings", async move {

@@ -1,5 +1,5 @@
-//! A candidate's seat and choices after the corrections made in the hall. The catalogue has only what was registered,
-//! so the start of an attempt, the lobby and the hall page use this module.
+//! A candidate's seat and choices (such as the medium and electives) after the corrections made in the hall. The
+//! catalogue has only what was registered, so the start of an attempt, the lobby and the hall page use this module.
 
 use std::borrow::Cow;
 
@@ -14,7 +14,6 @@ use protocol::{
 use super::{AttemptTable, eligibility};
 use crate::feed::Catalogue;
 
-/// The effective seat and choices of one candidate in one sitting.
 #[derive(Debug)]
 pub struct Placement {
     /// The seat, or the default value if the candidate has none.
@@ -26,8 +25,8 @@ pub struct Placement {
 }
 
 impl Placement {
-    /// Applies the hall's corrections to the registration of `person`. `sitting` may be a reserve, which shares the
-    /// corrections of its original.
+    /// Applies the hall's corrections to the registration of `person`. If `sitting` is a reserve sitting, the
+    /// corrections of the sitting that it replaces apply.
     pub fn of(catalogue: &Catalogue, table: &AttemptTable, sitting: &Sitting, person: &Candidate) -> Self {
         let listing = catalogue.listing(sitting.exam(), person);
         let entries = table.corrections(AttemptKey {
@@ -75,7 +74,8 @@ pub fn members<'a>(
     members
 }
 
-/// Returns whether a list or a correction puts the candidate into this hall, which allows its invigilators to see them.
+/// Returns whether a seating list or a correction puts the candidate into `hall`. The hall's invigilators may then see
+/// the candidate.
 pub fn is_in_hall(catalogue: &Catalogue, table: &AttemptTable, hall: HallId, candidate: CandidateId) -> bool {
     let was_moved_in = |sitting: &Sitting| {
         let key = AttemptKey {

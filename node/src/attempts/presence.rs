@@ -22,16 +22,16 @@ const WAITING_MS: i64 = 20_000;
 /// The maximum number of waiting devices that are remembered for one attempt. The most recent ones are kept.
 const WAITING_MAX: usize = 64;
 
-/// The presence of one attempt's devices.
+/// When one attempt's page was last heard from, and which other devices are waiting for the attempt.
 #[derive(Debug, Default)]
 pub struct Presence {
     /// The merged observations of this node and its peers.
     pub sighting: Sighting,
-    /// When this node last updated `sighting` from a request of its own.
+    /// When a request to this node last updated `sighting`.
     pub changed: Option<Instant>,
     /// Whether the page's latest request came to this node.
     is_own: bool,
-    /// The last silence that has ended.
+    /// The last finished period in which the page made no request.
     ended: Option<Silence>,
 }
 
@@ -105,10 +105,11 @@ impl Presence {
         }
     }
 
-    /// Returns the event for a silence that has ended and is not yet in the log, if there is one. All peers have
-    /// reported their observations up to `peers_heard`. A silence that ends later is held back, because the page may
-    /// have been at a peer, unless the page was at this node before the silence. A silence that lasted until the exam's
-    /// end is logged only by the node that serves the attempt.
+    /// Returns the event for a finished silence that is not yet in the log, if there is one.
+    ///
+    /// All peers have reported their observations up to `peers_heard`. A silence that ends later is deferred, because
+    /// the page may have been using a peer. It is not deferred if the page's last request before it came to this node.
+    /// A silence that lasted until the exam's end is logged only by the node that serves the attempt.
     pub fn due(&self, state: &AttemptState, own: NodeId, peers_heard: Instant) -> Option<Event> {
         let submitted = state
             .merged
@@ -136,8 +137,8 @@ impl Presence {
         )
     }
 
-    /// Returns the length of a silence that has ended but is not logged yet, for example because a peer has not
-    /// confirmed it, or 0. The invigilator can judge whether it was real.
+    /// Returns the length of a finished silence that is not logged yet, or 0 if there is none. For example, a peer may
+    /// not have confirmed it. The invigilator can judge whether it was real.
     pub fn unconfirmed_ms(&self, state: &AttemptState) -> i64 {
         self.ended
             .and_then(|silence| self.unrecorded(state, silence))

@@ -8,7 +8,6 @@ use crate::{
     feed::Catalogue,
 };
 
-/// The maximum number of sittings that are listed as blockers.
 const NAMED_MAX: usize = 3;
 
 /// Returns the restart blockers that are caused by exams. Candidates at a peer count too, because this node stores the

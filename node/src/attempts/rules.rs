@@ -24,9 +24,9 @@ pub use submit::{
 
 use protocol::{merge::MergedAttempt, record::SubmittedBy};
 
-/// Returns whether the candidate or an invigilator submitted the attempt. An attempt that was submitted by its deadline
-/// still accepts responses that were in transit: they are stored and marked late, and the scoring policy decides
-/// whether they count.
+/// Returns whether the candidate or an invigilator submitted the attempt. An attempt that was auto-submitted at its
+/// deadline still accepts responses that were in transit: they are stored and marked late, and the scoring policy
+/// decides whether they count.
 pub fn is_closed_by_person(merged: &MergedAttempt) -> bool {
     merged
         .submission()

@@ -26,7 +26,6 @@ const PLACES_MAX: usize = 8;
 /// How long an invigilator's unlock for another device stays valid.
 pub const UNLOCKED_MS: i64 = 10 * 60_000;
 
-/// The position of a record that contains a submission.
 #[derive(Debug, Clone, Copy)]
 pub struct SubmissionPlace {
     pub id: SubmissionId,
@@ -52,7 +51,7 @@ pub struct AttemptState {
     pub served_by: BTreeMap<Epoch, NodeId>,
     /// Whether the candidate signed in at this node.
     pub signed_in_here: bool,
-    /// The hall entries parsed from the attempt's incidents, the oldest first.
+    /// The entries (such as invigilators' actions) parsed from the attempt's incident notes, the oldest first.
     pub entries: Vec<(EntryId, Entry)>,
     /// The entries about the attempt's computers, which are not in `entries`.
     pub computers: Computers,
@@ -142,14 +141,13 @@ impl AttemptState {
             .map(|one| one.place)
     }
 
-    /// Stores the watermark of the frame that contains the submission record at `place`.
     pub fn note_frame(&mut self, place: RecordPosition, frame: Watermark) {
         if let Some(kept) = self.submissions.iter_mut().find(|one| one.place == place) {
             kept.frame = Some(frame);
         }
     }
 
-    /// Returns the watermark of the frame that contains the submission record at `place`.
+    /// Returns the watermark of the frame that contains the submission record at the log position `place`.
     pub fn frame_of(&self, place: RecordPosition) -> Option<Watermark> {
         self.submissions.iter().find(|one| one.place == place)?.frame
     }
@@ -182,13 +180,12 @@ impl AttemptState {
         self.merged.incidents.contains_key(&id.record_id())
     }
 
-    /// Returns whether a device other than `device` holds the attempt.
     pub fn is_at_another(&self, device: DeviceTag) -> bool {
         self.merged.epoch().is_some_and(|epoch| epoch.device != device)
     }
 
-    /// Returns the computer that holds the attempt, and the time of its entry. `None` in a sitting by batch, and once
-    /// the attempt is submitted.
+    /// Returns the computer on which the attempt is open, and the time of its `ComputerUsed` entry. `None` if there is
+    /// no such entry, and once the attempt is submitted.
     pub fn computer(&self) -> Option<(Instant, &Computer)> {
         let epoch = self
             .merged

@@ -138,13 +138,12 @@ impl Ends {
 // === impl Slot ===
 
 impl Slot {
-    /// Calls `read` with the attempt's state. It locks the state only for that call, and does not take the attempt's
-    /// turn.
+    /// Calls `read` with the attempt's state. It locks the state only for that call, and does not wait for a request
+    /// that is being decided or committed.
     pub fn read<T>(&self, read: impl FnOnce(&AttemptState) -> T) -> T {
         read(&self.lock())
     }
 
-    /// Calls `change` with the attempt's state and mutable access to its presence.
     pub fn with_presence<T>(&self, change: impl FnOnce(&AttemptState, &mut Presence) -> T) -> T {
         change(
             &self.lock(),
@@ -243,8 +242,8 @@ impl AttemptTable {
         }
     }
 
-    /// Empties the table because the replayed frames turned out to be in doubt. Call it only while the log is being
-    /// opened.
+    /// Empties the table because the replayed log turned out to be damaged or otherwise untrustworthy. Call it only
+    /// while the log is being opened.
     pub fn clear(&self) {
         for shard in &self.shared.shards {
             shard.write().unwrap_or_else(PoisonError::into_inner).clear();
@@ -256,7 +255,6 @@ impl AttemptTable {
         self.shared.unreadable.store(0, Ordering::Relaxed);
     }
 
-    /// Returns the attempt's slot, or `None` if it has none yet.
     pub fn get(&self, key: AttemptKey) -> Option<Arc<Slot>> {
         let shard = self.shard(key).read().unwrap_or_else(PoisonError::into_inner);
         shard.get(&key).cloned()
@@ -284,7 +282,6 @@ impl AttemptTable {
         Arc::clone(shard.entry(key).or_insert_with(fresh))
     }
 
-    /// Returns the keys of all attempts for which `wanted` returns `true`.
     pub fn select(&self, wanted: impl Fn(&AttemptState) -> bool) -> Vec<AttemptKey> {
         let mut keys = Vec::new();
         self.each(|state| {
@@ -313,7 +310,8 @@ impl AttemptTable {
         is_any_open
     }
 
-    /// Returns whether any attempt that was signed in to or served at this node may still be written to.
+    /// Returns whether any attempt may still be written to, among those whose candidate signed in or was served at this
+    /// node.
     pub fn is_any_open_here(&self, now: Instant) -> bool {
         let mut is_any_open = false;
         self.each(|state| {

@@ -23,18 +23,15 @@ const PURPOSE: &[u8] = b"pariksha candidate v1";
 /// The maximum length of a token. A typical token has about 400 bytes.
 const TOKEN_BYTES_MAX: usize = 1100;
 
-/// The reason why a token is rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
     /// The token was not sealed under an accepted key, or it was altered.
     #[error("the token is not valid here; sign in again")]
     Invalid,
-    /// The token is authentic, but has expired.
     #[error("the token has expired; sign in again, everything that was saved is still there")]
     Expired,
 }
 
-/// Seals claims under the token key.
 pub fn seal(key: &Hash, claims: &Claims) -> Result<String, TokenError> {
     let key = SymmetricKey::<V4>::from(key.as_bytes()).map_err(|_| TokenError::Invalid)?;
     let text = serde_json::to_vec(claims).map_err(|_| TokenError::Invalid)?;

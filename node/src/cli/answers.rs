@@ -56,7 +56,6 @@ pub(super) struct Import {
     files: Vec<PathBuf>,
 }
 
-/// The result of importing one file.
 #[derive(Debug, Serialize)]
 struct FileOutcome {
     file: PathBuf,

@@ -12,7 +12,6 @@ use protocol::{india, time::Instant};
 use super::{Failure, attempt, operator_port::NodeArgs};
 use crate::service::{ConfirmClockForm, ConfirmedClock};
 
-/// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
 #[derive(Debug, clap::Subcommand)]

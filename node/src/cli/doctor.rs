@@ -1,6 +1,6 @@
 //! `doctor`: examines this machine, queries the running node and probes the connection to the centre. It also works
-//! without a line or a running service, and changes nothing. `support-bundle` writes the same findings to a file, with
-//! status, settings and metrics.
+//! without a WAN connection or a running service, and changes nothing. `support-bundle` writes the same findings to a
+//! file, with status, settings and metrics.
 
 mod address;
 pub(super) mod checkup;
@@ -134,7 +134,7 @@ pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Resu
     Ok(findings)
 }
 
-/// Probes the centre at the addresses `listed` in the directory. The configured addresses, which may be years old, are
+/// Probes the centre at the addresses `listed` in the feed. The configured addresses, which may be years old, are
 /// reported only if none of the listed ones answers.
 fn centre(
     listed: &[String],

@@ -1,5 +1,5 @@
-//! `drill`: simulated candidates sit a practice exam on the site's real nodes, during which the line is cut and this
-//! node is stopped. It prints a report of which steps passed. The nodes' side is in [`crate::peers::drill`].
+//! `drill`: simulated candidates sit a practice exam on the site's real nodes. During it, the link to the centre is cut
+//! and this node is stopped. It prints a report of which steps passed. The nodes' side is in [`crate::peers::drill`].
 
 mod class;
 

@@ -22,8 +22,9 @@ pub(super) fn as_host(address: IpAddr) -> String {
     }
 }
 
-/// Chooses the host for a node that has already joined. That is its registered host, if the machine still has it.
-/// Otherwise it is the machine's address in the network of the registered address, or of a peer.
+/// Chooses the host to advertise for a node that has already joined. That is its registered host, if the machine still
+/// has that address. Otherwise it is the machine's address in the same subnet as the registered address or a peer's
+/// address.
 pub(super) async fn of_member(diagnostics: &Diagnostics) -> Option<String> {
     let own = diagnostics.own.as_ref()?;
     let registered = host_of(&own.link_address);

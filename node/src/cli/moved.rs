@@ -1,5 +1,5 @@
 //! `move`: announces this machine's new addresses. The running node reports them to the centre, which distributes them
-//! to everybody else.
+//! to the other nodes.
 
 use std::time::Duration;
 

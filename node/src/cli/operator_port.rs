@@ -13,7 +13,6 @@ use crate::{admin::Diagnostics, app::config::NodeSettings, service::Report};
 /// The timeout for requests that make the node query its peers first.
 pub(super) const CARE_MAX: Duration = Duration::from_secs(35);
 
-/// The timeout for a status request.
 pub(super) const STATUS_MAX: Duration = Duration::from_secs(5);
 
 /// Which node is asked, and how its answer is shown.
@@ -38,7 +37,7 @@ impl NodeArgs {
         }
     }
 
-    /// Returns the arguments that address the packaged service.
+    /// Returns the arguments that address the systemd service of the Debian package.
     pub(super) fn packaged() -> Self {
         Self {
             place: PathArgs::packaged(),
@@ -58,7 +57,6 @@ impl NodeArgs {
         OperatorPort::at(self.address()?, answer_max)
     }
 
-    /// Fetches and parses the node's status.
     pub(super) fn status(&self) -> Result<Report, Failure> {
         let text = self.status_text()?;
         let report = serde_json::from_str(&text);
@@ -101,7 +99,6 @@ pub(super) fn client() -> ClientBuilder {
     Client::builder().no_proxy().tls_certs_only([])
 }
 
-/// A client for the operator port of a running node.
 pub(super) struct OperatorPort {
     address: SocketAddr,
     client: Client,
@@ -114,7 +111,7 @@ impl OperatorPort {
         Ok(Self { address, client })
     }
 
-    /// Posts a request whose body `with` sets, and parses the node's JSON response.
+    /// Posts a request to `path`, and parses the node's JSON response. The closure `with` sets the request's body.
     pub(super) async fn post<T: DeserializeOwned>(
         &self,
         path: &str,

@@ -1,5 +1,5 @@
-//! `paper unlock`: reads officers' shares, and has the running node on this machine reconstruct the paper's key. The
-//! shares only pass through this process's memory, which never puts them into a file, an argument or a log.
+//! `paper unlock`: reads officers' key shares, and has the running node on this machine reconstruct the paper's key.
+//! This process keeps the shares in memory only, and never puts them into a file, an argument or a log.
 
 use std::{
     io::{BufRead, IsTerminal},
@@ -18,10 +18,9 @@ use crate::{
     service::{OpenPaperForm, OpenPaperReply},
 };
 
-/// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
-/// The maximum size of a file with one share, including its words, heading and QR code.
+/// The maximum size of a file with one key share, including its words, heading and QR code.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
 
 #[derive(Debug, clap::Subcommand)]
@@ -76,7 +75,7 @@ pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Reads a share's words from a file, skipping the heading and the QR code.
+/// Reads the words that encode a key share from a file, skipping the heading and the QR code.
 fn from_file(path: &PathBuf) -> anyhow::Result<String> {
     let failed = || format!("{}: the share cannot be read", path.display());
     if std::fs::metadata(path).with_context(failed)?.len() > FILE_BYTES_MAX {
@@ -96,7 +95,7 @@ fn from_file(path: &PathBuf) -> anyhow::Result<String> {
         })
 }
 
-/// Reads shares as they are typed. At a terminal, a mistake is reported at once and the share is asked for again.
+/// Reads key shares as they are typed. At a terminal, a mistake is reported at once and the share is asked for again.
 fn from_input(input: impl BufRead) -> anyhow::Result<Vec<String>> {
     let asks = std::io::stdin().is_terminal();
     let mut shares: Vec<String> = Vec::new();

@@ -42,7 +42,6 @@ pub(super) struct Import {
     json: bool,
 }
 
-/// The result of the import.
 #[derive(Debug, Default, Serialize)]
 struct Done {
     kept: usize,

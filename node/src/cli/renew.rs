@@ -1,5 +1,5 @@
-//! `renew`: gets new certificates for a node without a line. Somebody carries a request to the centre and the reply
-//! back. Neither file contains a secret.
+//! `renew`: gets new certificates for a node without a WAN connection. Somebody carries a request to the centre and the
+//! reply back. Neither file contains a secret.
 
 use std::{
     fs::File,
@@ -17,7 +17,6 @@ use store::whole_file;
 use super::{Failure, operator_port::NodeArgs};
 use crate::service::Certificates;
 
-/// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
 /// The two steps at the node.

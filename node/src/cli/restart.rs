@@ -4,25 +4,23 @@ use daemon::reexec;
 
 use super::Failure;
 
-/// The maximum number of consecutive restarts because of a forked log. More forks than this cannot be the disk's fault,
-/// so a person must investigate.
+/// The maximum number of consecutive restarts because of a forked log (one with a conflicting history elsewhere). More
+/// forks than this cannot be the disk's fault, so a person must investigate.
 const FORKS_MAX: u32 = 20;
 
 /// The environment variable that carries the number of fork restarts across `exec`.
 const BEGAN_ANEW: &str = "PARIKSHA_BEGAN_ANEW";
 
-/// The reason for a restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RestartReason {
     /// The centre or a peer has a conflicting history of this log, so a new log is needed.
     Forked,
     /// The log's files were deleted and have been restored.
     Deleted,
-    /// A new day needs a new log.
+    /// The nightly log rotation is due.
     NewDay,
 }
 
-/// The reasons for a restart that applied when the node stopped.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Reasons {
     pub(super) forked: bool,
@@ -42,7 +40,8 @@ pub(super) fn why(reasons: Reasons, was_asked_to_stop: bool) -> Option<RestartRe
     why.filter(|_| !was_asked_to_stop).map(|(_, why)| why)
 }
 
-/// Re-executes the program. Returns only if that fails, or if there have been more than [`FORKS_MAX`] forks.
+/// Re-executes the program. Returns only if that fails, or after more than [`FORKS_MAX`] consecutive restarts for a
+/// forked log.
 pub(super) fn begin(why: RestartReason) -> Failure {
     let forks = match (why, std::env::var(BEGAN_ANEW)) {
         (RestartReason::Forked, Ok(before)) => before.parse().unwrap_or(0) + 1,
@@ -73,7 +72,7 @@ mod tests {
 
     use super::*;
 
-    /// Tells the test below which run of the replaced program it is.
+    /// The environment variable that tells `replaced_program` whether it is in its first run or has re-executed itself.
     const RUN: &str = "PARIKSHA_TEST_ANEW";
 
     #[test]

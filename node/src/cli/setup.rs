@@ -109,8 +109,8 @@ impl Setup {
     }
 }
 
-/// Fails if the package has faults, or if a manually installed node is still running on the data or is what systemd
-/// would start.
+/// Fails if the package has faults, or if a manually installed node is in the way: it still runs on the data directory,
+/// or systemd would start it instead of the package's.
 fn ensure_nothing_in_the_way(here: &NodeArgs, flags: &Setup) -> Result<()> {
     let mut findings = Findings(Package::NODE.findings());
     let storage = machine::storage(Package::NODE.data.as_ref()).into_iter();
@@ -196,8 +196,8 @@ fn checked(flags: &Setup) -> Result<Join> {
     })
 }
 
-/// Rewrites the finding about a port that the coordinator on this machine uses. The usual remedy stops the port's
-/// owner, but the node needs the coordinator, so it must use another port.
+/// Rewrites a port-conflict finding if the port's owner is the coordinator on this machine. The usual advice is to stop
+/// the owner, but the node needs the coordinator, so it must use another port.
 fn advise_another_port(finding: &mut Finding) {
     if finding.subject == "ports" && finding.said.contains(Package::COORDINATOR.name) {
         let said = "The main server runs on this machine too, and has that port. Give the exam page another.";

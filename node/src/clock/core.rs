@@ -2,10 +2,10 @@
 //! the simulation on a virtual clock. `docs/decisions/0010` explains which measurements are trusted, and why.
 //!
 //! In short, a measured time is advanced by the monotonic clock. Only a majority of the coordinators can move it by
-//! more than correct clocks can differ. In this file, a "word" is one party's statement of the time.
+//! more than the tolerance between correct clocks. In this file, a `word` is one party's statement of the time.
 //!
-//! **Until the time is confirmed after a start, it continues from the last time that was certain.** The machine's clock
-//! may be hours ahead, whereas that floor can only be behind, so no exam ends too early.
+//! **Until the time is confirmed after a start, it continues from the floor, the last time that was certain.** The
+//! machine's clock may be hours ahead, whereas the floor can only be behind, so no exam ends too early.
 
 use protocol::{
     ids::{CoordinatorId, NodeId},
@@ -18,8 +18,8 @@ use super::floor::{CarriedTime, Floor};
 /// The minimum error that is reported while the time is unconfirmed.
 const UNMEASURED_ERROR_MS: u32 = 60_000;
 
-/// The backward correction above which the time is stepped back instead of paused. A longer pause would keep candidates
-/// from finishing.
+/// A backward correction larger than this makes the time jump back. A smaller one pauses the time until the true time
+/// has caught up. A longer pause would keep candidates from finishing.
 const STEP_MS: i64 = 5_000;
 
 /// The maximum age of a time that arrives by gossip. It is added to that time's error.
@@ -28,19 +28,19 @@ const GOSSIP_AGE_MAX_MS: u32 = 10_000;
 /// The assumed error of a clock that a person has compared with a watch.
 const WATCH_ERROR_MS: u32 = 30_000;
 
-/// The estimate of district time, and the latest statements of the coordinators and peers.
+/// The estimate of district time, and the latest times that the coordinators and peers have reported.
 #[derive(Debug)]
 pub struct TimeCore {
     pub(super) estimate: ClockEstimate,
-    /// The reference against which measurements are checked. A single coordinator's agreeing measurement refines
-    /// `estimate` but not this, so one drifting clock cannot move the time beyond the tolerance in many small steps. A
-    /// majority resets it, and a very imprecise anchor is replaced.
+    /// The reference against which measurements are checked. An agreeing measurement from a single coordinator refines
+    /// `estimate` but not the anchor. So one drifting clock cannot move the time beyond the tolerance in many small
+    /// steps. The anchor is reset by a majority of the coordinators, or when it is very imprecise.
     anchor: ClockEstimate,
     start: Start,
     confirmed: Option<By>,
     last: Instant,
     known: usize,
-    /// Whether the coordinator runs on this machine. This node's clock is then not an independent witness.
+    /// Whether the coordinator runs on this machine. This node's clock then cannot cross-check the coordinator's.
     pub(super) is_one_pc: bool,
     coordinators: Witnesses<CoordinatorId>,
     peers: Witnesses<NodeId>,
@@ -49,9 +49,9 @@ pub struct TimeCore {
 /// The source of the time at start-up.
 #[derive(Debug, Clone, Copy)]
 enum Start {
-    /// Only the operating system's clock, because no floor was stored.
+    /// Only the operating system's clock, because no time ([`Floor`]) was persisted before.
     Wall,
-    /// A floor that was stored before the restart.
+    /// The time ([`Floor`]) that was persisted before the restart.
     Stored {
         /// The stored time, advanced only by the monotonic clock. It is a lower bound on the true time.
         floor: ClockEstimate,
@@ -80,7 +80,6 @@ pub struct ClockIsBehind {
     pub certain: Instant,
 }
 
-/// The effect of a measurement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// The measurement agrees with the current estimate.
@@ -94,7 +93,6 @@ pub enum Verdict {
 }
 
 impl TimeCore {
-    /// Initialises district time at start-up from the operating system's clock and the stored floor.
     pub fn new(monotonic_ms: u64, wall_ms: i64, floor: Option<Floor>) -> Self {
         let estimate = |at, error_ms| estimate(monotonic_ms, at, error_ms);
         let (estimate, start) = match floor {
@@ -137,9 +135,9 @@ impl TimeCore {
         self
     }
 
-    /// Uses `at`, a time that the centre has signed, as the floor of a machine that has never known the time. The time
-    /// continues from there as if the machine had been off since, and its own clock counts only once somebody confirms
-    /// it. Does nothing on any other machine.
+    /// Uses `at`, a time that the centre has signed, as the lower bound ([`Floor`]) on a machine that has never known
+    /// the time. The time continues from `at` as if the machine had been off since, and the machine's own clock counts
+    /// only once somebody confirms it. Does nothing on any other machine.
     pub fn not_before(&mut self, monotonic_ms: u64, wall_ms: i64, at: Instant) {
         if self.confirmed.is_none() && matches!(self.start, Start::Wall) {
             let floor = Floor {
@@ -194,7 +192,7 @@ impl TimeCore {
     }
 
     /// Sets the time from the machine's clock, which a person has compared with a watch. Fails if that clock is behind
-    /// the stored floor.
+    /// the persisted time ([`Floor`]).
     pub fn confirm(&mut self, monotonic_ms: u64, wall_ms: i64) -> Result<(), ClockIsBehind> {
         let word = estimate(monotonic_ms, Instant(wall_ms), WATCH_ERROR_MS);
         if !self.is_not_below_floor(&word, monotonic_ms) {
@@ -210,9 +208,9 @@ impl TimeCore {
         self.known = count.max(1);
     }
 
-    /// Records a peer's district time and its error. If the time here is unconfirmed, the peer's time is adopted unless
-    /// it is below the floor or another peer contradicts it. In that case, returns by how many milliseconds the
-    /// estimate moved forward.
+    /// Records a peer's district time and its error. If this node's time is unconfirmed, it adopts the peer's time,
+    /// unless that is before the persisted [`Floor`] or another peer contradicts it. Returns by how many milliseconds
+    /// the estimate moved forward, or `None` if the time was not adopted.
     pub fn peer_said(&mut self, node: NodeId, at: Instant, error_ms: u32, heard_ms: u64) -> Option<i64> {
         let word = ClockEstimate {
             origin: at.plus_ms(-(heard_ms as i64)),
@@ -226,7 +224,6 @@ impl TimeCore {
         is_believed.then(|| self.set(word, heard_ms, By::District))
     }
 
-    /// Processes a measurement of a coordinator's clock.
     pub fn observe(&mut self, sample: ClockSample, from: CoordinatorId) -> Verdict {
         let now_ms = sample.heard_ms;
         let word = ClockEstimate::from_sample(sample);
@@ -281,8 +278,8 @@ impl TimeCore {
         }
     }
 
-    /// Replaces the estimate with `word` and marks the time as confirmed. Returns by how many milliseconds `word` is
-    /// ahead of the old estimate.
+    /// Replaces the estimate with the reported time `word`, and marks the time as confirmed. Returns by how many
+    /// milliseconds `word` is ahead of the old estimate.
     fn set(&mut self, word: ClockEstimate, now_ms: u64, by: By) -> i64 {
         let by_ms = word.ahead_of_ms(&self.estimate, now_ms);
         (self.estimate, self.anchor) = (word, word);
@@ -293,7 +290,7 @@ impl TimeCore {
         by_ms
     }
 
-    /// Returns whether `word` is not earlier than the stored floor, within the tolerance.
+    /// Returns whether the reported time `word` is no earlier than the persisted [`Floor`], within the tolerance.
     fn is_not_below_floor(&self, word: &ClockEstimate, now_ms: u64) -> bool {
         match &self.start {
             Start::Stored { floor, .. } => {
@@ -314,9 +311,9 @@ impl TimeCore {
             } => match of_peers.cmp(&self.peers.agreeing(&self.estimate, now_ms)) {
                 std::cmp::Ordering::Greater => true,
                 std::cmp::Ordering::Less => false,
-                // The peers do not decide it. A time below the floor is certainly wrong. Otherwise prefer the earlier
-                // time, which takes no time from a candidate. A later time is accepted if the machine's clock went
-                // back, or if that clock supports it, as it does after a suspend.
+                // The peers are evenly split, or there are none. A time before the persisted floor is certainly wrong.
+                // Otherwise accept a time earlier than the estimate, because it shortens nobody's exam. Accept a later
+                // time if the machine's clock went back, or if that clock agrees with it, as it does after a suspend.
                 std::cmp::Ordering::Equal => {
                     let is_earlier = word.ahead_of_ms(&self.estimate, now_ms) < 0;
                     let has_second = word.agrees_with(&wall, now_ms);

@@ -5,7 +5,6 @@ use std::fmt;
 
 use protocol::ids::{CoordinatorId, NodeId};
 
-/// A clock that contradicts district time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Doubt {
     /// A coordinator's clock, whose measurements are ignored.
@@ -14,7 +13,7 @@ pub enum Doubt {
         /// How far the clock is ahead of district time. Negative if it is behind.
         ahead_ms: i64,
     },
-    /// The district time of another node of the district.
+    /// A peer's estimate of district time.
     Peer {
         id: NodeId,
         /// How far the peer is ahead of this node. Negative if it is behind.

@@ -9,7 +9,8 @@ use std::{
 use protocol::time::{DRIFT_PPM, Instant};
 use serde::{Deserialize, Serialize};
 
-/// The error that a restart adds, for reading two clocks one after the other and for the time that booting takes.
+/// The amount by which a restart widens the time's error bound. It covers reading two clocks one after the other, and
+/// the time that booting takes.
 const RESTART_ERROR_MS: u32 = 1_000;
 
 /// The state of district time that is persisted across a restart.
@@ -23,7 +24,6 @@ pub struct Floor {
     pub error_ms: u32,
 }
 
-/// The error when the floor's file cannot be read.
 #[derive(Debug, thiserror::Error)]
 #[error("{path}: {source}; check the disk's space and that the directory belongs to the exam server's user")]
 pub struct TimeError {

@@ -53,7 +53,7 @@ impl SameStart {
     }
 }
 
-/// Returns the path of this file, which is next to the floor's file.
+/// Returns the path of the `same-start` file, which is next to `floor_file`.
 pub(super) fn path_beside(floor_file: &Path) -> PathBuf {
     floor_file.with_extension("same-start")
 }

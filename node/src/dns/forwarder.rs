@@ -1,4 +1,4 @@
-//! Forwards queries for other names than the nodes' to upstream servers. It caches nothing.
+//! Forwards queries to upstream servers, for every name other than the nodes' own. It caches nothing.
 //!
 //! Clients with the same question share one upstream exchange. That also breaks forwarding loops: a question that comes
 //! back through a router joins its own exchange, and is not sent again.

@@ -77,7 +77,6 @@ struct Edns {
     dnssec_ok: bool,
 }
 
-/// The classification of a message from an upstream server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Response {
     /// The message has the records, or states that there are none.

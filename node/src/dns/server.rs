@@ -35,8 +35,8 @@ const ERROR_PAUSE: Duration = Duration::from_millis(100);
 
 pub(super) struct Server {
     udp: UdpSocket,
-    /// The listener for answers that do not fit into a datagram. It is `None` if the bind failed, and the nodes' names
-    /// do not need it.
+    /// The listener for answers that do not fit into a datagram. `None` if the bind failed, which is tolerable because
+    /// the answers for the nodes' names always fit.
     tcp: Option<TcpListener>,
     forwarder: Forwarder,
     first_refusal: Once,

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 
 pub(super) const DNS_PORT: u16 = 53;
 
-/// The settings of the node's DNS server.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
@@ -15,7 +14,7 @@ pub struct Settings {
     pub answer: bool,
     /// The UDP and TCP port. The server listens on the address at which peers reach this node.
     pub port: u16,
-    /// Whether the hall's queries for other names are forwarded. If not, they are refused.
+    /// Whether the hall's queries for names other than the nodes' are forwarded. If not, they are refused.
     pub forward: bool,
     /// The servers to forward to. If empty, this machine's own name servers are used, or else its router.
     pub upstreams: Vec<Upstream>,

@@ -1,5 +1,5 @@
-//! The DNS server's effective configuration, derived from the directory, the machine's routes and its own name servers.
-//! The doctor uses the same view.
+//! The DNS server's effective configuration, derived from the feed's list of nodes, the machine's routes and its own
+//! name servers. The `doctor` command uses the same view.
 
 use std::{
     fs,
@@ -23,14 +23,14 @@ const RESOLVER_FILES: [&str; 3] = [
 /// The maximum number of upstream servers for one query, which is the same as in glibc.
 const UPSTREAMS_MAX: usize = 3;
 
-/// The names that the server answers, and the clients and servers for forwarding.
+/// The DNS server's effective configuration: the names that it answers, the clients whose other queries it forwards,
+/// and the upstream servers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct View {
-    /// The address on which the server listens.
     pub address: SocketAddr,
     /// The host names of the district's nodes, in lower case, with their addresses.
     pub names: Vec<(String, IpAddr)>,
-    /// The networks whose queries for other names are forwarded.
+    /// The client networks whose queries are forwarded if they are not for a name in `names`.
     pub hall: Vec<IpNet>,
     /// The servers to forward to, in order.
     pub upstreams: Vec<SocketAddr>,

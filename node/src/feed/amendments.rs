@@ -20,7 +20,8 @@ use store::whole_file;
 
 use super::{Catalogue, Feed, Stored, document_file::Documents};
 
-/// The amendments, keyed by the sitting's id and order secret.
+/// The amendments, keyed by the sitting's id and `order_secret`. The secret distinguishes two sittings if a restored
+/// centre reuses an id.
 type Held = BTreeMap<(SittingId, Hash), Amendment>;
 
 #[derive(Debug)]
@@ -84,7 +85,8 @@ impl Amendments {
             catalogue.amendments.insert(sitting.id, amendment);
             catalogue.sittings.insert(sitting.id, sitting);
         }
-        // Mix the amendments into `world`, because a telephone code changes the catalogue without a new revision.
+        // Mix the amendments into `world`, which is part of the catalogue's cache key, because a telephone code changes
+        // the catalogue without a new revision.
         let hash = Hash::blake3(&codec::encode_large(&self.held).unwrap_or_default());
         catalogue.world ^= hash
             .as_bytes()
@@ -103,8 +105,8 @@ impl Feed {
         Ok(())
     }
 
-    /// Returns the ordinary sittings among the documents `keys`, as planned and without amendments. May block while the
-    /// feed is written.
+    /// Returns the sittings among the documents `keys`, as planned and without amendments. Reserves and resits are left
+    /// out. May block while the feed is written.
     pub(super) fn plans(&self, keys: &[DocumentKey]) -> Vec<Sitting> {
         let disk = self.disk();
         let plan = |key| match &disk.documents.get(key)?.unless_page()?.document {
@@ -142,7 +144,6 @@ impl Feed {
     }
 }
 
-/// Returns the amendments among `entries`.
 pub(super) fn among<'a>(
     entries: impl IntoIterator<Item = &'a Stored>,
 ) -> impl Iterator<Item = &'a SittingAmendment> {

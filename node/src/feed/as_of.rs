@@ -17,14 +17,12 @@ const WRITE_EVERY_MS: u64 = 60_000;
 /// A moment at which the feed was complete.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct AsOf {
-    /// The time by the centre's clock.
     pub(super) at: Instant,
     /// The revision of the newest document at that moment. If the current revision differs, more documents have arrived
     /// since, at an unknown time.
     pub(super) revision: Revision,
 }
 
-/// The latest [`AsOf`], and the file that stores it.
 #[derive(Debug)]
 pub(super) struct AsOfFile {
     path: PathBuf,
@@ -33,7 +31,8 @@ pub(super) struct AsOfFile {
 }
 
 impl AsOfFile {
-    /// Loads the file. If it is missing or unreadable there is no time, and revisions alone decide the order.
+    /// Loads the file. If it is missing or unreadable, the time is unknown, and a bundle is compared with the feed by
+    /// revision alone.
     pub(super) fn open(directory: &Path) -> Self {
         let path = directory.join("as-of");
         let written = std::fs::read(&path)

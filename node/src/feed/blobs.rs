@@ -18,7 +18,6 @@ use super::document_file::make_directory;
 /// The maximum total size of the blobs cached in memory. Beyond it, the blob that was cached first is evicted.
 const CACHE_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// The directory of blobs, with an in-memory cache.
 #[derive(Debug)]
 pub(super) struct Blobs {
     directory: PathBuf,
@@ -35,12 +34,10 @@ struct Cache {
     evicted: HashSet<Hash>,
 }
 
-/// The reason why fetched bytes were not stored.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum BlobError {
     #[error("the blob {0} cannot be written: {1}; check the disk's space and permissions")]
     File(Hash, io::Error),
-    /// The blob exceeds the size limit.
     #[error("the blob {0} is longer than the {BLOB_BYTES_MAX} bytes that a blob may have")]
     TooLong(Hash),
     /// The bytes do not match the hash, and were discarded.

@@ -32,7 +32,7 @@ use crate::{
     feed::{Catalogue, Feed, FeedError, Origin},
 };
 
-/// Imports bundles and keeps the latest. Clones share their state.
+/// Imports bundles (copies of the feed in a file), and keeps the latest. Clones share their state.
 #[derive(Clone)]
 pub struct Bundles {
     shared: Arc<Shared>,
@@ -40,15 +40,13 @@ pub struct Bundles {
 
 struct Shared {
     deps: Deps,
-    /// The head of the bundle that is kept, if there is one.
+    /// The signed header ([`Head`]) of the latest bundle, which is kept on disk, if there is one.
     kept: watch::Sender<Option<Head>>,
     /// Held for a whole import, because all imports use the same temporary file.
     importing: Arc<Mutex<()>>,
 }
 
-/// The dependencies of a bundle import.
 pub struct Deps {
-    /// The node's data directory.
     pub data: PathBuf,
     /// The cluster's keys and this node's endorsement. `None` if the node joined before clusters had keys.
     pub credentials: Option<Credentials>,
@@ -58,18 +56,15 @@ pub struct Deps {
     pub feed: Feed,
     /// Receives a bundle's creation time as a lower bound on the current time.
     pub time: DistrictTime,
-    /// Reports the free disk space.
     pub disk: Disk,
 }
 
-/// The result of an import.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Imported {
     /// The name of the district or venue that the bundle is for.
     pub district: String,
     /// When the centre made the bundle.
     pub made: Instant,
-    /// A summary of the bundle's contents.
     pub contents: Contents,
     /// Whether the node already had a newer feed, which it keeps.
     pub older: bool,
@@ -79,20 +74,17 @@ pub struct Imported {
     pub papers_added: usize,
 }
 
-/// The reason why a bundle was not imported.
 #[derive(Debug, thiserror::Error)]
 pub enum ImportError {
     /// The file is unreadable, damaged or not valid for this node.
     #[error(transparent)]
     File(#[from] BundleError),
-    /// The bundle is for another site.
     #[error(
         "this bundle is for {theirs}, and this exam server serves {own}; ask the board for the bundle of {own}"
     )]
     OtherSite {
         /// The district or venue that the bundle was made for.
         theirs: String,
-        /// The name of this node's site.
         own: String,
     },
     /// This node is not a recipient, and does not know its own site yet, so the bundle may be for another site.
@@ -105,7 +97,6 @@ pub enum ImportError {
         /// The names of the bundle's recipients.
         nodes: String,
     },
-    /// This node lacks the cluster's keys, so it cannot verify a signature.
     #[error(
         "this exam server joined before the main server had keys to sign with, so it cannot check a bundle; ask the board to replace the exam server"
     )]
@@ -118,7 +109,6 @@ pub enum ImportError {
         "the import needs {0} bytes more than the disk can spare; make room on it, and import the file again"
     )]
     NoRoom(u64),
-    /// The file cannot be stored.
     #[error("the bundle cannot be stored: {0}; check the disk's space and permissions")]
     Disk(#[from] io::Error),
     /// The bundle's documents or papers cannot be stored.
@@ -127,8 +117,8 @@ pub enum ImportError {
 }
 
 impl Bundles {
-    /// Loads the head of the kept bundle, if there is one. It blocks on the disk, so call it at start-up, before
-    /// candidates are served.
+    /// Loads the header of the latest imported bundle, if one is on disk. It blocks on the disk, so call it at
+    /// start-up, before candidates are served.
     pub fn open(deps: Deps) -> Self {
         let bundles = Self {
             shared: Arc::new(Shared {
@@ -146,7 +136,8 @@ impl Bundles {
         bundles
     }
 
-    /// Checks that `beginning` starts with the head of a bundle for this node, and returns the head and the file's key.
+    /// Checks that `beginning` starts with the signed header of a bundle for this node. Returns the header and the
+    /// file's decryption key.
     fn admit(&self, beginning: &[u8]) -> Result<(Head, FileKey), ImportError> {
         let (deps, credentials) = (&self.shared.deps, self.credentials()?);
         let head = Head::parse(beginning, &credentials.cluster)?;
@@ -158,7 +149,7 @@ impl Bundles {
         Ok((head, key))
     }
 
-    /// Deletes the kept bundle if the feed has newer documents, because the bundle may contain data that the feed is
+    /// Deletes the stored bundle if the feed has newer documents, because the bundle may contain data that the feed is
     /// erasing. Blocks on the disk.
     pub fn discard_outdated(&self) -> io::Result<()> {
         let _turn = self
@@ -220,8 +211,8 @@ impl Bundles {
     }
 }
 
-/// Chooses the error for a bundle that this node cannot decrypt. It compares site names, because nothing else in a head
-/// distinguishes the sites of one district.
+/// Chooses the error for a bundle that this node cannot decrypt. It compares site names, because nothing else in a
+/// bundle's header distinguishes the sites of one district.
 fn refusal(error: BundleError, head: &Head, catalogue: &Catalogue) -> ImportError {
     let theirs = head.header.district_name.clone();
     match catalogue.site_name() {

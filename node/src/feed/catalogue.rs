@@ -35,26 +35,25 @@ pub struct Catalogue {
     pub former_keys: Vec<FormerTokenKey>,
     /// Whether the centre has removed this node. If so, `district` is `None`.
     pub has_left: bool,
-    /// The list of nodes and coordinators, with their addresses.
     pub directory: Directory,
-    /// The roster: the district's candidates for sittings by batch. It is shared between catalogues, because it is
-    /// large and seldom changes.
+    /// The roster: the district's candidates for sittings that admit a whole batch rather than an exam's list. It is
+    /// shared between catalogues, because it is large and seldom changes.
     pub candidates: Arc<Paged<Candidate>>,
-    /// The district's candidates in each exam. [`Self::listing`] reads both this and `candidates`.
+    /// The district's candidates who are registered for each exam. [`Self::listing`] reads both this and `candidates`.
     pub entrants: BTreeMap<ExamId, Arc<Paged<Entrant>>>,
     /// Each exam's title as candidates see it.
     pub exam_titles: HashMap<ExamId, String>,
-    /// The lock settings of the exams that require a locked computer, or did earlier.
+    /// The lockdown settings of the exams that require a locked-down computer, or did earlier.
     pub locks: HashMap<ExamId, ExamLock>,
     /// The candidates who were on the roster or in an exam, and are now on no list. See
     /// [`crate::attempts::eligibility`].
     pub former_candidates: Arc<HashMap<CandidateId, Candidate>>,
-    /// The needs other than extra time, for roster candidates who have any. Personal data: never log it.
+    /// The accessibility needs other than extra time, for roster candidates who have any. Personal data: never log it.
     pub needs: Arc<Paged<Needs>>,
     /// The seats of the roster candidates who have a hall or a seat.
     pub seats: Arc<Paged<Seat>>,
-    /// The last seats of candidates who have left a list, so that they stay in their hall during an exam. They are lost
-    /// when this node restarts.
+    /// The last seats of candidates who have left an exam's list or the roster (`None`), so that they stay in their
+    /// hall during an exam. They are lost when this node restarts.
     pub former_seats: Arc<HashMap<(Option<ExamId>, CandidateId), Seat>>,
     /// The choices of the roster candidates who chose a medium or electives.
     pub choices: Arc<Paged<Choices>>,
@@ -62,15 +61,16 @@ pub struct Catalogue {
     pub hall_index: Arc<OnceLock<Halls>>,
     /// The district's sittings, with the board's amendments applied to their windows.
     pub sittings: BTreeMap<SittingId, Sitting>,
-    /// The board's amendments, for the sittings that have any. A reserve has the amendment of its original.
+    /// The board's amendments, for the sittings that have any. A reserve sitting has the amendment of the sitting that
+    /// it replaces.
     pub amendments: BTreeMap<SittingId, Amendment>,
     /// The sittings that are reserves or resits.
     pub replacements: BTreeMap<SittingId, Replacement>,
     /// The key that verifies the board's telephone codes. Secret: never log it.
     pub telephone_key: Option<Hash>,
-    /// The hall codes that the centre reports as replaced. The log may have later replacements.
+    /// The halls' sign-in codes that the centre reports as replaced. The log may have later replacements.
     pub hall_codes: HallCodes,
-    /// The notices of the sealed papers that this node needs.
+    /// The metadata (hash, size and outline) of the sealed papers that this node needs.
     pub papers: HashMap<PaperRef, PaperNotice>,
     /// The elective items of the papers that have any.
     pub electives: HashMap<PaperRef, ElectiveItems>,
@@ -78,7 +78,8 @@ pub struct Catalogue {
     pub languages: HashMap<PaperRef, Vec<String>>,
     /// The keys of released papers. Secret: never log them.
     pub releases: HashMap<PaperRef, [u8; 32]>,
-    /// Each sitting's gate, which lists what this node must have to serve the sitting, if the centre has sent one.
+    /// What this node must have to serve each sitting (hashes of data, and a program version), if the centre has sent
+    /// that.
     pub gates: BTreeMap<SittingId, SittingGate>,
     /// Each paper's check value, a commitment by which its key is verified.
     pub checks: HashMap<PaperRef, Hash>,
@@ -86,7 +87,8 @@ pub struct Catalogue {
     pub withdrawn: HashMap<PaperRef, String>,
     /// The sittings that the centre has lost in a restore. See [`crate::attempts::eligibility`].
     pub lapsed: BTreeSet<SittingId>,
-    /// The sittings of closed exams, each with its order secret. Read by [`Self::is_closed`].
+    /// The sittings of closed exams, each with its `order_secret`, because a restored centre may reuse a sitting's id.
+    /// Read by [`Self::is_closed`].
     pub closed: BTreeSet<(SittingId, Hash)>,
     /// The trusted CA certificates in PEM, once the cluster's CA has been replaced.
     pub authorities: Option<String>,
@@ -106,7 +108,8 @@ pub struct Catalogue {
     pub revisions_sum: u64,
 }
 
-/// Each hall with its candidates from each list, in ascending order. The list `None` is the roster.
+/// Each hall with its candidates in ascending order, keyed by the exam whose list seats them there. The key `None` is
+/// the roster.
 pub(super) type Halls = BTreeMap<HallId, (Hall, HashMap<Option<ExamId>, Vec<CandidateId>>)>;
 
 pub(super) type CacheKey = (Revision, u64, u64);
@@ -202,17 +205,16 @@ impl Catalogue {
         (self.revision, self.world, self.revisions_sum)
     }
 
-    /// Returns the title of the exam that `sitting` belongs to.
     pub fn exam_title(&self, sitting: &Sitting) -> Option<&str> {
         self.exam_titles.get(&sitting.exam()?).map(String::as_str)
     }
 
-    /// Returns the lock settings of the exam that `sitting` belongs to, even if a lock is no longer required.
+    /// Returns the lockdown settings of the exam that `sitting` belongs to, even if lockdown is no longer required.
     pub fn lock(&self, sitting: &Sitting) -> Option<&ExamLock> {
         self.locks.get(&sitting.exam()?)
     }
 
-    /// Returns whether `sitting` can be begun only on a locked computer.
+    /// Returns whether `sitting` can be begun only on a locked-down computer.
     pub fn needs_lock(&self, sitting: &Sitting) -> bool {
         self.lock(sitting).is_some_and(|lock| lock.is_required)
     }
@@ -230,7 +232,7 @@ impl Catalogue {
         self.amendments.get(&sitting).unwrap_or(Amendment::NONE)
     }
 
-    /// Returns the original sitting if `sitting` is a reserve, and otherwise `sitting` itself.
+    /// Returns the sitting that `sitting` replaces if it is a reserve, and otherwise `sitting` itself.
     pub fn original_of(&self, sitting: SittingId) -> SittingId {
         self.replacements
             .get(&sitting)
@@ -238,7 +240,7 @@ impl Catalogue {
             .unwrap_or(sitting)
     }
 
-    /// Returns whether `sitting` is the one that candidates begin, among an original and its reserves.
+    /// Returns whether `sitting` is the one that candidates begin, among a planned sitting and its reserves.
     pub fn is_selected(&self, sitting: SittingId) -> bool {
         self.amendment(sitting)
             .selects(self.original_of(sitting), sitting)

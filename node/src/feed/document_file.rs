@@ -35,7 +35,7 @@ const PREFIX_BYTES: usize = 4 + 32;
 /// outdated pages.
 const FILE_BYTES_MAX: u64 = 16 * 1024 * 1024 * 1024;
 
-/// The number of outdated bytes that is tolerated in addition before the file is compacted.
+/// The file is compacted when it exceeds twice the size of the current documents plus this many bytes.
 const SLACK_BYTES: u64 = 1024 * 1024;
 
 /// The latest document for each key.
@@ -49,7 +49,6 @@ pub(super) struct DocumentFile {
     bytes: u64,
 }
 
-/// The result of a replay.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Replayed {
     pub(super) documents: Documents,
@@ -168,7 +167,6 @@ impl DocumentFile {
         Ok(())
     }
 
-    /// Returns whether somebody has deleted the file.
     pub(super) fn is_gone(&self) -> bool {
         !self.path.exists()
     }

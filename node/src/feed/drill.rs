@@ -16,10 +16,8 @@ use super::Catalogue;
 /// The maximum duration of a drill. It ends then even if the command that began it has died.
 pub const LASTS_MS: u32 = 10 * 60_000;
 
-/// The number of items in a drill's paper.
 pub const ITEMS: u16 = 15;
 
-/// The response kind of every item in a drill's paper.
 pub const KIND: ResponseKind = ResponseKind::Choice { options: 4 };
 
 /// The placeholder hash of a drill's sealed paper, which is empty.

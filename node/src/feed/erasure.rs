@@ -8,7 +8,8 @@ use super::{Catalogue, Cause, Documents, Feed, Stored};
 
 impl Feed {
     /// Erases the candidates whom the board removed or moved and who are not needed, and returns how many.
-    /// `erase_photo` runs first, so that after a crash the next call still finds them. Blocks on the disk.
+    /// `erase_photo` runs before their rows are erased, so that a call after a crash still finds the candidates. Blocks
+    /// on the disk.
     pub fn erase_former_candidates(
         &self,
         is_needed: impl Fn(&Catalogue, &Candidate) -> bool,
@@ -21,7 +22,7 @@ impl Feed {
         let ids: BTreeSet<CandidateId> = disk.former.erasable().filter(is_done).map(|one| one.id).collect();
         if !ids.is_empty() {
             ids.iter().copied().try_for_each(erase_photo)?;
-            // Rewrite the append-only file, because its outdated pages still contain their names.
+            // Rewrite the append-only file, because its outdated pages still contain the erased candidates' names.
             disk.file.write_anew(&disk.documents)?;
             disk.former.erase(&ids)?;
             self.publish(disk.catalogue(&catalogue));

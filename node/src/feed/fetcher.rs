@@ -1,5 +1,5 @@
-//! The fetcher: the task that downloads every blob as soon as it is announced, because the start of an exam must not
-//! wait for the WAN. It resumes interrupted downloads, and verifies the hash at the end.
+//! The fetcher: the task that downloads every blob (sealed paper) as soon as it is announced, because the start of an
+//! exam must not wait for the WAN. It resumes interrupted downloads, and verifies the hash at the end.
 
 use std::time::Duration;
 
@@ -68,8 +68,8 @@ pub(super) async fn fetch_loop(papers: PeerPapers, retry: Duration) {
             sleep(ASK_PEERS_EVERY).await;
             continue;
         }
-        // Without a line, wait briefly and then query the peers again, because their answers would be stale by the time
-        // the line returns.
+        // While the centre is unreachable, wait only briefly and then query the peers again. Otherwise their answers
+        // would be stale by the time the link returns.
         let Some(connection) = papers.uplink.linked() else {
             let _ = timeout(ASK_PEERS_EVERY, papers.uplink.connection()).await;
             continue;

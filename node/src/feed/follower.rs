@@ -53,7 +53,7 @@ pub(super) enum FollowError {
     Disk(#[from] FeedError),
 }
 
-/// Starts the follower of documents and the fetcher of blobs.
+/// Starts the tasks that follow the feed's documents and download its sealed papers.
 pub fn start(settings: &Settings, papers: PeerPapers, tasks: &Tasks) {
     let (feed, uplink) = (papers.feed.clone(), papers.uplink.clone());
     let retry = Duration::from_millis(settings.retry_ms);
@@ -96,8 +96,8 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
         })
         .await
     };
-    // Read this before following: messages that still arrive on the connection on which this node was removed must not
-    // make it a member again.
+    // Read `has_left` before following. If the node is removed during this connection, messages that still arrive on it
+    // must not make the node a member again.
     let had_left = feed.catalogue().has_left;
     let mut batch = Batch::beside(&held, imports);
     let open = if connection.protocol_version() >= HELD_SINCE {
@@ -107,7 +107,8 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
         Open::Feed { after }
     };
     stream.send_message(&open).await?;
-    // Report the lapsed sittings, which the centre has not seen if this node learnt of their loss from a bundle.
+    // Report the sittings that the centre lost in a restore. It has not been told of them if this node learnt of their
+    // loss from a bundle.
     let lapsed: Vec<_> = feed
         .catalogue()
         .lapsed
@@ -266,8 +267,9 @@ impl Batch {
         }
     }
 
-    /// Adds a document that differs at the centre. They arrive in revision order, so if the first is newer than
-    /// everything stored, as on a new node, all of them are, and they can be stored in batches.
+    /// Adds a document whose version at the centre differs from the stored one. Such documents arrive in revision
+    /// order. If the first is newer than everything stored, as on a new node, then all are, and they can be stored in
+    /// batches.
     fn differs(&mut self, entry: FeedEntry) {
         if self.instead.is_empty() && entry.revision > self.known {
             self.newer.push(entry);

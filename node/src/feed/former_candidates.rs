@@ -21,13 +21,12 @@ const LEFT_MAX: usize = 100_000;
 
 const LOST_FILE: &str = "left-by-restore";
 
-/// The former candidates, and the path of their file.
 #[derive(Debug)]
 pub(super) struct FormerCandidates {
     path: PathBuf,
     candidates: Arc<HashMap<CandidateId, Candidate>>,
-    /// The candidates who left through a [`Cause::Restore`]. They are stored in a separate file, because older versions
-    /// must be able to read the main one.
+    /// The candidates who disappeared because the centre was restored from a backup. They are stored in a separate
+    /// file, because older versions must be able to read the main one.
     lost: BTreeSet<CandidateId>,
 }
 
@@ -94,7 +93,6 @@ impl FormerCandidates {
         self.write().inspect_err(|_| self.candidates = before)
     }
 
-    /// Replaces the files of former and lost candidates with what is in memory.
     pub(super) fn write(&self) -> io::Result<()> {
         let lost = codec::encode_large(&self.lost).map_err(io::Error::other)?;
         whole_file::replace(&self.path.with_file_name(LOST_FILE), &lost)?;
@@ -104,7 +102,6 @@ impl FormerCandidates {
         whole_file::replace(&self.path, &bytes)
     }
 
-    /// Adds the former candidates to `catalogue`.
     pub(super) fn join(&self, catalogue: &mut Catalogue) {
         catalogue.former_candidates = Arc::clone(&self.candidates);
     }

@@ -1,5 +1,5 @@
-//! The assignment of candidates to halls. Each list seats its candidates independently, so one person may have a
-//! different hall for each of their exams.
+//! The assignment of candidates to halls. The roster and each exam's list seat their candidates independently, so one
+//! person may have a different hall for each of their exams.
 
 use std::{collections::HashMap, sync::Arc};
 
@@ -35,7 +35,7 @@ impl Catalogue {
             )
         });
         let earlier = before.former_seats.iter().map(|(key, seat)| (*key, seat.clone()));
-        // The results of `knows` are cached, because it searches every list and one student can leave many lists.
+        // The results of `knows` are cached, because it searches every list and one candidate can leave many lists.
         let mut is_known = HashMap::new();
         let mut is_gone = |&(exam, id): &(Option<ExamId>, CandidateId)| {
             !self.is_listed(exam, id)
@@ -91,15 +91,16 @@ impl Catalogue {
         })
     }
 
-    /// Returns the candidates that the list of `sitting` puts into `hall`, including those of the list's other
-    /// sittings.
+    /// Returns the candidates seated in `hall` by the list of the sitting's exam, or by the roster if it has no exam.
+    /// This includes the candidates of that list's other sittings.
     pub fn members(&self, hall: HallId, sitting: SittingId) -> &[CandidateId] {
         let exam = self.sittings.get(&sitting).and_then(Sitting::exam);
         let members = self.halls().get(&hall).and_then(|(_, lists)| lists.get(&exam));
         members.map_or(&[], Vec::as_slice)
     }
 
-    /// Returns whether any list puts the candidate into this hall, which allows its invigilators to see them.
+    /// Returns whether the roster or any exam's list seats the candidate in `hall`. The hall's invigilators may then
+    /// see the candidate.
     pub fn is_in_hall(&self, hall: HallId, candidate: CandidateId) -> bool {
         let mut lists = self
             .halls()

@@ -61,7 +61,6 @@ impl HeldKeys {
         self.write()
     }
 
-    /// Replaces the file with what is in memory.
     pub(super) fn write(&self) -> io::Result<()> {
         whole_file::replace(&self.path, &codec::encode(&self.keys).map_err(io::Error::other)?)
     }

@@ -14,12 +14,12 @@ use protocol::{feed::DocumentKey, hash::Hash, ids::Revision, time::Instant};
 
 use super::{Disk, Feed, FeedError, Stored, as_of::AsOf, retirement};
 
-/// The difference below which two times of the centre cannot be ordered, because coordinators' clocks differ and each
-/// may lag a little.
+/// Two timestamps from the centre that are closer than this cannot be ordered, because coordinators' clocks differ and
+/// each may lag a little.
 const CLOSE_MS: i64 = 5_000;
 
-/// How far a time of the centre may be ahead of this node's before it is ignored as coming from a wrong clock. Trusting
-/// such a time would block all later bundles.
+/// How far a timestamp from the centre may be ahead of this node's time before it is ignored as coming from a wrong
+/// clock. Trusting such a timestamp would block all later bundles.
 const AHEAD_MAX_MS: i64 = 3_600_000;
 
 /// A bundle's position in the centre's history.
@@ -125,8 +125,8 @@ impl Feed {
 }
 
 impl Disk {
-    /// Returns the keys of the stored documents that `entries` lacks, except those that have already lapsed or are
-    /// retired.
+    /// Returns the keys of the stored documents that `entries` lacks, except those that are retired or already marked
+    /// as lost by the centre (lapsed).
     fn missing_from(&self, entries: &[Stored]) -> Vec<DocumentKey> {
         let listed: BTreeSet<DocumentKey> = entries.iter().map(Stored::key).collect();
         let held = self.documents.keys().copied();

@@ -21,14 +21,13 @@ use store::whole_file;
 
 use super::Catalogue;
 
-/// The keys of the lapsed documents, and the path of their file.
+/// The keys of the documents that the centre lost in a restore and that this node still needs.
 #[derive(Debug)]
 pub(super) struct Lapsed {
     path: PathBuf,
     held: Stored,
 }
 
-/// What is stored in the file of lapsed documents.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Stored {
     /// A random value that changes whenever the feed is rewritten, as after a restore of the centre, when the same
@@ -53,13 +52,14 @@ impl Lapsed {
         Ok(Self { path, held })
     }
 
-    /// Returns whether the document `key` has lapsed.
+    /// Returns whether the document `key` has lapsed: the centre lost it in a restore, and this node keeps it.
     pub(super) fn contains(&self, key: &DocumentKey) -> bool {
         self.held.documents.contains(key)
     }
 
-    /// Unmarks the documents that the centre `has`, and marks as lapsed those that it `lacks` and a running exam may
-    /// need. Returns the rest of `lacks`, which the caller deletes. Durable on return.
+    /// Updates the set of lapsed documents (lost by the centre, but kept here). It removes those in `has`, and adds
+    /// those in `lacks` that a running exam may need. Returns the rest of `lacks`, which the caller deletes. Durable on
+    /// return.
     pub(super) fn settle(
         &mut self,
         has: impl Iterator<Item = DocumentKey>,
@@ -77,13 +77,13 @@ impl Lapsed {
         Ok(gone)
     }
 
-    /// Replaces the file with what is in memory.
     pub(super) fn write(&self) -> io::Result<()> {
         let bytes = codec::encode(&self.held).map_err(io::Error::other)?;
         whole_file::replace(&self.path, &bytes)
     }
 
-    /// Sets the catalogue's `world` and its lapsed sittings, which nobody can begin.
+    /// Sets the catalogue's `world` (part of its cache key) and its `lapsed` sittings, which the centre has lost and
+    /// nobody can begin.
     pub(super) fn join(&self, catalogue: &mut Catalogue) {
         catalogue.world = self.held.world;
         let documents = self.held.documents.iter();
@@ -96,8 +96,8 @@ impl Lapsed {
     }
 }
 
-/// Returns whether a candidate in a running exam may need the document. An edition is needed too, because a closed exam
-/// must stay closed and the centre must learn of it.
+/// Returns whether a candidate in a running exam may need the document. An `Edition` document, which records that an
+/// exam was closed, is needed too: the exam must stay closed, and the centre must learn of it.
 fn is_needed(key: &DocumentKey) -> bool {
     match key {
         District

@@ -1,6 +1,6 @@
-//! One view of a candidate for both kinds of list: the roster, whose candidates sit by batch, and an exam's entrants.
-//! Code that needs a candidate's name, extra time, seat or choices for a sitting looks them up here, passing
-//! [`Sitting::exam`].
+//! One view of a candidate for both kinds of list: the roster, whose candidates sit by batch, and the list of those
+//! registered for an exam (its entrants). Code that needs a candidate's name, extra time, seat or choices for a sitting
+//! looks them up here, passing [`Sitting::exam`].
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use protocol::{
 
 use super::Catalogue;
 
-/// A candidate's data in one list.
+/// A candidate's data in the roster or in one exam's list.
 #[derive(Debug, Clone, Copy)]
 pub struct Listing<'a> {
     /// The candidate, with the name and extra time from this list.
@@ -30,7 +30,7 @@ pub struct Listing<'a> {
 }
 
 impl Listing<'_> {
-    /// Returns all of the candidate's needs, including extra time.
+    /// Returns all of the candidate's accessibility needs, including extra time.
     pub fn needs(&self) -> Needs {
         let mut needs = self.needs.cloned().unwrap_or_default();
         needs.extend((self.candidate.extra_permille > 0).then_some(Need::Time));
@@ -89,7 +89,7 @@ impl Catalogue {
         }
     }
 
-    /// Returns whether any list contains the candidate.
+    /// Returns whether the roster or any exam's list contains the candidate.
     pub fn knows(&self, id: CandidateId) -> bool {
         self.lists().any(|exam| self.is_listed(exam, id))
     }
@@ -116,7 +116,8 @@ impl Catalogue {
         Arc::ptr_eq(&self.candidates, &other.candidates) && pages(self) == pages(other)
     }
 
-    /// Returns each pair of list and candidate that exists here and not in `later`.
+    /// Returns the candidates who are on a list here and not on that list in `later`, each with the list's exam (`None`
+    /// for the roster).
     pub(super) fn missing_from(&self, later: &Self) -> Vec<(Option<ExamId>, CandidateId)> {
         let mut all: Vec<_> = self
             .candidates
@@ -161,7 +162,8 @@ impl Catalogue {
             .filter(|one| self.admits(sitting, one.id))
     }
 
-    /// Returns the default sitting of the exam that `of` belongs to, for entrants who have no assigned sitting.
+    /// Returns the default sitting of the exam that the sitting `of` belongs to, for candidates who have no assigned
+    /// sitting.
     fn default_sitting(&self, of: &Sitting) -> Option<SittingId> {
         let own = self.sittings.values().filter(|one| {
             one.batch == of.batch

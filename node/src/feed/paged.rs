@@ -1,5 +1,5 @@
-//! Looks candidates up in the feed's pages: roster, needs, seats, choices, and the entrants of an exam. It copies no row, and decodes a page only when one
-//! of its rows is read.
+//! Looks candidates up in the feed's pages: roster, accessibility needs, seats, choices, and each exam's list. It
+//! copies no row, and decodes a page only when one of its rows is read.
 
 use std::{marker::PhantomData, sync::Arc};
 
@@ -146,8 +146,8 @@ impl Paged<Candidate> {
             .filter(move |one| batch.is_empty() || one.batch == batch)
     }
 
-    /// Pre-filters for [`Self::of_batch`]: `false` means that the candidate is certainly not in `batch`. Decodes no
-    /// page.
+    /// A cheap pre-filter for [`Self::of_batch`]: `false` means that the candidate is certainly not in `batch`. Decodes
+    /// no page.
     pub fn may_be_of_batch(&self, id: CandidateId, batch: &str) -> bool {
         self.position(id)
             .is_some_and(|at| self.pages[at.page as usize].has_batch(batch))

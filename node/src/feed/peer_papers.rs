@@ -1,6 +1,6 @@
-//! The nodes of a site share one line, so one of them fetches a sealed paper and the others copy it over the LAN, chunk
-//! by chunk as it arrives. The fetching node is the one that has already started, or else the one with the lowest
-//! number that has a line.
+//! The nodes of a site share one WAN link, so one of them fetches a sealed paper and the others copy it over the LAN,
+//! chunk by chunk as it arrives. The fetching node is the one that has already started, or else the lowest-numbered
+//! node that can reach the centre.
 
 use std::{
     sync::{

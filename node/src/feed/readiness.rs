@@ -1,5 +1,5 @@
-//! Checks whether this node has everything that each sitting's gate requires. The operator port shows the result, and
-//! it is reported to the centre.
+//! Checks whether this node has everything that each sitting requires (its [`SittingGate`]). The operator port shows
+//! the result, and it is reported to the centre.
 
 use std::sync::PoisonError;
 
@@ -35,8 +35,8 @@ impl Feed {
         self.findings(program, now).wrong
     }
 
-    /// Returns the unclosed sittings whose candidates and extra times match their gate, in the form of
-    /// [`protocol::wire::preparation::Preparation::rosters`].
+    /// Returns the unclosed sittings whose candidates and extra times match the hash that the centre sent, in the form
+    /// of [`protocol::wire::preparation::Preparation::rosters`].
     pub fn rosters(&self, program: &str, now: Instant) -> Vec<(SittingId, Hash)> {
         self.findings(program, now).rosters
     }

@@ -59,7 +59,6 @@ impl Feed {
     }
 }
 
-/// Returns the retirement list among `entries`, if there is one.
 pub(super) fn among<'a>(entries: impl IntoIterator<Item = &'a Stored>) -> Option<&'a Retired> {
     entries
         .into_iter()

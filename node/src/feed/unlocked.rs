@@ -1,6 +1,6 @@
-//! Stores the papers' keys that were reconstructed from officers' shares at this node, so that they survive a restart
-//! without the WAN. The file is in the feed's directory, which only the node's user may read. A key is used only if it
-//! matches the centre's check value.
+//! Stores the papers' keys that were reconstructed from officers' key shares at this node, so that they survive a
+//! restart without the WAN. The file is in the feed's directory, which only the node's user may read. A key is used
+//! only if it matches the centre's check value.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -17,7 +17,6 @@ use store::whole_file;
 
 use super::{Catalogue, Feed};
 
-/// The outcome of [`Feed::unlock`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unlocking {
     /// This call has released the paper.
@@ -26,10 +25,9 @@ pub enum Unlocking {
     Already,
 }
 
-/// The reason why shares did not release a paper. It reveals nothing about any key.
+/// The reason why officers' key shares did not release a paper. It reveals nothing about any key.
 #[derive(Debug, thiserror::Error)]
 pub enum UnlockError {
-    /// The paper is not in this node's feed.
     #[error(
         "this exam server has no paper {0}; is it the right number, and is it sat here? Without a line, import a bundle first: pariksha-node feed import FILE"
     )]
@@ -39,10 +37,9 @@ pub enum UnlockError {
         "the main server has not sent the check value of paper {0}: these shares cannot be tried here; use another exam server"
     )]
     NoCheck(PaperRef),
-    /// The board has withdrawn the paper.
     #[error("paper {0} was withdrawn by the board; it is not released")]
     Withdrawn(PaperRef),
-    /// The shares do not yield the paper's key.
+    /// The key shares do not yield the paper's key.
     #[error(transparent)]
     Shares(#[from] SharesError),
     /// The key was recovered but could not be written to the disk.
@@ -51,8 +48,8 @@ pub enum UnlockError {
 }
 
 impl Feed {
-    /// Reconstructs a paper's key from officers' shares, verifies it against the centre's check value, and stores it
-    /// durably. Blocks on the disk.
+    /// Reconstructs a paper's key from officers' key shares, verifies it against the centre's check value, and stores
+    /// it durably. Blocks on the disk.
     pub fn unlock(&self, paper: PaperRef, shares: &[Share]) -> Result<Unlocking, UnlockError> {
         let mut disk = self.disk();
         let mut catalogue = Catalogue::clone(&self.catalogue());
@@ -74,7 +71,7 @@ impl Feed {
     }
 }
 
-/// The reconstructed keys, and the path of their file.
+/// The papers' keys that were reconstructed from officers' key shares at this node.
 pub(super) struct Unlocked {
     path: PathBuf,
     keys: BTreeMap<PaperRef, [u8; 32]>,
@@ -87,8 +84,8 @@ impl std::fmt::Debug for Unlocked {
 }
 
 impl Unlocked {
-    /// Loads the keys. A file that cannot be decoded is logged and treated as empty, because the shares can release the
-    /// paper again.
+    /// Loads the keys. A file that cannot be decoded is logged and treated as empty, because officers can release the
+    /// paper again with their key shares.
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let path = directory.join("unlocked");
         let keys = match std::fs::read(&path) {
@@ -117,7 +114,6 @@ impl Unlocked {
         self.write()
     }
 
-    /// Replaces the file with the keys in memory.
     pub(super) fn write(&self) -> io::Result<()> {
         write(&self.path, &self.keys)
     }

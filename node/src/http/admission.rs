@@ -14,7 +14,6 @@ pub struct Admission {
     turned_away: Counter,
 }
 
-/// A request's priority for admission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Priority {
     /// A request that saves responses, which may use any free slot.

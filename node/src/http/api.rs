@@ -21,7 +21,6 @@ use super::{
     route::Route,
 };
 
-/// The prefix of every route's path.
 pub const BASE_PATH: &str = "/api/v1";
 
 const WITHDRAWN: &str =
@@ -151,7 +150,6 @@ fn during_the_exam() -> [Route; 5] {
     ]
 }
 
-/// Returns the OpenAPI document of the candidates' API.
 pub fn document() -> String {
     let api = Api {
         title: "Pariksha candidate API",

@@ -7,7 +7,6 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 /// The response header that echoes the request's `ask` value.
 const ASKED: HeaderName = HeaderName::from_static("asked");
 
-/// The maximum length of an `ask` value.
 const ASK_CHARS_MAX: usize = 32;
 
 /// Returns the request's `ask` query value. `None` if it is missing, too long, or not only lower-case letters and

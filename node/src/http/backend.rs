@@ -120,7 +120,7 @@ impl Backend {
         }
     }
 
-    /// Adds the record of the older peers with which this node has not caught up yet.
+    /// Adds the record of the peers that joined before this node and with which it has never caught up.
     #[must_use]
     pub fn with_contacts(self, contacts: FirstContacts) -> Self {
         Self { contacts, ..self }
@@ -150,7 +150,6 @@ impl Backend {
         self.photos.as_ref()
     }
 
-    /// Returns this node's endorsement by the cluster, if it has one.
     pub fn endorsement(&self) -> Option<&SignedEndorsement> {
         self.endorsement.as_deref()
     }
@@ -200,7 +199,6 @@ impl Backend {
         &self.deps.gossip
     }
 
-    /// Seals `claims` into a token under the district's key.
     pub fn token(&self, district: &District, claims: &Claims) -> Result<String, Problem> {
         tokens::seal(&district.token_key, claims).map_err(Problem::from)
     }
@@ -229,7 +227,7 @@ pub fn token_keys(catalogue: &Catalogue) -> Result<Keys<'_>, Problem> {
     })
 }
 
-/// Returns the district, or a "not ready" problem if the feed has not delivered it yet.
+/// Returns the district, or a "not ready" problem if the feed has not delivered it yet or this node was removed.
 pub(super) fn district(catalogue: &Catalogue) -> Result<&District, Problem> {
     catalogue.district.as_ref().ok_or_else(Problem::not_ready)
 }
@@ -272,8 +270,8 @@ pub(super) fn candidate<'a>(
     candidate.ok_or_else(Problem::not_registered)
 }
 
-/// Refuses a token from another district, unless this node's lists contain its candidate. Answers saved here would
-/// never reach the other district's nodes.
+/// Refuses a token from another district, unless its candidate is on this node's roster or in one of its exams. Answers
+/// saved here would never reach the other district's nodes.
 pub(super) fn check_district(catalogue: &Catalogue, claims: &Claims) -> Result<(), Problem> {
     let is_ours = district(catalogue)?.id == claims.district;
     if is_ours || catalogue.knows(claims.candidate) {
@@ -283,7 +281,6 @@ pub(super) fn check_district(catalogue: &Catalogue, claims: &Claims) -> Result<(
     }
 }
 
-/// Refuses a paper that was withdrawn.
 pub(super) fn not_withdrawn(catalogue: &Catalogue, paper: PaperRef) -> Result<(), Problem> {
     match catalogue.withdrawn.get(&paper) {
         Some(reason) => Err(Problem::withdrawn(paper, reason)),
@@ -291,7 +288,7 @@ pub(super) fn not_withdrawn(catalogue: &Catalogue, paper: PaperRef) -> Result<()
     }
 }
 
-/// Returns the notice of the sitting's paper, or a "no paper" problem.
+/// Returns the metadata of the sitting's paper, or a "no paper" problem.
 pub(super) fn notice<'a>(catalogue: &'a Catalogue, sitting: &Sitting) -> Result<&'a PaperNotice, Problem> {
     let notice = catalogue.papers.get(&sitting.paper);
     notice.ok_or_else(|| Problem::no_paper(sitting.paper))

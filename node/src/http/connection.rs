@@ -49,16 +49,13 @@ const CHECK_TICK_MS: u64 = 250;
 /// The client of a connection.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Peer {
-    /// The remote address of the TCP connection.
     pub(super) address: SocketAddr,
-    /// Whether the connection is within the connection limit.
     pub(super) capacity: Capacity,
 }
 
 /// Whether a connection is within the connection limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Capacity {
-    /// The connection is within the limit and is served as usual.
     Available,
     /// The connection is over the limit. Its first request gets a 503, and it is then closed.
     Exhausted,
@@ -130,7 +127,6 @@ impl ConnectionContext {
         }
     }
 
-    /// Serves one connection until it ends.
     pub(super) async fn connection(
         self: Arc<Self>,
         stream: TcpStream,
@@ -168,7 +164,7 @@ impl ConnectionContext {
             }
             let _place = self.handshakes.acquire().await.map_err(io::Error::other)?;
             let _counted = self.backend.metrics().handshake();
-            // Box this future too, so that clients waiting for a slot do not hold its memory.
+            // Box the handshake's future, so that clients waiting for a slot do not hold its memory.
             let accepted = Box::pin(acceptor.accept(stream));
             tokio::time::timeout(limit / HANDSHAKE_SLOT_DIVISOR, accepted)
                 .await?

@@ -1,9 +1,9 @@
 //! CORS: which pages from other origins may call this node, so that a page loaded from one node can fail over to
 //! another.
 //!
-//! A hall may open a node under a name that the directory does not have. So paths that need a token are open to any
-//! origin: tokens are not cookies, and a foreign page has none. Paths that need no token are open only to the origins
-//! of the district's other nodes.
+//! A hall may open a node under a host name that is not in the feed's list of nodes. So paths that need a token are
+//! open to any origin: tokens are not cookies, and a foreign page has none. Paths that need no token are open only to
+//! the origins of the district's other nodes.
 
 use axum::{
     body::Body,

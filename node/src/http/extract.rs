@@ -41,11 +41,11 @@ pub struct Anyone(pub IpAddr);
 pub struct Client {
     /// The client's IP address as this node sees it.
     pub address: IpAddr,
-    /// The exam stick, if the `User-Agent` names one.
+    /// The exam stick (the bootable USB drive that locks a computer down), if the `User-Agent` names one.
     pub stick: Option<Lock>,
 }
 
-/// The claims of a sign-in's or an attempt's token.
+/// The claims of any valid token, whether it was issued at sign-in or at the start of an attempt.
 #[derive(Debug)]
 pub struct SignedIn(pub Claims);
 
@@ -53,7 +53,6 @@ pub struct SignedIn(pub Claims);
 #[derive(Debug)]
 pub struct OnAttempt {
     pub claims: Claims,
-    /// The part of `claims` that is about the attempt.
     pub attempt: AttemptClaim,
 }
 
@@ -96,8 +95,8 @@ impl OnAttempt {
         }
     }
 
-    /// Returns the requesting device's own epoch. Fails for a token that only shows a receipt: it names the submitting
-    /// device's epoch, under which this device may not write.
+    /// Returns the requesting device's own epoch. Fails for a token that was issued only to view a receipt: it names
+    /// the submitting device's epoch, under which this device may not write.
     pub fn stay(&self) -> Result<Epoch, Problem> {
         let epoch = self.attempt.epoch;
         let is_own = epoch.device == self.claims.device;

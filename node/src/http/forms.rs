@@ -45,7 +45,7 @@ pub struct SignInForm {
 /// The reply to `POST sign-in`.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct SignInReply {
-    /// The token for `Authorization: Bearer`. It is valid at every node of the state.
+    /// The token for `Authorization: Bearer`. It is valid at every node of the site that issued it.
     pub token: String,
     /// A random device tag for this sign-in. A start under this token counts as made by that device, unless its `proof`
     /// or `begin` identifies another.
@@ -76,7 +76,7 @@ pub struct CandidateForm {
     pub district: DistrictId,
     /// Whether `GET photo` has a photo.
     pub photo: bool,
-    /// The needs that the roster lists for the candidate. Left out if there are none.
+    /// The accessibility needs that the roster lists for the candidate. Left out if there are none.
     #[serde(skip_serializing_if = "Needs::is_empty")]
     pub needs: Needs,
     /// The code of the language that their questions open in; left out if the roster names none.
@@ -90,7 +90,7 @@ pub struct CandidateForm {
 /// A node that the page may use.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct NodeForm {
-    /// The node's name in the directory.
+    /// The name under which the node is registered at the centre.
     pub name: String,
     /// The URL at which candidates reach the node.
     pub url: String,
@@ -208,7 +208,6 @@ pub struct ResponsesForm {
     pub responses: Vec<ResponseForm>,
 }
 
-/// The maximum number of responses in one request.
 pub const RESPONSES_MAX: usize = 200;
 
 /// A change to one item's answer or to its mark for review.
@@ -298,10 +297,6 @@ pub struct RefusedForm {
 /// The reason why a response was refused.
 #[derive(Debug, Clone, Copy, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[allow(
-    missing_docs,
-    reason = "each stands for the variant of `AnswerRefusal` with its name"
-)]
 pub enum RefusalKind {
     UnknownItem,
     InvalidResponse,
@@ -367,9 +362,9 @@ pub struct SubmitForm {
     pub digest: Hash,
 }
 
-/// Returns the attempt's latest responses in the form that the page shows. If two devices gave different answers at the
-/// same rank, the first is shown, and a person decides later which counts. `is_delivered` returns whether the centre
-/// has the record at a position. A response whose position is unknown is reported as undelivered.
+/// Returns the attempt's latest responses in the form that the page shows. If two devices gave different answers with
+/// the same epoch number and `seq`, the first is shown, and a person decides later which counts. `is_delivered` returns
+/// whether the centre has the record at a position. A response whose position is unknown is reported as undelivered.
 pub fn held_responses(
     state: &AttemptState,
     is_delivered: impl Fn(&RecordPosition) -> bool,

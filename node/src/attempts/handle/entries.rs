@@ -1,4 +1,5 @@
-//! Logs the actions of hall staff as entries, and tracks the presence of candidates' pages.
+//! Logs the actions of hall staff as entries in an attempt's log, and tracks when each candidate's exam page last made
+//! a request.
 
 use protocol::{
     hall::{Act, Deed, EntryId, FullEntry},
@@ -37,9 +38,9 @@ impl Author {
         }
     }
 
-    /// Returns the events that record `deed`, or none if this request was already recorded. The entry is dated after
-    /// the attempt's last entry even if another node's clock, up to [`SKEW_MS`] ahead, dated that one. So a correction
-    /// sorts after the entry that it corrects.
+    /// Returns the events that record `deed`, or none if this request was already recorded. The new entry is dated
+    /// after the attempt's last entry, even if a node whose clock is up to [`SKEW_MS`] ahead wrote that one. So a
+    /// correction sorts after the entry that it corrects.
     pub(super) fn events(&self, state: &AttemptState, deed: impl Into<Deed>, now: Instant) -> Vec<Event> {
         if state.has_entry(self.request) {
             return Vec::new();
@@ -82,8 +83,8 @@ impl Attempts {
         .await
     }
 
-    /// Records that the page went out of view, given the page's own count in `times`. A failure is harmless, because
-    /// the next heartbeat repeats the count.
+    /// Records that the exam page went out of view. `times` is the page's own count so far. A failure is harmless,
+    /// because the next heartbeat repeats the count.
     pub async fn note_page_left(&self, key: AttemptKey, device: DeviceTag, times: u16) {
         let decide = |state: &AttemptState, now: Instant| decide_page_left(state, device, times, now);
         if let Err(error) = self.complete(key, decide).await {

@@ -8,8 +8,8 @@ use crate::attempts::rules::{
 };
 
 impl Attempts {
-    /// Raises an attempt's extra time to the total in `more`, without an entry that names an author, and returns the
-    /// new deadline. Idempotent, and durable on return.
+    /// Raises an attempt's extra time to the total in `more`, and returns the new deadline. Unlike [`Self::give_time`],
+    /// it logs no entry that names an author. Idempotent, and durable on return.
     pub async fn extend(&self, key: AttemptKey, more: &MoreTime) -> Result<Instant, Failure<ExtendRefusal>> {
         let not_begun = || Failure::Refused(ExtendRefusal::NotBegun);
         self.table.get(key).ok_or_else(not_begun)?;

@@ -1,6 +1,6 @@
-//! Records when a device says that its late answers were given, for example because it was offline with them until
-//! after the end. The board can use this to judge them. The times are only the device's claim, and the node decides
-//! nothing by them.
+//! Records the time at which each late answer was given, according to the device. For example, the device may have been
+//! offline until after the end. The board can use these times to judge the answers. They are only the device's claim,
+//! and the node decides nothing by them.
 
 use protocol::{
     ids::{AttemptKey, GrantId, ItemNo},
@@ -14,8 +14,8 @@ use super::Attempts;
 use crate::log::AppendError;
 
 impl Attempts {
-    /// Logs notes with the times at which the device says that the answers in `late` were given. The notes get
-    /// consecutive ids starting at `random`, by which repeats are deduplicated.
+    /// Logs notes that list the answers in `late`, each with the time that the device claims for it. The notes get
+    /// consecutive ids starting at `random`, which deduplicate repeats.
     pub async fn note_given(
         &self,
         key: AttemptKey,

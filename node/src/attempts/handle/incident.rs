@@ -36,7 +36,7 @@ impl Attempts {
             .as_ref()
             .and_then(|feed| Some(feed.catalogue().node(own)?.name.clone()));
         let name = listed.unwrap_or_else(|| format!("node {own}"));
-        // The centre stores only the text and sorts by it, so the text begins with the time.
+        // The centre stores only the note's text and sorts by it, so the text begins with the time.
         let note = format!("{} IST, {name}: {note}", readable(when.at));
         let record = |attempt| Record {
             when,

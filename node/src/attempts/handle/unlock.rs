@@ -34,7 +34,6 @@ impl fmt::Display for DeviceNumber {
     }
 }
 
-/// The reason why an attempt was not unlocked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum NotUnlocked {
     /// The attempt has not begun, as far as this node knows.
@@ -49,24 +48,20 @@ pub enum NotUnlocked {
         "{count} devices wait for it: add --device with the number that the candidate's screen shows (if it shows none, have \
          that page loaded again)"
     )]
-    SeveralWait {
-        /// The number of devices that wait for this attempt.
-        count: usize,
-    },
+    SeveralWait { count: usize },
     /// No waiting device has this number: it was mistyped, or the page was closed.
     #[error("no device with the number {0} waits for it: read the number on the candidate's screen again")]
     NotWaiting(DeviceNumber),
 }
 
 impl Attempts {
-    /// Calls [`Self::unlock_for`] without a device number.
     #[cfg(test)]
     pub(crate) async fn unlock(&self, key: AttemptKey) -> Result<Instant, Failure<NotUnlocked>> {
         self.unlock_for(key, None, &Author::command()).await
     }
 
-    /// Allows one device to take over the attempt once, and returns when the unlock expires. Without `number`, the
-    /// unlock is for the waiting device or, if none is waiting, for the next device that asks.
+    /// Allows one device to take over the attempt once, and returns the time at which the unlock expires. Without
+    /// `number`, the unlock is for the waiting device or, if none is waiting, for the next device that asks.
     pub async fn unlock_for(
         &self,
         key: AttemptKey,
@@ -99,8 +94,8 @@ impl Attempts {
         Ok(when.at.plus_ms(UNLOCKED_MS))
     }
 
-    /// Revokes an unused unlock that any device could use. Only the latest unlock counts, so this writes a new one for
-    /// the device that already holds the attempt.
+    /// Revokes an unused unlock that is open to any device. Only the latest unlock counts, so this writes a new one for
+    /// the attempt's current device.
     pub async fn revoke_unlock(&self, key: AttemptKey, author: &Author) -> Result<(), Failure<NotUnlocked>> {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
@@ -116,8 +111,8 @@ impl Attempts {
         Ok(())
     }
 
-    /// Changes a request to move the attempt into [`Elsewhere::Locked`] if it needs an unlock and has none. The device
-    /// is then noted as waiting, if another device holds the attempt.
+    /// Downgrades a request's [`Elsewhere::Move`] to [`Elsewhere::Locked`] if the move needs an unlock and has none. If
+    /// the attempt is open on another device, the requesting device is then noted as waiting.
     pub(super) fn require_unlock<'a>(
         &self,
         slot: &Slot,

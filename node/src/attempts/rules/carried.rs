@@ -6,9 +6,9 @@ use protocol::outline::Outline;
 use super::{AnswerRequest, Sender, Verdict, save::judge_answers};
 use crate::attempts::state::AttemptState;
 
-/// Compares responses from a file with an attempt that a person has submitted. The attempt cannot change any more, but
-/// a response that it already contains need not be reported as missing. [`Verdict::Save`] here means that the attempt
-/// does not contain the response.
+/// Compares responses from a file with an attempt that the candidate or an invigilator has submitted. The attempt
+/// cannot change any more, but a response that it already contains need not be reported as missing. [`Verdict::Save`]
+/// here means that the attempt does not contain the response.
 pub fn compare_answers(
     state: &AttemptState,
     outline: &Outline,

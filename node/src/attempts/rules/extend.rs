@@ -1,5 +1,5 @@
-//! Extra time for one attempt. It may be granted at a node or by the board, be due by the roster, or be learnt from the
-//! token of a device that got it at another node. **Compensation for lost time and a candidate's entitlement are
+//! Extra time for one attempt. It comes from staff at a node, from the board or from the roster. A device's token can
+//! also prove a grant that was made at another node. **Compensation for lost time and a candidate's entitlement are
 //! tracked separately, and add up.**
 
 use protocol::{
@@ -10,7 +10,7 @@ use protocol::{
 use super::is_closed_by_person;
 use crate::attempts::state::AttemptState;
 
-/// The maximum extra time of each kind that staff can grant.
+/// The maximum extra time that staff can grant, counted separately for lost time and for an entitlement.
 pub const MINUTES_MAX: u16 = 240;
 
 /// An amount of extra time and its kind. The amount is the total for that kind, so granting it again adds nothing.
@@ -23,13 +23,11 @@ pub enum MoreTime {
     Entitled(u32, Box<Sitting>),
 }
 
-/// The reason why an attempt gets no extra time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ExtendRefusal {
     /// The attempt has not begun, as far as this node knows.
     #[error("it was not begun, as far as this exam server has heard: its time runs from its start")]
     NotBegun,
-    /// The candidate or an invigilator has submitted the attempt.
     #[error("the candidate has submitted it")]
     HandedIn,
     /// The attempt would be over even with the requested total of extra time.
@@ -47,13 +45,12 @@ pub enum ExtendRefusal {
     /// Somebody else granted time after the caller had read the current total.
     #[error("the candidate has got more time meanwhile: look again before you add to it")]
     Changed,
-    /// The total would pass [`MINUTES_MAX`].
     #[error("that would be more than {MINUTES_MAX} minutes of this kind in all")]
     TooMuch,
 }
 
 /// Returns the event that raises the attempt's extra time to `more`, or `None` if it already has at least that much.
-/// The event reopens an attempt that was submitted by its deadline.
+/// The event reopens an attempt that was auto-submitted at its deadline.
 pub fn decide_extension(
     state: &AttemptState,
     more: &MoreTime,
@@ -94,8 +91,8 @@ pub fn due_by_roster(
     matches!(decide_extension(state, &more, now), Ok(Some(_))).then_some(more)
 }
 
-/// Returns the milliseconds beyond the sitting's duration that the attempt began with, or `None` if this node knows
-/// only a later epoch of it.
+/// Returns the extra milliseconds, beyond the sitting's duration, with which the attempt began. `None` if this node
+/// lacks the start record of the attempt's first epoch.
 fn entitled_at_start(state: &AttemptState, sitting: &Sitting) -> Option<u32> {
     let start = first_start(state)?;
     let plain = deadline::at_start(sitting, start.at, 0);
@@ -125,8 +122,8 @@ fn first_start(state: &AttemptState) -> Option<Start> {
 /// The number of an attempt's first epoch.
 const FIRST_STAY: u16 = 1;
 
-/// Returns the grants that the device's token proves and that `state` lacks. They were made at a node whose log has not
-/// arrived.
+/// Returns the grants of extra time that the device's token proves and that `state` lacks. They were made at a node
+/// whose log has not arrived.
 pub(super) fn known_grants(state: &AttemptState, stay: Option<AttemptClaim>) -> Vec<(GrantId, u32)> {
     stay.iter()
         .flat_map(AttemptClaim::grants)

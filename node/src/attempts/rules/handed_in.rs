@@ -1,5 +1,5 @@
-//! Builds the records that precede a person's submission and list the submitted answers. They ensure that nothing saved
-//! afterwards, at any node, replaces these answers. Pure, like the other rules.
+//! Builds the records that list the submitted answers. They are logged just before a candidate's or invigilator's
+//! submission, so that nothing saved afterwards, at any node, replaces these answers. Pure, like the other rules.
 
 use std::collections::BTreeMap;
 

@@ -21,7 +21,6 @@ const ENTRIES_MAX: usize = 60;
 /// The maximum number of `PageLeft` entries in an attempt. They count towards [`ENTRIES_MAX`].
 const PAGE_LEFT_MAX: usize = 20;
 
-/// The inputs to the lock check for a start request.
 #[derive(Debug, Clone)]
 pub struct LockCheck {
     /// The requesting computer's own description of itself.
@@ -30,17 +29,17 @@ pub struct LockCheck {
     pub is_required: bool,
 }
 
-/// The result of the lock check, with the events to log. The list may be empty.
+/// The result of the lockdown check, with the events to log, which may be none.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LockVerdict {
-    /// The start proceeds, and these events are logged together with its own.
+    /// The start proceeds, and these events are logged together with the start's events.
     Pass(Vec<Event>),
-    /// The start is refused, and these events are logged instead of its own.
+    /// The start is refused, and only these events are logged.
     Refuse(Vec<Event>),
 }
 
-/// Checks the computer's lock for a start that the other rules have accepted with `events`. `stay` is the claim in the
-/// device's token, if it has one.
+/// Checks that the computer is locked down, for a start that the other rules have accepted with `events`. `stay` is the
+/// attempt claim in the device's token, if it has one.
 pub fn decide_lock(
     state: &AttemptState,
     check: &LockCheck,
@@ -52,8 +51,8 @@ pub fn decide_lock(
     let holder = state.merged.epoch().max(stay.map(|stay| stay.epoch));
     let is_new = holder.is_none_or(|holder| holder.device != computer.device);
     let has_stay = |event: &Event| matches!(event, Event::Started { .. } | Event::Moved { .. });
-    // A page reload can reveal that an exam stick is in another computer, or that a token was copied. `OtherSeb` is
-    // ignored, because a reload may come before Safe Exam Browser has supplied its key.
+    // A page reload can reveal that an exam stick (the bootable USB drive) is in another computer, or that a token was
+    // copied. `OtherSeb` is ignored, because a reload may come before Safe Exam Browser has supplied its key.
     let is_telling_reload = !is_new && state.merged.submission().is_none() && computer.lock != Lock::OtherSeb;
     if !events.iter().any(has_stay) && !is_telling_reload {
         return LockVerdict::Pass(Vec::new());

@@ -4,13 +4,11 @@ use protocol::{feed::Reopening, ids::GrantId, merge::Submitted, record::Event, t
 
 use crate::attempts::state::AttemptState;
 
-/// The reason why an attempt is not reopened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ReopenRefusal {
     /// The attempt has not begun, as far as this node knows.
     #[error("it was not begun, as far as this exam server has heard")]
     NotBegun,
-    /// The attempt is still open, so there is nothing to undo.
     #[error(
         "it is open: nobody has submitted it, as far as this exam server has heard. More time is given by `pariksha-node attempt extend`"
     )]
@@ -23,8 +21,8 @@ pub enum ReopenRefusal {
 /// The minimum time that must remain for a reopening without extra time. With less, staff must specify the time.
 const LEFT_MIN_MS: i64 = 60_000;
 
-/// Returns whether the centre's order to reopen still has to be carried out. An order never undoes a submission that
-/// was made after the one that it names.
+/// Returns whether the centre's order to reopen still has to be carried out. An order never undoes a submission made
+/// after `order.submitted`.
 pub fn is_order_due(state: &AttemptState, order: &Reopening, now: Instant) -> bool {
     now < order.lapses
         && !state.merged.reopened.contains_key(&order.id)

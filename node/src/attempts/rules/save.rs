@@ -22,9 +22,9 @@ use crate::attempts::state::{AttemptState, RecordPosition};
 pub struct Sender {
     /// The epoch in which the device holds, or held, the attempt.
     pub epoch: Epoch,
-    /// The deadline when the token was issued. It is used only if this node does not know the attempt's start.
+    /// The deadline when the token was issued. It is used only if this node lacks the attempt's start record.
     pub deadline: Instant,
-    /// The attempt's other epochs that a node has vouched for in the token.
+    /// The attempt's other epochs that the token proves.
     pub stays: Stays,
 }
 
@@ -38,9 +38,9 @@ pub struct AnswerRequest {
     pub response: Option<Response>,
     /// Whether the item is marked for review.
     pub marked: bool,
-    /// The epoch in which the response was given, if that is not the sender's. A device sets this when it has read the
-    /// response from one node and resends it to another that lacks it. The response keeps its rank among the earlier
-    /// device's responses if a node vouches for that epoch.
+    /// The epoch in which the response was given, if that is not the sender's epoch. A device sets this when it resends
+    /// an earlier device's response, read from one node, to a node that lacks it. The response keeps its original rank
+    /// (epoch, then `seq`) if this node knows that epoch or the token proves it.
     pub epoch: Option<Epoch>,
 }
 
@@ -49,18 +49,11 @@ pub struct AnswerRequest {
 pub enum AnswerRefusal {
     #[error("the paper has no item {0}")]
     UnknownItem(ItemNo),
-    /// The response does not fit the item.
     #[error(transparent)]
     Invalid(#[from] ResponseError),
     /// The device has already used this sequence number for a different response.
     #[error("seq {seq} of item {item} was used for another response already; give each change a greater seq")]
-    SequenceReused {
-        /// The item that both responses answer.
-        item: ItemNo,
-        /// The sequence number that the device used twice.
-        seq: ResponseSeq,
-    },
-    /// Sequence numbers count from 1.
+    SequenceReused { item: ItemNo, seq: ResponseSeq },
     #[error("a seq is 1 or greater; each change of a response gets a greater one")]
     SequenceZero,
     /// The response names a later epoch than the sender's own.
@@ -73,18 +66,18 @@ pub enum AnswerRefusal {
         /// The epoch number in the sender's token.
         own: u16,
     },
-    /// Epochs count from 1.
     #[error("an epoch's number is 1 or greater; name the one under which a node told of the response")]
     NoEpoch,
-    /// The response is [`Overtaken`]. It does not count, but it is logged.
+    /// The response is late, and a later device has already given a different answer (see [`Overtaken`]). It does not
+    /// count, but it is logged.
     #[error(
         "the exam has ended, and a later device gave another answer; this one is kept for the board, and does not count"
     )]
     Overtaken,
 }
 
-/// The limit on an attempt's notes, which stay in memory. Beyond it, overtaken answers are logged without a note, since
-/// a person will review such an attempt anyway.
+/// The limit on an attempt's incident notes, which stay in memory. Beyond it, an [`Overtaken`] answer is logged without
+/// its note, since somebody will review such an attempt anyway.
 const NOTES_MAX: usize = 500;
 
 /// The reason why a whole request is refused.
@@ -95,7 +88,6 @@ pub enum SaveRefusal {
     Submitted,
 }
 
-/// The decision about one response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
     /// The response is logged, as the next event in [`Decision::events`].
@@ -107,7 +99,7 @@ pub enum Verdict {
         /// Whether the earlier save was late.
         late: bool,
         /// The position of the earlier record. `None` if that record belongs to this same request, or if the remembered
-        /// position belongs to another device's response with the same rank.
+        /// position belongs to another device's response with the same epoch number and `seq`.
         place: Option<RecordPosition>,
     },
     /// A later response to the item is stored, so this response needs no record.
@@ -115,14 +107,15 @@ pub enum Verdict {
     Refused(AnswerRefusal),
 }
 
-/// The decision about a whole request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Decision {
     /// One verdict for each response, in request order.
     pub verdicts: Vec<Verdict>,
-    /// The events to log: one for each [`Verdict::Save`], in order, followed by the events for overtaken responses.
+    /// The events to log: one for each [`Verdict::Save`], in order, followed by those for responses refused as
+    /// [`AnswerRefusal::Overtaken`].
     pub events: Vec<Event>,
-    /// Whether the sender's epoch still holds the attempt.
+    /// Whether the sender's epoch is still the attempt's latest. `false` once the attempt has moved to another device
+    /// or node.
     pub is_epoch_current: bool,
     /// The reason why the whole request is refused. `events` are logged even then: responses that arrive after the
     /// submission are kept for people to review, and do not count by themselves.
@@ -193,7 +186,6 @@ pub(super) fn judge_answers(
 }
 
 impl Sender {
-    /// Builds the sender from the claims of an attempt token, and the epoch and deadline that they prove.
     pub fn of(claims: Claims, epoch: Epoch, deadline: Instant) -> Self {
         Self {
             epoch,
@@ -300,8 +292,8 @@ impl View<'_> {
         }
     }
 
-    /// Returns whether a response that ranks below `latest` is overtaken: it comes from another device than `latest`,
-    /// differs from it, and is not already known.
+    /// Returns whether a response that ranks below `latest` was overtaken by another device's answer: `latest` comes
+    /// from a different device and has a different value, and the response is not already known.
     fn is_overtaken(&self, item_state: &ItemState, latest: &Register, request: &AnswerRequest) -> bool {
         let epoch = self.epoch_of(request);
         let is_other = latest.versions.iter().all(|version| {
@@ -319,8 +311,8 @@ impl View<'_> {
         epoch != Epoch::UNPROVED && is_other && !is_known
     }
 
-    /// Adds an overtaken response and its note to `events`, unless the note exists. Beyond [`NOTES_MAX`] notes, adds
-    /// only the response.
+    /// Adds an [`Overtaken`] response and its incident note to `events`, unless the note exists. Beyond [`NOTES_MAX`]
+    /// notes, adds only the response.
     fn record_overtaken(&self, request: &AnswerRequest, events: &mut Vec<Event>) {
         let epoch = self.epoch_of(request);
         let overtaken = Overtaken {
@@ -344,8 +336,8 @@ impl View<'_> {
         match of_device.next() {
             // Another device under the same epoch number: both are kept, and a person decides.
             None => Verdict::Save { late: self.late },
-            // The response was first saved as late, and the attempt has since got more time. Saved again at its own
-            // rank, it counts and displaces nothing.
+            // The response was first saved as late, and the attempt has since got more time. Save it again as in time.
+            // It keeps its rank, so it displaces no later response.
             Some(version)
                 if is_same(&version.content, request) && !self.late && !self.is_in_time(request) =>
             {

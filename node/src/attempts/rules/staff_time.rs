@@ -20,23 +20,20 @@ use crate::attempts::state::AttemptState;
 
 const MINUTE_MS: u32 = 60_000;
 
-/// A staff request for extra time in one attempt.
 #[derive(Debug, Clone, Copy)]
 pub struct TimeRequest<'a> {
     /// The sitting, with its current (amended) window.
     pub sitting: &'a Sitting,
     /// The time that the board has added to the sitting.
     pub board: BoardTime,
-    /// The candidate's extra time in thousandths of the duration, according to the current list.
+    /// The candidate's extra time in thousandths of the duration, according to the current roster.
     pub extra_permille: u16,
     /// Whether the time is an entitlement for a disability, and not compensation for lost time.
     pub entitled: bool,
     pub amount: Amount,
-    /// The reason, which is stored in the entry.
     pub why: &'a str,
 }
 
-/// The way in which staff specify extra time.
 #[derive(Debug, Clone, Copy)]
 pub enum Amount {
     /// The total milliseconds of this kind of time. A total entitlement includes the time that the roster gives.
@@ -44,8 +41,8 @@ pub enum Amount {
     /// An addition to what the candidate already has.
     Added {
         ms: u32,
-        /// The grant that staff saw when they made the request. Adding to this value yields the same total at every
-        /// node, whichever records it has. With `None`, this node's current grant is used.
+        /// The granted time that staff saw when they made the request. Adding `ms` to it yields the same total at every
+        /// node, whichever records that node has. With `None`, this node's current grant is used.
         had_ms: Option<u32>,
     },
 }
@@ -58,7 +55,7 @@ pub struct Extension {
     pub time: TimeParts,
     /// The sum of the two grants that staff can make: lost time and entitlement.
     pub extra_ms: u32,
-    /// The grant of this kind before the request.
+    /// The time of the requested kind (lost time or entitlement) that was granted before the request.
     pub had_ms: u32,
     /// The time that the request added, either now or when it was first sent.
     pub added_ms: u32,
@@ -66,7 +63,6 @@ pub struct Extension {
     pub already: bool,
 }
 
-/// The events to log for a request, and the result to report.
 #[derive(Debug)]
 pub struct TimeDecision {
     /// The grant, and any events that undo submissions dated in the future.
@@ -180,8 +176,8 @@ impl TimeRequest<'_> {
             state.merged.granted_ms(self.grant()),
             had_ms.saturating_add(added_ms),
         );
-        // The first try may have reached a node that then died. The candidate's token brings that grant here without
-        // its entry, so it must not count as somebody else's change.
+        // The first try may have reached a node that then died. The candidate's token then brings that grant here
+        // without its log entry. Do not mistake it for a grant by somebody else.
         let is_own = granted_ms == total_ms && !self.has_entry_for_grant(state);
         if granted_ms > had_ms && !is_own {
             return Err(ExtendRefusal::Changed);

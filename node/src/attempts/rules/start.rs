@@ -15,7 +15,6 @@ use protocol::{
 use super::{extend::known_grants, is_closed_by_person};
 use crate::attempts::state::AttemptState;
 
-/// A candidate's request to begin or continue an attempt.
 #[derive(Debug, Clone, Copy)]
 pub struct StartRequest<'a> {
     /// The sitting, with its current (amended) window.
@@ -30,18 +29,16 @@ pub struct StartRequest<'a> {
     /// The node that handles the request.
     pub node: NodeId,
     pub elsewhere: Elsewhere,
-    /// Whether the paper and its key are at this node.
     pub release: ReleaseState,
     /// The claim to the attempt in the device's token. It may name an epoch that this node does not know yet.
     pub stay: Option<AttemptClaim>,
 }
 
-/// What to do when another device holds the attempt.
+/// What to do when the attempt is open on another device.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Elsewhere {
     /// Refuse the start, and tell the candidate about the other device.
     Refuse,
-    /// Move the attempt to the requesting device.
     Move,
     /// Refuse the start until an invigilator has unlocked the attempt.
     Locked,
@@ -58,16 +55,10 @@ pub enum ReleaseState {
     Sealed,
 }
 
-/// The reason why an attempt cannot be begun or continued.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum StartRefusal {
-    /// The sitting's window has not opened.
     #[error("this sitting has not opened yet; try again when it does")]
-    NotOpen {
-        /// The time until the window opens.
-        wait_ms: i64,
-    },
-    /// The paper's key has not reached this node.
+    NotOpen { wait_ms: i64 },
     #[error(
         "the paper has not been released to this exam server yet; stay on this page, it will start as soon as it is"
     )]
@@ -80,7 +71,6 @@ pub enum StartRefusal {
     /// The window in which an attempt can be started has closed.
     #[error("this sitting is over; an attempt cannot be started any more")]
     Closed,
-    /// Another device holds the attempt.
     #[error("this exam is open on another device; choose to continue here to move it to this one")]
     OpenElsewhere,
     /// Another device holds the attempt, and no invigilator has unlocked it for this device.
@@ -88,7 +78,7 @@ pub enum StartRefusal {
         "this exam is open on another device; the invigilator unlocks it at the exam server: pariksha-node attempt unlock {candidate}"
     )]
     UnlockNeeded { candidate: CandidateId },
-    /// The exam requires a locked computer, and no invigilator has waived that for this computer.
+    /// The exam requires a locked-down computer, and no invigilator has waived that for this computer.
     #[error(
         "this exam needs the exam stick, or Safe Exam Browser with the exam's file; the invigilator can allow this computer on the hall page"
     )]
@@ -96,7 +86,7 @@ pub enum StartRefusal {
 }
 
 /// Returns the events that begin or move an attempt. There are none if it simply continues on the same device and node.
-/// Grants that the device's token proves and this node lacks are logged first.
+/// If the device's token proves extra time that this node lacks, those grants come first.
 pub fn decide_start(
     state: &AttemptState,
     request: StartRequest<'_>,
@@ -116,9 +106,9 @@ pub fn decide_start(
     Ok(events)
 }
 
-/// Returns whether a device may be sent the questions and answers. It must hold or have held the attempt. After a
-/// person has submitted the attempt, only the receipt is shown. An attempt that was submitted by its deadline stays
-/// visible, because it may continue with more time.
+/// Returns whether a device may be sent the questions and answers. It must be, or have been, the attempt's device.
+/// After the candidate or an invigilator has submitted the attempt, only the receipt is shown. An attempt that was
+/// auto-submitted at its deadline stays visible, because it may continue with more time.
 pub fn sees_questions(state: &AttemptState, device: DeviceTag, stay: Option<AttemptClaim>) -> bool {
     let has_sat = stay.is_some() || state.merged.epochs.iter().any(|epoch| epoch.device == device);
     has_sat && !is_closed_by_person(&state.merged)
@@ -139,9 +129,9 @@ fn decide(state: &AttemptState, request: StartRequest<'_>, now: Instant) -> Resu
     }
 }
 
-/// Begins an attempt whose start record this node lacks. `known` is its latest known epoch, if it was begun at a node
-/// whose log has not arrived. In that case its time runs from the original start, and the device of that epoch holds
-/// it.
+/// Begins an attempt whose start record this node lacks. `known` is the attempt's latest known epoch, if it was begun
+/// at a node whose log has not arrived. In that case its time runs from the original start, and it belongs to that
+/// epoch's device.
 fn begin(
     state: &AttemptState,
     known: Option<Epoch>,
@@ -170,8 +160,8 @@ fn begin(
                 deadline(&board.without_late_start(sitting)),
                 board.restored_ms(sitting, now),
             ),
-            // The amended window already includes the late start, so subtract any such grant that the device has
-            // brought.
+            // The amended window already includes the sitting's late start, so subtract any `LATE_START` grant that
+            // came with the device's token.
             Some(_) => (
                 deadline(sitting).plus_ms(-i64::from(state.merged.granted_ms(GrantId::LATE_START))),
                 0,
@@ -215,7 +205,7 @@ fn go_on(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Resul
 }
 
 /// Returns the epoch that follows `epoch`, for the requesting device. This needs [`Elsewhere::Move`] if either `epoch`
-/// or the latest epoch known here belongs to another device. So a device cannot take an attempt back merely by
+/// or the latest epoch known here belongs to another device. So an earlier device cannot reclaim an attempt merely by
 /// continuing at another node.
 fn next(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Result<Epoch, StartRefusal> {
     let known = [Some(epoch), state.merged.epoch()];

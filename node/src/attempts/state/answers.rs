@@ -7,7 +7,6 @@ use protocol::{
     merge::ItemMap,
 };
 
-/// The position of a record in the logs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RecordPosition {
     pub log: LogId,
@@ -26,7 +25,6 @@ pub struct Answer {
     pub place: RecordPosition,
 }
 
-/// The [`Answer`] of each item of an attempt.
 #[derive(Debug, Clone, Default)]
 pub struct Answers {
     items: ItemMap<Packed>,
@@ -44,8 +42,8 @@ struct Origin {
     late: bool,
 }
 
-/// The fields that differ for each answer. It has the alignment of an item number, so that there is no padding between
-/// the two.
+/// The fields that differ for each answer. The struct is aligned like an item number, so that an `(ItemNo, Packed)`
+/// pair has no padding.
 #[derive(Debug, Clone, Copy)]
 #[repr(Rust, packed(2))]
 struct Packed {
@@ -57,7 +55,6 @@ struct Packed {
 }
 
 impl Answers {
-    /// Returns the remembered answer to `item`, or `None` if no answer record has been seen.
     pub fn get(&self, item: ItemNo) -> Option<Answer> {
         let Packed { low, seq, origin } = *self.items.get(item)?;
         let Origin {

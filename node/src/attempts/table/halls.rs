@@ -1,5 +1,6 @@
-//! An index of the few hall entries that matter beyond their own attempt: corrections, replaced hall codes and exam
-//! sticks. Without it, each hall view and each token check would scan the whole table.
+//! An index of the few log entries that matter beyond their own attempt: corrections of a seat or choices, replacements
+//! of a hall's sign-in code, and uses of exam sticks. Without it, each hall view and each token check would scan the
+//! whole table.
 
 use std::{collections::BTreeMap, sync::PoisonError};
 
@@ -12,7 +13,6 @@ use protocol::{
 use super::AttemptTable;
 use crate::attempts::state::AttemptState;
 
-/// The index, which is built from the same records as the attempts.
 #[derive(Debug, Default)]
 pub(super) struct HallIndex {
     /// Each attempt's corrections, the oldest first.
@@ -22,13 +22,13 @@ pub(super) struct HallIndex {
 }
 
 impl AttemptTable {
-    /// Returns the correction entries to pass to [`protocol::hall::corrected`]. `original` is the attempt's key in the
-    /// original sitting, not in a reserve.
+    /// Returns the correction entries to pass to [`protocol::hall::corrected`]. For a reserve sitting, `original` must
+    /// be the key in the sitting that it replaces.
     pub fn corrections(&self, original: AttemptKey) -> Vec<(EntryId, FullEntry)> {
         self.read_index(|index| index.corrections.get(&original).cloned().unwrap_or_default())
     }
 
-    /// Returns every candidate who has a correction in `sitting`, which must be an original sitting.
+    /// Returns every candidate who has a correction in `sitting`, which must not be a reserve sitting.
     pub fn corrected_in(&self, sitting: SittingId) -> Vec<CandidateId> {
         let [first, last] = [0, u32::MAX].map(|id| AttemptKey {
             sitting,
@@ -45,14 +45,14 @@ impl AttemptTable {
         self.read_index(|index| index.sticks.get(stick).cloned().unwrap_or_default())
     }
 
-    /// Returns the generation of the hall's newest code with which anybody has signed in, at this node or at one whose
+    /// Returns the highest generation of the hall's sign-in code that anybody has used, at this node or at one whose
     /// log has arrived. It is 0 if the code was never replaced.
     pub fn generation(&self, hall: HallId, day: Day) -> u32 {
         self.read_index(|index| index.generations.get(&(hall, day)).copied().unwrap_or_default())
     }
 
-    /// Invalidates the hall's codes below `generation`, in memory only. A node whose disk cannot take the entry calls
-    /// this directly, and the effect then lasts until it restarts.
+    /// Invalidates the hall's sign-in codes below `generation`, in memory only. A node that cannot log the replacement
+    /// calls this directly, and the effect then lasts until it restarts.
     pub fn raise_generation(&self, hall: HallId, day: Day, generation: u32) {
         self.change_index(|index| {
             let known = index.generations.entry((hall, day)).or_default();
@@ -60,7 +60,8 @@ impl AttemptTable {
         });
     }
 
-    /// Indexes the note `id` if it is a relevant hall entry. Call it after the note has been applied to `state`.
+    /// Indexes the incident note `id` if it is a correction, a replaced hall code or the use of an exam stick. Call it
+    /// after the note has been applied to `state`.
     pub(super) fn index_note(&self, state: &AttemptState, id: GrantId) {
         let Some((id, entry)) =
             EntryId::of_record(id).and_then(|id| Some((id, FullEntry::read(&state.merged.incidents, id)?)))

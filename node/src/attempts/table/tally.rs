@@ -21,7 +21,6 @@ pub(super) struct Contribution {
     deadline: Option<Instant>,
 }
 
-/// The sum of all contributions.
 #[derive(Debug, Default)]
 pub(super) struct Tally {
     /// The candidates who have signed in here. A candidate with several exams has a sign-in for each, but counts once.

@@ -21,7 +21,6 @@ const TAG_CONTEXT: &str = "pariksha 2026-12 device of a start v1";
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 pub struct StartSecret(#[serde(with = "hex::serde")] pub [u8; 16]);
 
-/// The credentials that a device presents when it asks for an attempt.
 #[derive(Debug, Clone, Copy)]
 pub struct DeviceProof<'a> {
     /// The claims of the token that authorises the request.
@@ -31,7 +30,6 @@ pub struct DeviceProof<'a> {
     pub secret: Option<StartSecret>,
 }
 
-/// A device's identity, as far as its credentials prove it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Device {
     /// The claims to use from now on, including the device's tag for this attempt.
@@ -60,8 +58,8 @@ impl Device {
     }
 }
 
-/// Returns the claim to `attempt` in `claims`, if its epoch is the device's own. A token that only shows a receipt
-/// names the epoch of the submitting device, and does not count.
+/// Returns the claim to `attempt` in `claims`, if its epoch belongs to the token's device. This excludes a token issued
+/// only to view a receipt, which names the submitting device's epoch.
 fn stay_in(attempt: AttemptKey, claims: &Claims) -> Option<AttemptClaim> {
     let stay = claims.attempt?;
     let is_own = claims.candidate == attempt.candidate && stay.epoch.device == claims.device;

@@ -5,7 +5,6 @@ use protocol::{feed::FormerTokenKey, hash::Hash, time::Instant, token::Claims};
 
 use super::{TokenError, open_at_any_time};
 
-/// The current token key, and the retired ones that are still accepted.
 #[derive(Debug, Clone, Copy)]
 pub struct Keys<'a> {
     /// The current key, which seals new tokens.
@@ -17,7 +16,6 @@ pub struct Keys<'a> {
 // === impl Keys ===
 
 impl Keys<'_> {
-    /// Returns a key set without earlier keys.
     #[cfg(test)]
     pub(crate) fn alone(own: &Hash) -> Keys<'_> {
         Keys { own, former: &[] }

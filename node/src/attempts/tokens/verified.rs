@@ -18,16 +18,14 @@ use siphasher::sip128::{Hasher128, SipHasher24};
 
 use super::{Keys, TOKEN_BYTES_MAX, TokenError};
 
-/// The number of independently locked shards.
 const SHARDS: usize = 16;
 
 /// The maximum number of tokens in one generation of a shard. With two generations, at least 131,072 tokens that are
-/// used in turn stay cached, ten times the candidates of the largest district. At 90 bytes a token, that is at most 24
-/// MB. With a quarter of this size, a node with 100,000 attempts missed on every token and took 25 % longer for an
+/// used round-robin stay cached, ten times the candidates of the largest district. At 90 bytes a token, that is at most
+/// 24 MB. With a quarter of this size, a node with 100,000 attempts missed on every token and took 25 % longer for an
 /// answer.
 const GENERATION_MAX: usize = 8_192;
 
-/// The cache of validated tokens.
 pub struct Verified {
     hasher: SipHasher24,
     shards: [Mutex<Shard>; SHARDS],
@@ -114,7 +112,7 @@ impl Verified {
 }
 
 impl Shard {
-    /// Returns the shard, after emptying it if `key` is not the key that it was filled under.
+    /// Returns the shard, after emptying it if the token key is no longer the one under which it was filled.
     fn under(&mut self, key: &Hash) -> &mut Self {
         if self.key.as_ref() != Some(key) {
             *self = Self {

@@ -8,7 +8,6 @@ use protocol::ids::{CandidateId, SittingId};
 use super::{Failure, NodeArgs, clock};
 use crate::service::{MINUTES_MAX, ReopenForm, ReopenedAttempt};
 
-/// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
 /// The flags of `attempt reopen`.

@@ -11,7 +11,6 @@ use crate::{
     service::{UnlockForm, UnlockReply},
 };
 
-/// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
 /// The flags of `attempt unlock`.

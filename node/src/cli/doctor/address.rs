@@ -1,4 +1,4 @@
-//! Checks that this node is at the address that the directory lists, and that the hall's name server resolves its name.
+//! Checks that this node is at its registered address, and that the hall's name server resolves its name.
 
 use std::net::{IpAddr, SocketAddr};
 

@@ -20,7 +20,7 @@ const EVERY: Duration = Duration::from_secs(15);
 /// The interval while something is wrong or unknown, when somebody may be waiting for the result.
 const AGAIN_SOON: Duration = Duration::from_secs(3);
 
-/// Repeats the checkup for ever, and passes the faults to `service`.
+/// Repeats the node's self-checks for ever, and passes the faults to `service`.
 pub(in crate::cli) async fn run(
     service: Service,
     deps: DiagnosticsDeps,

@@ -1,4 +1,4 @@
-//! Checks whether the hall can open the exam page, for a node that has no peer to test it.
+//! Checks whether the hall can open the exam page, for a node that has no peer to probe the page from outside.
 
 use std::{net::SocketAddr, time::Duration};
 
@@ -12,8 +12,8 @@ use crate::{cli::link_host, disk_work::disk_work};
 const CONNECT_MAX: Duration = Duration::from_secs(4);
 
 /// Returns a fault if the exam page's port seems blocked, and `None` otherwise. Behind a port mapping nothing is
-/// tested, because the hall's route is unknown. Only root can read the firewall's rules and the service is not root, so
-/// the console's Readiness page misses most closed ports of a lone node.
+/// tested, because the hall's route is unknown. Only root can read the firewall's rules, and the service is not root.
+/// So for a node without peers, the console's Readiness page misses most closed ports.
 pub(super) async fn finding(own: &NodeEntry, listens: SocketAddr) -> Option<Finding> {
     let port = reqwest::Url::parse(&own.candidate_url)
         .ok()?

@@ -15,8 +15,8 @@ use crate::dns::{Settings, View};
 
 const SUBJECT: &str = "names";
 
-/// The number of queries for each name. Together they outlast the node's interval for retrying its bind, so that a node
-/// that has just started is not reported.
+/// The maximum number of queries for each name. Together they outlast the DNS server's interval for retrying its bind,
+/// so that a node that has just started is not reported as faulty.
 const TRIES: usize = 4;
 const TRY_EVERY: Duration = Duration::from_secs(1);
 
@@ -43,8 +43,8 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
     for (name, address) in &view.names {
         if let Err(fault) = check(view.address, name, *address).await {
             let (holder, remedy) = machine::port_holder("UDP", view.address);
-            // If the port is free or the node itself has it, the node is running with other settings than the file now
-            // contains.
+            // If the port is free or the node itself has it, the node is running with different settings from those now
+            // in its configuration file.
             let is_free = UdpSocket::bind(view.address).await.is_ok();
             let (holder, remedy) = if is_free || holder.contains(Package::NODE.name) {
                 (

@@ -1,5 +1,6 @@
 //! The doctor's findings for a node that the centre has removed. Such a node no longer delivers anything, so its disk
-//! may have the only copy of some answers. That warning comes before any advice to set the machine up again.
+//! may have the only copy of some answers. The warning about those answers comes before any advice to set the machine
+//! up again.
 
 use std::collections::BTreeMap;
 

@@ -22,13 +22,12 @@ use crate::{
 /// The maximum number of tries for a request, which rotate through the nodes.
 const TRIES: usize = 6;
 
-/// How long a node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
 /// The timeout for the centre to receive all answers.
 const DELIVERED_WITHIN: Duration = Duration::from_secs(90);
 
-/// The number of items that each candidate answers in one step. Three steps of a drill give answers.
+/// The number of items that each candidate answers in one step. A drill has three steps in which candidates answer.
 const AT_ONCE: u16 = ITEMS / 3;
 
 pub(super) struct Class {

@@ -1,8 +1,8 @@
 //! `log export`: fetches the logs from the running node. If no node is listening, it reads temporary copies of the logs
 //! on disk.
 //!
-//! The centre treats a file with two or more sections as everything that its node had. So a full export of a single log
-//! gets a second, empty section, and an export with `--log` never does.
+//! An export file has one section per log. The centre takes a file with two or more sections to be a full export of its
+//! node. So a full export of a single log gets a second, empty section, and an export with `--log` never does.
 
 use std::{
     fs::{File, OpenOptions},
@@ -34,13 +34,11 @@ use super::{
 };
 use crate::{admin::ExportableLog, app::config::NodeSettings, storage::export::ExportSigner};
 
-/// The timeout for connecting to the operator port.
 const CONNECT_MAX: Duration = Duration::from_secs(2);
 
 /// The idle timeout while the node sends. The export as a whole has no time limit.
 const SILENCE_MAX: Duration = Duration::from_mins(2);
 
-/// A summary of the exported file.
 #[derive(Debug, Serialize)]
 struct ExportSummary {
     out: PathBuf,
@@ -65,8 +63,8 @@ pub(super) fn run(flags: &Export) -> Result<(), Failure> {
     let part = part_of(&flags.out);
     let mut file = create(&flags.out, &part)?;
     let made = make(flags, address, &mut file).and_then(|()| Ok(file.sync_all()?));
-    // Give the file its final name only after it has been verified, and delete it otherwise. People rely on the name of
-    // a file on a USB drive.
+    // Give the file its final name only after it has been verified, and delete it otherwise. People assume that a file
+    // with the final name is complete.
     let checked = match made {
         Ok(()) => read_back(&part).map_err(Failure::from),
         Err(failure) => Err(failure),

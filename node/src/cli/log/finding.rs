@@ -1,4 +1,5 @@
-//! The result of verifying one log at one path, and the evidence that an auditor's proof needs.
+//! The result of verifying one log at one path, and the details that [`super::proof`] compares with signed statements
+//! about that log.
 
 use protocol::{
     cluster::SignedEndorsement,
@@ -8,7 +9,6 @@ use protocol::{
 };
 use serde::Serialize;
 
-/// The result of verifying one log.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Finding {
     /// The path at which the log was found.
@@ -17,7 +17,6 @@ pub(super) struct Finding {
     pub log: Option<String>,
     /// Whether the log is complete, unaltered and in order, and passed every check that was made.
     pub sound: bool,
-    /// How many frames were verified.
     pub frames: u64,
     /// The first sequence in this copy of the log.
     pub from: u64,
@@ -27,7 +26,6 @@ pub(super) struct Finding {
     pub hash: Option<String>,
     /// The first sequence that is altered, missing or reordered.
     pub first_wrong: Option<u64>,
-    /// A description of what is wrong, if anything.
     pub problem: Option<String>,
     /// Whose signature covers the whole log. `None` if signatures were not checked, or if none covers it.
     pub signed_by: Option<String>,
@@ -35,16 +33,17 @@ pub(super) struct Finding {
     pub traces: Traces,
 }
 
-/// The details of a log that are compared with signed statements about it.
+/// The details of a log that are compared with signatures and with the centre's signed list of logs.
 #[derive(Debug, Default)]
 pub(super) struct Traces {
     pub log: Option<LogId>,
     /// The watermark that precedes the first frame, if it can be read.
     pub before: Option<Watermark>,
-    /// For each frame that contains a signed end from the list of logs: its last sequence, and its hash if that can be
-    /// read.
+    /// The frames that contain a signed end (a watermark in the centre's list of logs). Each is given as its last
+    /// sequence, and its hash if that can be read.
     pub passed: Vec<(Sequence, Option<Hash>)>,
-    /// The endorsement of the node that signed the file. `None` for bare frames, which are unsigned.
+    /// The endorsement of the node that signed the export file. `None` for a log directory or a file of bare frames,
+    /// which are unsigned.
     pub maker: Option<SignedEndorsement>,
 }
 
@@ -64,7 +63,8 @@ impl Finding {
         }
     }
 
-    /// Counts the next frame, which ends at `last`. `listed` are the sequences of the log's signed ends.
+    /// Counts the next frame, which ends at `last`. `listed` are the sequences of this log's watermarks in the centre's
+    /// signed list of logs.
     pub(super) fn frame(&mut self, last: Sequence, hash: Option<Hash>, listed: &[Sequence]) {
         let held = self.sequence + 1..=last.0;
         if listed.iter().any(|end| held.contains(&end.0)) {
@@ -95,8 +95,8 @@ impl Finding {
         }
     }
 
-    /// Returns whether the log has no frames and no problem. If its frames were cut off, only the list of logs reveals
-    /// that.
+    /// Returns whether the log has no frames and no problem. A log that was truncated to nothing looks the same, and
+    /// only the centre's signed list of logs reveals that.
     pub(super) fn is_empty(&self) -> bool {
         self.frames == 0 && self.problem.is_none()
     }

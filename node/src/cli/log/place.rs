@@ -14,7 +14,7 @@ use crate::log::on_disk::REMOVING;
 const QUIET: Duration = Duration::from_secs(2);
 
 /// Returns the log directories in a node's data directory, or `path` itself if it is a log. It skips quarantined logs,
-/// which are known to be in doubt, and logs whose removal was interrupted.
+/// which are known to be suspect, and logs whose removal was interrupted.
 pub(super) fn logs_in(path: &Path) -> io::Result<Vec<PathBuf>> {
     if is_log(path) {
         return Ok(vec![path.to_owned()]);

@@ -23,14 +23,12 @@ pub(super) struct Proof {
     pub list: Option<LogList>,
 }
 
-/// A range of a listed log that none of the verified inputs contains.
+/// A range of sequences that the signed list of logs requires and that no verified input contains.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Missing {
-    /// The id of the log that has the gap.
     pub log: String,
-    /// The first sequence that is missing.
+    /// The first missing sequence. Both `from` and `to` are inclusive.
     pub from: u64,
-    /// The last sequence that is missing.
     pub to: u64,
     /// The last sequence of this log that the centre has.
     pub held_at_centre: u64,
@@ -158,7 +156,7 @@ fn name_of(maker: &SignedEndorsement, listed: Option<&ListedLog>) -> Result<Stri
     Ok(format!("node {}", maker.node))
 }
 
-/// Checks that the log contains each signed end from the list that falls within its range.
+/// Checks that the log agrees with each signed watermark in `listed` that falls within the log's range.
 fn contradiction(finding: &Finding, listed: &ListedLog) -> Result<(), String> {
     for mark in listed.marks() {
         let mut passed = finding.traces.passed.iter();

@@ -29,7 +29,7 @@ use super::{
 /// The offset and bytes of the first frame's magic in a file of bare frames. It follows the 4-byte length prefix.
 const FRAMES_MAGIC: (usize, &[u8]) = (4, b"PKF");
 
-/// Looks up the sequences of a log's signed ends in the list of logs, if there is a list.
+/// The centre's signed list of logs, if one was given. It supplies the sequences of each log's signed watermarks.
 pub(super) struct Ends<'a>(pub Option<&'a LogList>);
 
 impl Ends<'_> {
@@ -92,7 +92,6 @@ fn directory(dir: &Path, scratch_in: Option<&Path>, ends: &Ends<'_>) -> anyhow::
     })
 }
 
-/// Starts the finding for a log whose first frame is `first`.
 fn begun(place: &str, first: &Frame) -> Finding {
     let before = Watermark {
         sequence: Sequence(first.first().0 - 1),

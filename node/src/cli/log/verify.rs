@@ -25,7 +25,6 @@ struct Findings {
     /// Whether missing logs were looked for, which needs the list of logs.
     list_checked: bool,
     logs: Vec<Finding>,
-    /// The ranges that the list of logs requires and the inputs lack.
     missing: Vec<Missing>,
 }
 

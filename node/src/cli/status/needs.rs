@@ -1,4 +1,4 @@
-//! Formats the list of candidates with needs, which `status` shows to the invigilator.
+//! Formats the list of candidates with accessibility needs, which `status` shows to the invigilator.
 
 use std::net::SocketAddr;
 
@@ -11,7 +11,7 @@ use crate::service::{Presence, WithNeeds};
 /// The maximum number of candidates listed below the status table, so that the table stays on the screen.
 const NAMED_MAX: usize = 15;
 
-/// Fetches the candidates with needs. The node returns them only to its own user and to root.
+/// Fetches the candidates with accessibility needs. The node returns them only to its own user and to root.
 pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
     let client = crate::cli::operator_port::client()
         .timeout(crate::cli::operator_port::STATUS_MAX)
@@ -24,13 +24,13 @@ pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
     }
 }
 
-/// Lists the candidates with needs who sit now or soon, and counts the others.
+/// Lists at most [`NAMED_MAX`] candidates with accessibility needs who sit now or soon, and counts the others.
 pub(super) fn briefly(all: &[WithNeeds]) -> String {
     let near = all.iter().filter(|one| one.presence.is_some());
     format_list(all.len(), near.take(NAMED_MAX))
 }
 
-/// Lists every candidate who has needs, however far off their sitting is.
+/// Lists every candidate who has accessibility needs, however far off their sitting is.
 pub(super) fn fully(all: &[WithNeeds]) -> String {
     format_list(all.len(), all.iter())
 }

@@ -1,6 +1,6 @@
-//! Forwards the kept bundle to the district's other nodes, and accepts theirs. The node that has a bundle dials,
-//! because the other may have no directory yet and so know no peers. It keeps offering until each peer has the bundle,
-//! also after a restart.
+//! Forwards the latest imported bundle to the district's other nodes, and accepts theirs. The node that has a bundle
+//! dials, because the other may have no feed yet and so know no peers. It keeps offering until each peer has the
+//! bundle, also after a restart.
 
 use std::{collections::BTreeSet, io, path::Path, sync::Arc, time::Duration};
 
@@ -65,7 +65,6 @@ struct Round {
     peers: Vec<PeerDelivery>,
 }
 
-/// The state of the bundle's delivery to one peer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerDelivery {
     pub name: String,
@@ -73,7 +72,7 @@ pub struct PeerDelivery {
     pub delivery: Delivery,
 }
 
-/// The outcome of an offer.
+/// The outcome of offering a bundle to a peer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", content = "why", rename_all = "lowercase")]
 pub enum Delivery {
@@ -81,12 +80,11 @@ pub enum Delivery {
     Held,
     /// The peer has not answered yet.
     Pending,
-    /// The peer refused the bundle, for this reason.
     Refused(String),
 }
 
 impl Exchange {
-    /// Starts the task that offers the kept bundle.
+    /// Starts the task that offers the latest imported bundle to the peers.
     pub fn start(bundles: Bundles, node: NodeId, endpoint: Endpoint, tasks: &Tasks) -> Self {
         let exchange = Self {
             bundles,
@@ -170,7 +168,8 @@ impl Exchange {
     /// Offers the bundle to each recipient that is not in `served`, and adds those that now have it to `served`.
     async fn offer_to_all(&self, head: &Head, served: &mut BTreeSet<NodeId>) -> Vec<PeerDelivery> {
         let mut peers = self.peers();
-        // A peer that is not a recipient joined after the bundle was made. It had a line then, so its feed is newer.
+        // A peer that is not a recipient joined after the bundle was made. It reached the centre then, so its feed is
+        // newer.
         peers.retain(|peer| is_recipient(head, peer.id));
         let offers = peers.iter().map(|peer| {
             let is_served = served.contains(&peer.id);
@@ -191,7 +190,6 @@ impl Exchange {
         peers.into_iter().zip(deliveries).map(outcome).collect()
     }
 
-    /// Offers the bundle at `path`, whose head is `head`, to one peer.
     pub(super) async fn offer(&self, peer: &NodeEntry, head: &Head, path: &Path) -> Delivery {
         let expected = Expect::Exactly(PeerName::Node(peer.id.0));
         let Ok(connection) = dial(&self.endpoint, &peer.link_address, expected, DIAL_MAX).await else {
@@ -271,8 +269,8 @@ async fn take(bundles: &Bundles, from: NodeId, head: Bytes, stream: &mut FramedS
 }
 
 impl Bundles {
-    /// Decides the reply to an offer. The sender need not be in this node's directory, because the centre's signed head
-    /// names it as a recipient. May block on the disk.
+    /// Decides the reply to a peer's offer of a bundle. The sender need not be in this node's list of nodes: it is
+    /// enough that the bundle's signed header names it as a recipient. May block on the disk.
     pub(super) fn consider(&self, from: NodeId, head: &[u8]) -> BundleAnswer {
         let head = match self.admit(head) {
             Ok((head, _)) if is_recipient(&head, from) => head,

@@ -1,5 +1,5 @@
-//! The import of one bundle, from its first byte to the kept file. It holds one paper in memory at a time, plus the
-//! documents, which the feed keeps in memory anyway.
+//! The import of one bundle, from its first byte until the file is stored as the latest bundle. It holds one paper in
+//! memory at a time, plus the documents, which the feed keeps in memory anyway.
 
 use std::{
     fs::{self, File},
@@ -23,7 +23,7 @@ use crate::{
     feed::{Age, Stored},
 };
 
-/// The import lock and the temporary file. Dropping it deletes the file, unless that was renamed to the kept bundle.
+/// The import lock and the temporary file. Dropping it deletes the file, unless the import has renamed it into place.
 struct Incoming {
     path: PathBuf,
     _turn: OwnedMutexGuard<()>,

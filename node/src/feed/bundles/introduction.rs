@@ -1,5 +1,5 @@
-//! Lets a new node introduce itself to a peer that has no line, and so lacks the directory and keys that list the new
-//! node. The new node fetches a bundle while it has a line, and offers it when that peer rejects its connection
+//! Lets a new node introduce itself to a peer that cannot reach the centre, and so has not heard of the new node. The
+//! new node fetches a bundle while it can reach the centre, and offers it when that peer rejects its connection
 //! (`docs/decisions/0052`). The peer trusts only the centre's signature, as with a bundle that a person brings.
 
 use std::{collections::BTreeSet, io, path::PathBuf, sync::Arc, time::Duration};
@@ -20,29 +20,29 @@ use tokio::time::sleep;
 use super::{Delivery, Exchange, exchange::SILENCE_MAX};
 use crate::{disk_work::disk_work, uplink::Uplink};
 
-/// The interval at which the peers' state is polled.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// The number of polls before an introduction is tried. A peer with a line learns of a new node within this time, and
-/// needs no bundle.
+/// The number of polls before an introduction is tried. A peer that can reach the centre learns of a new node within
+/// this time, and needs no bundle.
 const LOOKS_BEFORE: u32 = 3;
 
 /// The pause after the centre sent no bundle, or a peer did not accept it.
 const RETRY: Duration = Duration::from_secs(5);
 
-/// The age at which a bundle that is behind the feed is fetched again. It may contain people whom the feed has erased
-/// since.
+/// The age at which an introduction bundle is fetched again if the feed has newer documents. The bundle may contain
+/// people whom the feed has erased since.
 const STALE_AFTER_MS: i64 = 3_600_000;
 
 /// The maximum size of an introduction bundle, which contains no papers.
 const BYTES_MAX: usize = 128 << 20;
 
-/// Returns the older peers with which this node has never caught up, each with whether it rejects this node's
-/// connections.
+/// Returns the peers that joined before this node and with which it has never caught up. The `bool` is whether the peer
+/// rejects this node's connections.
 pub type Strangers = Arc<dyn Fn() -> Vec<(NodeEntry, bool)> + Send + Sync>;
 
 impl Exchange {
-    /// Introduces this node to `strangers`, for ever. The introduction bundle is deleted once there are no strangers.
+    /// Keeps introducing this node to `strangers`, the peers that may not know it yet. The introduction bundle is
+    /// deleted once there are none.
     pub async fn introduce_loop(self, uplink: Uplink, strangers: Strangers) {
         let (bundles, path) = (self.bundles().clone(), self.introduction_path());
         let read = move || Some(bundles.read(&path).ok()?.head().clone());
@@ -65,8 +65,8 @@ impl Exchange {
         }
     }
 
-    /// Fetches a current bundle into `held` if necessary, and offers it to the strangers that reject this node. Returns
-    /// `false` if any step failed.
+    /// Fetches a current bundle into `held` if necessary, and offers it to those of `strangers` that reject this node's
+    /// connections. Returns `false` if any step failed.
     async fn introduce(
         &self,
         uplink: &Uplink,
@@ -96,7 +96,7 @@ impl Exchange {
         is_well
     }
 
-    /// Returns whether the bundle is addressed to exactly the nodes of the current directory, and is not stale.
+    /// Returns whether the bundle is addressed to exactly this node and its current peers, and is not stale.
     fn is_current(&self, head: &Head) -> bool {
         let (deps, header) = (&self.bundles().shared.deps, &head.header);
         let catalogue = deps.feed.catalogue();

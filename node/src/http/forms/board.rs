@@ -48,8 +48,8 @@ pub struct ShownNotices {
 }
 
 impl BoardForm {
-    /// Returns `None` if the board has changed nothing. A notice may reveal a question, so `is_theirs` must accept
-    /// notices only for somebody who sits the paper.
+    /// Builds the form, or returns `None` if the board has changed nothing. A notice may reveal a question, so
+    /// `is_theirs` must accept notices only for somebody who sits the paper.
     pub fn of(amendment: &Amendment, is_theirs: impl Fn(&Notice) -> bool) -> Option<Self> {
         let reason = amendment
             .cancelled

@@ -34,7 +34,8 @@ pub(crate) use request::REQUEST_BYTES_MAX;
 pub use request::{AppendError, Committed, Durability, Pacing, Turn};
 
 /// A hook that is called with each frame once it is on this disk. For this node's own log it is called once per frame,
-/// in order, on the committer's thread, so it must be quick. For a copied log it may see a frame more than once.
+/// in order, on the committer's thread, so it must be quick. For a copy of another node's log it may see a frame more
+/// than once.
 pub type OnFrame = Arc<dyn Fn(&Frame) + Send + Sync>;
 
 /// The `[answer_log]` part of the configuration.
@@ -51,7 +52,7 @@ pub struct Settings {
     pub peer_wait_ms: u64,
     /// The free disk space below which new answers are refused with 507, so that the client uses another node.
     pub free_bytes_min: u64,
-    /// The size of the ballast file, which is given up when the disk is nearly full so that accepted answers and a
+    /// The size of the ballast file, which is deleted when the disk is nearly full so that accepted answers and a
     /// restart still have room. It is capped at a 64th of the disk, and 0 turns it off.
     pub ballast_bytes: u64,
     /// Whether to detect that a log's files were copied (a restored backup, a cloned directory), in which case the log
@@ -62,7 +63,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Returns the disk space that is reserved on the log's disk.
+    /// Returns the settings for reserving free space on the log's disk.
     pub fn reserve(&self) -> Reserve {
         Reserve {
             high_water: self.free_bytes_min,

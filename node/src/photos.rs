@@ -20,7 +20,6 @@ pub const PHOTO_BYTES_MAX: usize = 200 * 1024;
 #[derive(Debug, Clone)]
 pub struct Photos(PathBuf);
 
-/// The accepted image formats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Format {
     Jpeg,
@@ -35,10 +34,8 @@ pub struct Photo {
     pub format: Format,
 }
 
-/// The reason why a file is not accepted as a photo.
 #[derive(Debug, thiserror::Error)]
 pub enum PhotoError {
-    /// The file exceeds [`PHOTO_BYTES_MAX`].
     #[error("it has more than {} KB; make it smaller", PHOTO_BYTES_MAX / 1024)]
     TooLarge,
     /// The file's contents are not in an accepted format, whatever its name.
@@ -49,7 +46,6 @@ pub enum PhotoError {
         "candidate {0} is not registered at this exam server; if the registration has not come yet, import the photo afterwards"
     )]
     NotOfDistrict(CandidateId),
-    /// Reading or writing the photo's file failed.
     #[error(transparent)]
     File(#[from] io::Error),
 }

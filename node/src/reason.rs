@@ -1,5 +1,5 @@
-//! The kinds of reasons for which a node is not ready. The doctor chooses its advice by the kind, and not by the
-//! reason's text.
+//! The kinds of reasons for which a node is not ready. The doctor, which diagnoses the node, chooses its advice by the
+//! kind and not by the reason's text.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,5 +1,5 @@
 //! The invigilator's operations: unlock, extend, reopen, open a paper, enter a telephone code, import an answers file,
-//! confirm the clock, list needs, and the operations of the [`hall`] page.
+//! confirm the clock, list candidates' accessibility needs, and the operations of the [`hall`] page.
 //!
 //! Each is a method of [`Service`] that takes a [`Caller`] and a request, and returns a typed result or an [`Error`].
 //! An adapter, such as the operator port in [`crate::admin`], authenticates the caller and converts the outcome into
@@ -78,8 +78,8 @@ pub(crate) enum Operation {
 }
 
 impl Operation {
-    /// Returns the number of calls allowed per minute, and the message for a caller over that limit. 120 is enough for
-    /// a large room.
+    /// Returns the number of calls allowed per minute, and the message for a caller over that limit. A limit of 120
+    /// allows one call for each candidate in a large room.
     pub(crate) fn limit(self) -> (usize, &'static str) {
         match self {
             Self::SignIn => (60, "too many at once; wait a minute"),
@@ -108,7 +108,6 @@ pub struct Deps {
     /// The shipper, which knows the state of delivery to the centre.
     pub ship: Ship,
     pub on_disk: LogsOnDisk,
-    /// The replication state of the peers.
     pub peers: Peers,
     pub gossip: Gossip,
     /// Reports the disk space that retention can free.
@@ -120,9 +119,9 @@ pub struct Deps {
     /// The peers' latest presence reports, for the hall page.
     pub presence: PresenceSync,
     pub photos: Photos,
-    /// Imports bundles. `None` if the node runs without networking.
+    /// Imports offline bundles of the feed. `None` if the node runs without networking.
     pub exchange: Option<Exchange>,
-    /// Exports logs. `None` if this node has no endorsement.
+    /// Exports logs. `None` if this node has no endorsement, which is the cluster's signature on its key.
     pub exporter: Option<Exporter>,
 }
 
@@ -134,23 +133,22 @@ pub struct Service {
     shared: Arc<Shared>,
 }
 
-/// The operations' in-memory state.
 struct Shared {
     started_ms: u64,
     limiter: RateLimiter<(Option<HallId>, Operation)>,
     wrong_codes: RateLimiter<IpAddr>,
     was_not_ready: AtomicBool,
-    /// The faults that the last checkup found, or `None` before the first checkup.
+    /// The faults that the last periodic health check found, or `None` before the first check.
     faults: Mutex<Option<Vec<String>>>,
     last_visitor: Mutex<Option<IpAddr>>,
-    /// Since when this node has been waiting for an older peer, in monotonic time.
+    /// Since when this node has been waiting to catch up with a peer that joined before it, in monotonic time.
     awaits_since_ms: Mutex<Option<u64>>,
     unfinished: Mutex<hall::Unfinished>,
-    /// Held from the check that a seat is free until its entry is written.
+    /// Held from the check that a seat is free until the seat change is logged.
     seating: tokio::sync::Mutex<()>,
     scanner: Arc<tokio::sync::Mutex<()>>,
     doctor: OnceLock<hall::Doctor>,
-    /// The doctor's latest findings, with the monotonic time at which they were made.
+    /// The latest diagnostic findings, with the monotonic time at which they were made.
     findings: Arc<tokio::sync::Mutex<Option<(u64, upkeep::Findings)>>>,
 }
 
@@ -177,7 +175,7 @@ impl Service {
         }
     }
 
-    /// Returns the components, for the routes of district IT, which use them directly.
+    /// Returns the components, for the operator routes, which use them directly.
     pub(crate) fn deps(&self) -> &Deps {
         &self.deps
     }
@@ -215,8 +213,8 @@ impl Service {
         is_allowed.then_some(()).ok_or(Error::RateLimited(advice))
     }
 
-    /// Runs `work` in a task, so that a caller who hangs up cannot cancel it between a change and the note about it.
-    /// Returns `None` when the node is stopping.
+    /// Runs `work` in a task, so that a caller who hangs up cannot cancel it between making a change and recording who
+    /// made it. Returns `None` when the node is stopping.
     async fn run_to_completion<T: Send + 'static>(
         &self,
         name: &'static str,

@@ -56,14 +56,14 @@ pub struct Settings {
     pub batch_bytes_max: usize,
     /// How often the node reports to the centre and measures its clock, in milliseconds.
     pub report_every_ms: u64,
-    /// The timeout without an answer or any progress on the link, in milliseconds. After it, the WAN counts as down and
-    /// another coordinator is dialled.
+    /// How long the centre may not answer while the link makes no progress, in milliseconds. After that, the WAN counts
+    /// as down and another coordinator is dialled.
     pub silence_max_ms: u64,
-    /// How long a coordinator may refuse frames as busy before another is dialled, in milliseconds. It may be cut off
-    /// from the Raft majority. This should be longer than an election.
+    /// How long a coordinator may refuse frames as busy before another is dialled, in milliseconds. Such a coordinator
+    /// may be cut off from the Raft majority. This should be longer than an election.
     pub busy_max_ms: u64,
-    /// How long the centre may lack frames of a peer's log without receiving any before this node ships its copy, in
-    /// milliseconds. A peer that reports being connected to the centre gets two minutes instead.
+    /// How long delivery of a peer's log to the centre may stall before this node ships its own copy of that log, in
+    /// milliseconds. A peer that reports being connected to the centre gets at least two minutes.
     pub copy_patience_ms: u64,
 }
 
@@ -100,7 +100,8 @@ pub struct WanStatus {
     pub backlog: Option<Backlog>,
 }
 
-/// The node's reasons for not being ready, its health, its preparation, and its checkup once one has run.
+/// The node's reasons for not being ready, its health, its preparation for coming exams, and its last health check once
+/// one has run.
 type Readiness = (Vec<String>, Health, Preparation, Option<Checkup>);
 
 /// The handle to the shipper's state. Clones share their state.
@@ -164,7 +165,8 @@ impl Ship {
         deliveries.set_linked_peers(peers);
     }
 
-    /// Records where a peer's logs end. This is relayed to the centre if that peer has no connection of its own.
+    /// Records the last sequence of each of a peer's logs. This is relayed to the centre if that peer has no connection
+    /// of its own.
     pub fn set_peer_log_ends(&self, ends: protocol::wire::centre::LogEnds) {
         self.peer_ends.insert(ends);
     }

@@ -59,7 +59,6 @@ pub(crate) async fn until(what: &str, mut is_true: impl FnMut() -> bool) {
 /// The age of the test CA, which simulates a cluster that is some years old.
 const OLD: Duration = Duration::from_hours(1_000 * 24);
 
-/// One cluster's CA.
 pub(crate) struct Cluster {
     pub(crate) authority: CertificateAuthority,
     /// The TCP port that the cluster's nodes dial, or 0 for no TCP.
@@ -113,7 +112,6 @@ pub(crate) fn now() -> SystemTime {
     SystemTime::UNIX_EPOCH + Duration::from_millis(SystemClock.wall_ms() as u64)
 }
 
-/// Starts an uplink that dials the coordinators at `addresses`.
 pub(crate) fn uplink_to(addresses: &[SocketAddr], endpoint: Endpoint, tasks: &Tasks) -> Uplink {
     let settings = uplink::Settings {
         dial_timeout_ms: 500,
@@ -123,7 +121,6 @@ pub(crate) fn uplink_to(addresses: &[SocketAddr], endpoint: Endpoint, tasks: &Ta
     uplink::start(&settings, Coordinators::configured(&addresses), endpoint, tasks)
 }
 
-/// A log that a test writes.
 pub(crate) struct TestLog {
     store: FrameLog,
     head: watch::Sender<Watermark>,

@@ -35,7 +35,8 @@ const WAIT_MAX: Duration = Duration::from_secs(5);
 /// backup in which it is a member.
 const AFTER_DISMISSAL: Duration = Duration::from_mins(1);
 
-/// How long TCP is dialled alone when it is preferred. TCP, TLS and the link's own handshake take five round trips.
+/// When TCP is preferred, how long it is dialled before UDP is tried too. TCP, TLS and the link's own handshake take
+/// five round trips.
 const HEAD_START: Duration = Duration::from_secs(6);
 
 /// How many times per `rate_window_ms` the dialler checks that a transfer is still waiting.
@@ -49,8 +50,8 @@ pub struct Settings {
     pub address: SocketAddr,
     /// The coordinators' addresses, each as `host:port`. They are tried in turn, and any one is enough.
     pub coordinators: Vec<String>,
-    /// Whether to dial the coordinators in the centre's directory too. Turn it off behind a relay, whose addresses the
-    /// directory does not have.
+    /// Whether also to dial the coordinator addresses that the centre lists in the feed. Turn it off behind a relay,
+    /// whose addresses the centre does not list.
     pub follow_directory: bool,
     /// How long one coordinator is dialled alone before the next is dialled too, in milliseconds.
     pub dial_timeout_ms: u64,
@@ -125,7 +126,7 @@ impl Uplink {
         }
     }
 
-    /// Closes a connection on which the centre has gone silent, and counts the stall for the choice of carrier.
+    /// Closes a connection on which the centre has gone silent. The stall counts towards a switch between UDP and TCP.
     pub fn close_stalled(&self, connection: &Connection, reason: &str) {
         if connection.close_reason().is_none() {
             self.stalls.send_replace(());
@@ -157,7 +158,6 @@ impl Uplink {
     }
 }
 
-/// Starts the dialler.
 pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint, tasks: &Tasks) -> Uplink {
     let (sender, current) = watch::channel(None);
     let (dismissed, dismissals) = watch::channel(0);
@@ -222,6 +222,8 @@ impl Dialler {
         }
     }
 
+    /// Dials the coordinators in turn, holds the first connection that succeeds, and redials with backoff when it ends.
+    ///
     /// Known gap: a working link is never moved. After all coordinators restart, most nodes can end up linked to the
     /// same one. Papers then arrive later, because each coordinator limits the rate at which it sends them.
     async fn dial_loop(&self) {
@@ -338,8 +340,8 @@ impl Dialler {
         }
     }
 
-    /// Returns the bytes per second that the connection moves in both directions, measured over the next window
-    /// throughout which a transfer is waiting.
+    /// Returns the bytes per second that the connection moves in both directions. It first waits for a whole
+    /// `rate_window` during which a [`Transfer`] keeps the line saturated.
     async fn rate_of_transfers(&self, connection: &Connection) -> u64 {
         let progress = connection.progress();
         let (mut since, mut before) = (Instant::now(), progress.traffic());

@@ -57,7 +57,7 @@ struct Parameters {
     width: usize,
 }
 
-/// An authenticated request. Handlers can reach the service only through it, so none can forget the check.
+/// An authenticated request. Handlers can reach the service only through it, so none can forget to authenticate.
 struct Call {
     service: Service,
     who: Invigilator,
@@ -157,7 +157,7 @@ async fn photo(call: Call, Path(candidate): Path<CandidateId>) -> Result<Respons
     })
 }
 
-/// Middleware for CORS and admission control. Hall requests have a lower priority than saves, like all other requests.
+/// Middleware for CORS and admission control. Under load, candidates' saves take priority over hall requests.
 async fn admit(State(backend): State<Backend>, request: Request, next: Next) -> Response {
     let origin = cors::allowed(&backend, &request);
     if cors::is_preflight(&request) {

@@ -2,14 +2,10 @@
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 
-/// The kind of a request, which decides the default headers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
-    /// A request that saves responses.
     Save,
-    /// Any other request to the API.
     Api,
-    /// A request for one of the page's files.
     Page,
 }
 

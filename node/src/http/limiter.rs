@@ -20,11 +20,10 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// How often buckets that have refilled completely are evicted.
 const TIDY_EVERY: Duration = Duration::from_mins(1);
 
-/// The number of buckets of one kind at which idle buckets are evicted early. If that frees none, the request that did
-/// the count is refused.
+/// The number of buckets of one kind at which idle buckets are evicted early. If that frees too few, the request that
+/// triggered the eviction is refused.
 ///
 /// Known gap: this is no hard bound. The buckets are counted only once in `COUNTED_EVERY` requests, and the requests in
 /// between still add buckets.
@@ -47,13 +46,13 @@ pub struct Settings {
     /// Wrong codes for one candidate number, whether or not that candidate exists. The right code is accepted
     /// regardless. The same limit applies to how many of a candidate's successful sign-ins are logged.
     pub sign_in_per_candidate: u32,
-    /// Starts of one session.
+    /// Attempt starts per session, which is one candidate on one device.
     pub start: u32,
-    /// Submissions of one session.
+    /// Submissions per session.
     pub submit: u32,
-    /// Saves of one session.
+    /// Saves per session.
     pub save: u32,
-    /// Reads of one session.
+    /// Other requests per session, such as reads and heartbeats.
     pub read: u32,
     /// Receipt checks from one address.
     pub check_per_address: u32,
@@ -81,7 +80,6 @@ pub struct TooMany {
     pub wait: Duration,
 }
 
-/// A session: one candidate on one device.
 type Session = (CandidateId, DeviceTag);
 
 /// The token buckets that rate-limit candidates' requests.
@@ -178,7 +176,7 @@ impl Limiter {
         self.saves.take(&session(claims))
     }
 
-    /// Counts a read-only request against the session's limit.
+    /// Counts a read, heartbeat or similar request against the session's limit.
     pub fn read(&self, claims: &Claims) -> Result<(), TooMany> {
         self.reads.take(&session(claims))
     }
@@ -188,7 +186,6 @@ impl Limiter {
         self.checks.take(&rate_limit_address(address))
     }
 
-    /// Evicts the buckets that have refilled completely.
     fn evict_idle(&self) {
         for addresses in [&self.sign_in_addresses, &self.wrong_code_addresses, &self.checks] {
             addresses.limiter.retain_recent();

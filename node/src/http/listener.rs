@@ -27,31 +27,23 @@ use super::{
 };
 use crate::identity::join::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE};
 
-/// The maximum number of over-limit connections that are open to receive a 503. Further connections are closed without
-/// a response.
+/// The most over-limit connections that are kept open to be sent a 503. Any more are closed without a response.
 const TURNED_AWAY_MAX: usize = 128;
 
 /// The pause after `accept` fails, for example because file descriptors have run out.
 const ACCEPT_RETRY: Duration = Duration::from_millis(50);
 
-/// The reason why the candidates' ports cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum BindError {
-    /// The address cannot be bound.
     #[error(
         "TCP {address} cannot be bound: {source}; another process may use it, or the address is not this machine's"
     )]
     Address { address: SocketAddr, source: io::Error },
-    /// Plain HTTP was configured on an address other than loopback.
     #[error("plain HTTP is served on loopback only, not on {0}; use HTTPS there")]
     NotLoopback(SocketAddr),
     /// The certificate or its key cannot be read or used.
     #[error("{path}: {problem}; join the main server, or put a PEM certificate and its PKCS #8 key there")]
-    Certificate {
-        /// The certificate or key file that could not be used.
-        path: PathBuf,
-        problem: String,
-    },
+    Certificate { path: PathBuf, problem: String },
 }
 
 /// The candidates' listeners, which are bound but do not serve until [`Self::start`].
@@ -105,14 +97,12 @@ impl HttpServer {
         self.https.as_ref().map(|(_, tls)| tls.clone())
     }
 
-    /// Returns the bound HTTPS address, with the actual port.
     pub fn https_address(&self) -> Option<SocketAddr> {
         self.https
             .as_ref()
             .and_then(|(listener, _)| listener.local_addr().ok())
     }
 
-    /// Returns the bound plain HTTP address, with the actual port.
     pub fn plain_address(&self) -> Option<SocketAddr> {
         self.plain
             .as_ref()
@@ -120,7 +110,7 @@ impl HttpServer {
     }
 
     /// Serves until shutdown, and then drains the running requests. `drained` is dropped when the last request has
-    /// ended, which tells the components that they use, such as the log, to stop.
+    /// ended, which signals the log and the other components behind the handlers to stop.
     pub fn start(self, backend: &Backend, tasks: &Tasks, drained: DropGuard) {
         let drained = Arc::new(drained);
         let shutdown = tasks.shutdown_token();

@@ -36,7 +36,6 @@ impl Drop for GaugeGuard<'_> {
 }
 
 impl HttpMetrics {
-    /// Registers the metrics.
     pub fn new(metrics: &daemon::Metrics) -> Self {
         let requests: Family<RouteAndStatus, Counter> =
             metrics.counters("http_requests", "Requests by route and status");
@@ -58,7 +57,7 @@ impl HttpMetrics {
         }
     }
 
-    /// Counts a parked connection until the guard is dropped.
+    /// Counts a parked connection, which is idle between two requests, until the guard is dropped.
     pub(super) fn parked(&self) -> GaugeGuard<'_> {
         self.parked.inc();
         GaugeGuard(&self.parked)
@@ -70,7 +69,6 @@ impl HttpMetrics {
         GaugeGuard(&self.handshakes)
     }
 
-    /// Counts and times a save.
     pub(super) fn save(&self, status: StatusCode, seconds: f64) {
         self.save_seconds.observe(seconds);
         if status == StatusCode::OK {

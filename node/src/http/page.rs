@@ -2,8 +2,8 @@
 //! the service worker, and a font for devices that cannot show Devanagari. Its content security policy lets it connect
 //! only to the district's nodes.
 //!
-//! `/v/<version>~<anything>/` serves the same files. The page uses it to bypass a cache on the way that has a corrupt
-//! copy.
+//! `/v/<version>~<anything>/` serves the same files. The page uses it to bypass an intermediate cache that has a
+//! corrupt copy.
 
 mod font;
 mod shell;
@@ -130,7 +130,6 @@ pub(super) fn content_type(name: &str) -> &'static str {
     }
 }
 
-/// Serves the part of the exam page that the request's path names.
 pub async fn serve(
     Extension(page): Extension<Arc<Page>>,
     State(backend): State<Backend>,
@@ -195,7 +194,6 @@ impl Page {
     }
 }
 
-/// Returns whether `Accept-Encoding` allows `coding`.
 fn accepts(headers: &HeaderMap, coding: &str) -> bool {
     let accepted = headers
         .get(header::ACCEPT_ENCODING)
@@ -208,7 +206,6 @@ fn accepts(headers: &HeaderMap, coding: &str) -> bool {
     })
 }
 
-/// Builds a 304 response with the `ETag` `tag`.
 fn not_modified(tag: &HeaderValue) -> Response {
     let mut response = StatusCode::NOT_MODIFIED.into_response();
     response.headers_mut().insert(header::ETAG, tag.clone());
@@ -233,7 +230,6 @@ pub(super) fn quoted(text: &str) -> HeaderValue {
         .expect("a hash in hex has only characters that a header takes")
 }
 
-/// Computes the `ETag` of `bytes`.
 fn tag_of(bytes: &[u8]) -> HeaderValue {
     /// The number of hex digits in a tag, which is enough to tell versions apart.
     const TAG_DIGITS: usize = 16;

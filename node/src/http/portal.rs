@@ -1,6 +1,6 @@
 //! A reverse proxy for one path prefix to the portal on this machine, so that a class sees its marks at the exam page's
-//! address and under its certificate. Nothing is forwarded while a sitting runs, because earlier papers and their
-//! answer keys would help with it.
+//! address and under its certificate. Nothing is forwarded while a sitting runs, because candidates could cheat with
+//! earlier papers and their answer keys.
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
@@ -19,8 +19,8 @@ use tokio::{sync::Semaphore, time::timeout};
 use super::{backend::Backend, extract::PeerAddress};
 use crate::attempts::restart_blockers;
 
-/// The maximum number of concurrent proxied requests. Further requests get a 503. They use none of the admission slots
-/// of the exam's requests.
+/// The maximum number of concurrent proxied requests. Further requests get a 503. Proxied requests do not count against
+/// the exam's admission limit.
 const REQUESTS_MAX: usize = 256;
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// The only request headers that are forwarded to the portal.

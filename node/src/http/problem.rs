@@ -31,19 +31,19 @@ const BUSY_RETRY_MS: std::ops::Range<u64> = 500..2_500;
 /// The retry delay while the page waits for something brief, such as the paper's release.
 const RELEASE_RETRY: Duration = Duration::from_secs(3);
 
-/// The retry delay while the page waits for an unlock. At this interval it stays within the rate limit for starts.
+/// The retry delay while the page waits for the invigilator to unlock the attempt. Retries at this interval stay within
+/// the default rate limit for starts.
 const UNLOCK_RETRY: Duration = Duration::from_secs(6);
 
-/// The maximum retry delay that is sent to a page.
 const RETRY_MAX: Duration = Duration::from_mins(1);
 
-/// The slug and title that a start and a submission share when another device holds the attempt.
+/// The slug and title for a start or submission that is refused because the attempt is open on another device.
 const OPEN_ELSEWHERE: (&str, &str) = ("open-elsewhere", "The exam is open on another device");
 
 /// The slug that tells a page to sign in again.
 pub(super) const TOKEN_EXPIRED: &str = "token-expired";
 
-/// The slug and title that a start and a paper download share when the paper has not arrived.
+/// The slug and title for a start or download that is refused because the paper has not arrived.
 const NO_PAPER: (&str, &str) = ("no-paper", "The paper is not here");
 
 /// An error response of the candidates' API.
@@ -91,7 +91,6 @@ impl Problem {
         self.slug
     }
 
-    /// Returns the 400 for a request that cannot be parsed or is invalid.
     pub fn bad_request(detail: impl ToString) -> Self {
         Self::new(
             "bad-request",
@@ -101,7 +100,6 @@ impl Problem {
         )
     }
 
-    /// Returns the 413 for a body of more than `bytes_max` bytes.
     pub fn too_large(bytes_max: usize) -> Self {
         let detail = format!("a request may have {bytes_max} bytes at most; send fewer responses at once");
         Self::new(
@@ -112,7 +110,6 @@ impl Problem {
         )
     }
 
-    /// Returns the 408 for a body that did not arrive within the timeout.
     pub fn too_slow() -> Self {
         let detail = "the request did not arrive completely in time; send it again";
         Self::new(
@@ -123,7 +120,6 @@ impl Problem {
         )
     }
 
-    /// Returns the 401 for a request that lacks a required token.
     pub fn not_signed_in() -> Self {
         let detail = "this needs the token that sign-in gave, as \"Authorization: Bearer ...\"";
         Self::new("not-signed-in", "Not signed in", StatusCode::UNAUTHORIZED, detail)
@@ -252,7 +248,6 @@ impl Problem {
         Self::new("not-found", "Not found", StatusCode::NOT_FOUND, detail)
     }
 
-    /// Returns the 404 for a candidate whose photo was not imported.
     pub fn no_photo() -> Self {
         let detail =
             "this exam server has no photo of the candidate; `pariksha-node photos import` brings them";

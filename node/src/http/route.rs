@@ -14,14 +14,11 @@ use super::{
     problem::ProblemBody,
 };
 
-/// Who may call a route.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Access {
-    /// The route needs no token.
     Anyone,
     /// The route needs a sign-in token or an attempt token.
     SignedIn,
-    /// The route needs an attempt token.
     OnAttempt,
 }
 
@@ -46,7 +43,8 @@ impl Permission for WriteAccess {
     const ACCESS: Access = Access::OnAttempt;
 }
 
-/// The tuple by which axum describes a handler's arguments, if the argument after the state is a [`Permission`].
+/// Extracts the [`Permission`] from axum's tuple of a handler's argument types. It is implemented only if the argument
+/// after the state is a permission.
 #[diagnostic::on_unimplemented(
     message = "a handler takes the state, then a `Permission`, then at most two more arguments"
 )]
@@ -70,7 +68,6 @@ impl<M: 'static, S: 'static, P: Permission + 'static, A: 'static, B: 'static> Ar
 pub struct Route {
     /// Who may call the route, derived from the handler's arguments.
     pub access: Access,
-    /// The route's entry in the OpenAPI document.
     pub operation: Operation,
     pub(super) handler: MethodRouter<Backend>,
 }
@@ -143,7 +140,6 @@ impl Route {
         self
     }
 
-    /// Documents the path parameter `name`, of type `T`.
     pub(super) fn parameter<T: JsonSchema>(mut self, name: &'static str) -> Self {
         self.operation.parameters.push(Parameter {
             name,

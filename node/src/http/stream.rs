@@ -1,6 +1,6 @@
 //! A wrapper around a connection's stream while hyper serves it. It records write activity, so that
 //! [`super::connection`] can tell an idle connection from a busy one. It also replays the bytes that were read while
-//! the connection was parked.
+//! the connection was parked, that is, idle and detached from hyper.
 
 use std::{
     io::{self, IoSlice},
@@ -43,7 +43,7 @@ impl Activity {
         Answering(self)
     }
 
-    /// Returns whether anything was written since the last call, or a request is being handled. Resets the write flag.
+    /// Returns whether anything was written since the last call, or a request is being handled. Resets `has_written`.
     pub(super) fn take(&self) -> bool {
         self.has_written.swap(false, Ordering::Relaxed) || self.is_answering.load(Ordering::Relaxed)
     }
@@ -54,7 +54,6 @@ impl Activity {
     }
 }
 
-/// A guard that marks a request as being handled.
 #[derive(Debug)]
 pub(super) struct Answering<'a>(&'a Activity);
 
@@ -76,7 +75,7 @@ impl<S> Watched<S> {
         }
     }
 
-    /// Returns the stream, and the part of `before` that has not been read.
+    /// Returns the stream, and the bytes in `before` that have not been replayed yet.
     pub(super) fn into_parts(self) -> (S, Bytes) {
         (self.stream, self.before)
     }

@@ -1,5 +1,5 @@
-//! Asks the centre where a candidate whose sign-in failed here is seated. The question is asked for every well-formed
-//! code, even with a number of this site, so that a refusal's timing does not reveal which numbers exist.
+//! After a failed sign-in, asks the centre where the candidate is seated. It asks for every well-formed code, even if
+//! the candidate number belongs to this site, so that a refusal's timing does not reveal which numbers exist.
 
 use std::{
     sync::{Mutex, PoisonError},
@@ -23,13 +23,13 @@ use crate::uplink::Uplink;
 /// The timeout for the centre's answer, which bounds how long a refusal is delayed.
 const ANSWER_WITHIN: Duration = Duration::from_secs(2);
 
-/// How long no question is sent after one has timed out.
+/// After a query times out, the centre is not asked again for this long.
 const PAUSE: Duration = Duration::from_secs(30);
 
-/// The maximum number of concurrent questions, which leaves room on the link for the streams that carry answers.
+/// The maximum number of concurrent queries, which leaves room on the link for the streams that carry candidates'
+/// answers.
 const QUESTIONS_MAX: usize = 4;
 
-/// The result of asking the centre where a candidate is seated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Seated {
     /// The code is right, and another site serves the candidate.
@@ -57,8 +57,8 @@ impl SeatFinder {
         }
     }
 
-    /// Asks where `candidate` is seated. `code_hash` is the first-stage hash of the typed code, so the code itself
-    /// never leaves the node.
+    /// Asks where `candidate` is seated. `code_hash` is the hash of the typed access code, before it is rehashed for a
+    /// site. The code itself never leaves the node.
     pub(super) async fn find(&self, candidate: CandidateId, code_hash: Hash) -> Seated {
         let unanswered_at = || self.unanswered_at.lock().unwrap_or_else(PoisonError::into_inner);
         let is_paused = unanswered_at().is_some_and(|at| at.elapsed() < PAUSE);

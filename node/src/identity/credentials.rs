@@ -1,6 +1,6 @@
-//! `identity/cluster.json`: the cluster's public keys and its endorsement of this node, as the centre sent them when
-//! the node joined. It contains no secret. Receipts and exported logs carry the endorsement. A node that joined before
-//! endorsements existed has no such file.
+//! `identity/cluster.json`: the cluster's public keys and its endorsement (a signed statement of this node's key), as
+//! the centre sent them when the node joined. It contains no secret. Receipts and exported logs carry the endorsement.
+//! A node that joined before endorsements existed has no such file.
 
 use std::{io, path::Path};
 
@@ -10,7 +10,6 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The name of the credentials' file in the identity directory.
 pub const CLUSTER_FILE: &str = "cluster.json";
 
 #[derive(Serialize, Deserialize)]
@@ -20,7 +19,7 @@ struct ClusterFile {
     endorsement: EndorsementText,
 }
 
-/// Encodes `credentials` as the file's JSON text.
+/// Encodes `credentials` as the JSON text of `cluster.json`.
 pub fn text_of(credentials: &Credentials) -> String {
     let file = ClusterFile {
         cluster_key: credentials.cluster.to_string(),
@@ -30,7 +29,7 @@ pub fn text_of(credentials: &Credentials) -> String {
     format!("{text}\n")
 }
 
-/// Reads the file and verifies the endorsement. Returns `None` if the file does not exist.
+/// Reads `cluster.json` and verifies the endorsement. Returns `None` if the file does not exist.
 pub fn load(identity_directory: &Path) -> io::Result<Option<Credentials>> {
     let path = identity_directory.join(CLUSTER_FILE);
     let text = match std::fs::read_to_string(&path) {

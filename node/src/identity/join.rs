@@ -33,13 +33,11 @@ pub const HTTPS_CERTIFICATE_FILE: &str = "https.crt";
 pub const HTTPS_KEY_FILE: &str = "https.key";
 /// The key that signs checkpoints and receipts: 64 hexadecimal digits, readable by its owner only.
 pub const SIGNING_KEY_FILE: &str = "signing.key";
-/// The node's configuration, below the data directory.
+/// The name of the node's configuration file in the data directory.
 pub const CONFIGURATION_FILE: &str = "node.toml";
 
-/// The arguments of `pariksha-node join`.
 #[derive(Debug, Clone)]
 pub struct Request {
-    /// The data directory.
     pub data: PathBuf,
     /// The one-time token, either alone or within an invitation.
     pub token: String,
@@ -56,51 +54,41 @@ pub struct Request {
 /// The node's identity in the cluster after it has joined.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Welcome {
-    /// The id that the centre gave the node.
     pub node: NodeId,
-    /// The name under which the directory lists the node.
     pub name: String,
-    /// The district that the node was admitted to.
     pub district: DistrictId,
-    /// The coordinators, as the centre lists them.
+    /// The coordinators' ids and addresses, as the centre lists them.
     pub coordinators: Vec<(CoordinatorId, String)>,
 }
 
-/// The reason why joining failed. Files may have been written only after `File`, `Identity` or `BadAnswer`.
+/// The reason why joining failed. Only `File`, `Identity` and `BadAnswer` can leave files behind.
 #[derive(Debug, thiserror::Error)]
 pub enum JoinError {
-    /// The text cannot be parsed as a token.
     #[error(transparent)]
     Token(#[from] BadToken),
-    /// The token is for a coordinator and not for a node.
     #[error(
         "this token is for a machine of the main server; make one for an exam server with `parikshactl node invite NAME --district D`"
     )]
     NotForANode,
-    /// The data directory already contains a node's identity.
     #[error(
         "{0} holds an exam server's identity already; start it with `run`, or join with another data directory"
     )]
     JoinedAlready(PathBuf),
-    /// A key or signing request could not be made.
     #[error(transparent)]
     Key(#[from] KeyError),
     /// The signing request is not readable PEM.
     #[error("a signing request could not be made: {0}")]
     SigningRequest(String),
-    /// No coordinator answered.
     #[error("the main server could not be reached; check the addresses, and that UDP gets through:{0}")]
     Unreachable(String),
     /// The coordinator refused. The token is still usable unless the message says otherwise.
     #[error("the main server refused: {0}")]
     Refused(String),
-    /// The centre's reply is not a valid identity for this node.
     #[error("the main server's answer cannot be used: {0}")]
     BadAnswer(String),
     /// The certificate, the key and the CA do not match, or cannot be saved.
     #[error(transparent)]
     Identity(#[from] IdentityError),
-    /// A file could not be written.
     #[error("{path}: {source}; check the disk's space and permissions, then ask for a new token")]
     File { path: PathBuf, source: io::Error },
 }
@@ -167,7 +155,6 @@ pub async fn join(
     Ok(welcome)
 }
 
-/// Reads the key that signs checkpoints and receipts from `identity/`.
 pub fn load_signing_key(identity_directory: &Path) -> Result<SigningKey, JoinError> {
     let path = identity_directory.join(SIGNING_KEY_FILE);
     let failed = |source| JoinError::File {

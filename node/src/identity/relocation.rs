@@ -1,7 +1,7 @@
 //! Changes the addresses at which this node is reached, for example after its office moved or its network was
-//! renumbered. The centre updates the directory, from which the peers and the candidates' pages learn them, and
-//! reissues the HTTPS certificate for the new names. A person starts this with `pariksha-node move`, because nobody
-//! else knows how candidates reach this machine.
+//! renumbered. The centre updates the node directory, from which peers and candidates' pages learn the addresses, and
+//! reissues the HTTPS certificate for the new names. An operator starts this with `pariksha-node move`, because the
+//! node cannot discover how candidates reach it.
 
 use std::time::Duration;
 
@@ -14,19 +14,14 @@ use crate::{disk_work::disk_work, identity::renewal::CertificateFiles, uplink::U
 /// The timeout for connecting to the centre and getting its answer.
 const ANSWER_MAX: Duration = Duration::from_secs(20);
 
-/// The reason why a move failed.
 #[derive(Debug, thiserror::Error)]
 pub enum MoveError {
-    /// There is no connection to the centre, or it did not answer.
     #[error("the main server does not answer; give the command again when this exam server is linked to it")]
     NoCentre,
-    /// The centre runs a version that does not support moves.
     #[error("the main server runs an earlier version, which cannot do this; update it first")]
     EarlierCentre,
-    /// The centre refused the move.
     #[error("the main server refused: {0}")]
     Refused(String),
-    /// The move is registered, but the new HTTPS certificate could not be installed.
     #[error("the directory has the new addresses, but the HTTPS certificate stays as it was: {0}")]
     Certificate(String),
 }

@@ -1,7 +1,7 @@
 //! Renews this node's certificates at a coordinator once a third of their lifetime has passed or the CA has changed,
-//! even if they have already expired. A new link certificate is used at once. A new HTTPS certificate waits until
-//! nobody is sitting an exam and no sitting is near: in a browser whose certificate warning was dismissed, it causes a
-//! new warning, which blocks all answers until that is dismissed too.
+//! even if they have already expired. A new link certificate is used at once. A new HTTPS certificate waits until no
+//! exam is running or near. A browser that was told to accept the old certificate would warn again, and send no answers
+//! until the warning is dismissed.
 
 mod centre;
 mod files;
@@ -33,12 +33,11 @@ use crate::{
 /// How often the node checks whether a renewal is due.
 const POLL_EVERY: Duration = Duration::from_secs(3);
 
-/// The backoff for retrying a failed renewal.
 const RETRY: Backoff = Backoff::new(POLL_EVERY, POLL_EVERY, Duration::from_mins(1));
 
 const DAY_MS: i64 = 24 * 3_600_000;
 
-/// How long before a sitting the HTTPS certificate is no longer changed. Devices are checked in these days, and
+/// The HTTPS certificate is not changed within this time before a sitting. Devices are checked during these days, and
 /// remember the certificate that they saw.
 const NEAR_MS: i64 = 3 * DAY_MS;
 
@@ -46,7 +45,6 @@ const NEAR_MS: i64 = 3 * DAY_MS;
 /// near.
 const LAST_MS: i64 = (URGENT_DAYS + 1) * DAY_MS;
 
-/// The dependencies of certificate renewal.
 pub struct Deps {
     /// The certificates on the disk, which a renewal replaces.
     pub files: CertificateFiles,
@@ -103,7 +101,7 @@ impl Renewal {
         self.status.borrow().clone()
     }
 
-    /// Builds a renewal request for somebody to carry to the centre.
+    /// Builds a renewal request for somebody to carry to the centre as a file.
     pub async fn request(&self) -> Result<RenewalRequest> {
         self.on_disk(|this| this.deps.files.request()).await
     }
@@ -153,7 +151,7 @@ this.settle(None)
         };
         let answer = centre::ask_any(&self.deps.files.endpoint, &self.deps.coordinators, &request).await;
         self.on_disk(|this| {
-            // Check again, because a carried file may have renewed them in the meantime.
+            // Check again, because certificates brought on a USB drive may have been installed in the meantime.
             if this.due()?.is_some() {
                 this.deps.files.take(&answer.map_err(Error::msg)?)?;
             }

@@ -26,7 +26,6 @@ use tokio::time::sleep;
 
 use crate::{attempts::AttemptTable, clock::DistrictTime, disk_work::disk_work, feed::Feed, uplink::Uplink};
 
-/// How often the files and the feed are checked for a new certificate.
 const POLL_EVERY: Duration = Duration::from_secs(2);
 
 /// The timeout for the centre to acknowledge a request, which is also the delay before a retry.
@@ -36,13 +35,13 @@ const TELL_WITHIN: Duration = Duration::from_secs(10);
 /// connection can last for months.
 const ASK_AGAIN_AFTER: Duration = Duration::from_hours(24);
 
-/// The dependencies of [`WebCertificate`].
 pub struct Deps {
     /// The setting `http.certificate_file`.
     pub certificate_file: Option<PathBuf>,
     /// The setting `http.key_file`.
     pub key_file: Option<PathBuf>,
-    /// The path of the node's HTTPS key, which a certificate from the centre shares with the cluster's own certificate.
+    /// The path of the node's HTTPS key. It is used both for the cluster CA's certificate and for a browser-trusted
+    /// certificate from the centre.
     pub own_key: PathBuf,
     /// The TLS configuration that browsers get.
     pub served: InUse,
@@ -54,7 +53,6 @@ pub struct Deps {
     pub time: DistrictTime,
 }
 
-/// The status of the certificate that browsers trust.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WebCertificateStatus {
     /// When the served certificate expires. `None` if only the cluster's own certificate is served.
@@ -101,9 +99,9 @@ impl WebCertificate {
                 time,
                 ..
             } = &*tended.deps;
-            // Do not change the certificate during an exam: in a hall that does not trust its CA, that causes a new
-            // warning, which blocks every answer. But a node that replaces another in mid-exam is useless until it has
-            // its first certificate, so for that only the attempts at this node count.
+            // Do not change the certificate during an exam: a browser that does not trust the new CA would show a
+            // warning, which blocks every answer. The first certificate is an exception, and waits only for attempts at
+            // this node. Without it, a node that replaces another in mid-exam would be useless.
             let is_in_use = match tended.status().ends {
                 Some(_) => AttemptTable::is_any_open,
                 None => AttemptTable::is_any_open_here,
@@ -155,7 +153,7 @@ impl WebCertificate {
                 return Ok(());
             };
             let (trusted, ends) = self.usable(&newest, &key)?;
-            // After a move, browsers cannot use the certificate for the old address anyway, so replace it at once.
+            // After a change of address, browsers cannot use the old certificate anyway, so replace it at once.
             let has_moved = !chain.is_empty()
                 && self
                     .address()

@@ -25,7 +25,7 @@ use super::{
 const GATHER_MAX: Duration = Duration::from_millis(2);
 
 /// How long a small batch waits for the callers of the previous batches, which were just acknowledged and are about to
-/// append again. With a real disk, 64 connections and one core, this raises a frame from 35 answers to between 57
+/// append again. With a real disk, 64 connections and one core, this raises the answers per frame from 35 to between 57
 /// and 62.
 const EXPECT_MAX: Duration = Duration::from_micros(300);
 
@@ -38,7 +38,6 @@ pub(super) struct Batch {
     joined: Option<Instant>,
 }
 
-/// The task that groups waiting appends into batches for group commit.
 pub(super) struct Batcher {
     requests: mpsc::Receiver<Request>,
     /// The committer's signal that it is ready for the next batch.
@@ -156,8 +155,8 @@ impl Batcher {
         }
     }
 
-    /// Adds the queued appends that fit into the frame. Returns `None` if the queue is empty, or what follows if the
-    /// batch is full or the log closes.
+    /// Adds the queued appends that fit into the frame. Returns `None` if the queue is empty, `Carry` with the first
+    /// append that does not fit, or `Close` if the log is closing.
     fn take_waiting(&mut self, batch: &mut Batch) -> Option<After> {
         loop {
             match self.requests.try_recv() {

@@ -3,7 +3,7 @@
 //! 2. broadcasts the frame to the peers' streams, so that they copy it in parallel;
 //! 3. writes and fsyncs the frame;
 //! 4. passes the frame to the hook, which applies it, and publishes the new head;
-//! 5. releases the attempts' turns, and passes the callers to the acknowledger.
+//! 5. releases the per-attempt locks (turns), and passes the callers to the acknowledger.
 //!
 //! A failed commit ends the thread with an error, which ends the process. It is never retried, because after a failed
 //! fsync the disk's contents are unknown. Nothing here may wait for the network.
@@ -30,7 +30,6 @@ use super::{
 /// The reason why the committer stopped before it was asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum CommitterError {
-    /// Writing or syncing the log failed.
     #[error(
         "the answer log could not be written ({0}); this process ends, and the next start checks what is on disk"
     )]
@@ -38,7 +37,6 @@ pub enum CommitterError {
     /// The [`SharedMark`] file could not be created or removed.
     #[error("the answer log's directory could not be written ({0}); this process ends")]
     Mark(#[from] io::Error),
-    /// A frame could not be built, which is a bug.
     #[error("a frame could not be made ({0}); this is a mistake in the program")]
     Frame(#[from] FrameError),
 }
@@ -74,8 +72,8 @@ impl Committer {
 
     fn commit(&mut self, batch: Batch) -> Result<Written, CommitterError> {
         let (frame, waiting) = self.frame_of(batch)?;
-        // Give up the ballast if necessary, so that accepted appends are written even if another program has filled the
-        // disk.
+        // Delete the ballast file if necessary, so that accepted appends are written even if another program has filled
+        // the disk.
         self.disk.make_room();
         if self.peers.receiver_count() > 0 {
             self.mark.set()?;
@@ -116,7 +114,8 @@ impl Committer {
         Ok((frame.finish()?, waiting))
     }
 
-    /// Closes the log cleanly. Every frame that a peer may have is now on this disk too, so the shared mark is cleared.
+    /// Closes the log cleanly. Every frame that a peer may have is now on this disk too, so the [`SharedMark`] file,
+    /// which warns that a peer may be ahead, is removed.
     fn close(mut self) -> Result<(), CommitterError> {
         self.store.checkpoint()?;
         self.mark.clear()?;

@@ -12,8 +12,8 @@ const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
 const NIGHT_BEGINS_MS: i64 = 2 * 60 * MINUTE_MS;
 const NIGHT_ENDS_MS: i64 = 5 * 60 * MINUTE_MS;
 
-/// The offset between the rotation times of a district's nodes, so that one of them is always up. Node numbers wrap
-/// around after [`PLACES`] slots.
+/// The offset between the rotation times of a district's nodes, so that one of them is always up. A node's slot is its
+/// number modulo [`PLACES`].
 const APART_MS: i64 = 10 * MINUTE_MS;
 const PLACES: i64 = 12;
 

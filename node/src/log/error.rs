@@ -15,7 +15,6 @@ pub enum OpenError {
         "{path}: {source}; check that the disk has room and can hold more files (df -h, df -i), and that the directory belongs to the exam server's user"
     )]
     File { path: PathBuf, source: io::Error },
-    /// The committer's thread could not be started.
     #[error("the committer's thread cannot be started: {0}")]
     Thread(io::Error),
 }

@@ -1,5 +1,5 @@
-//! Fetches frames that this disk lacks, and stores them in the copies. Peers and the centre take different request
-//! messages but send the same replies. The callers decide whom to ask for what.
+//! Fetches frames that this disk lacks, and stores them in this node's copies of the logs. Peers and the centre take
+//! different request messages but send the same replies. The callers decide whom to ask for what.
 
 use std::time::Duration;
 

@@ -24,7 +24,7 @@ use super::{
 pub struct PeerProgress {
     /// The highest sequence of this node's log that any peer has stored durably.
     pub copied: watch::Sender<Sequence>,
-    /// How many peers are connected and confirming.
+    /// How many peers are connected and confirming copies.
     pub live_peers: watch::Sender<usize>,
 }
 
@@ -57,8 +57,8 @@ impl Log {
         self.append_with(records, None, Pacing::Immediate).await
     }
 
-    /// Like [`Self::append`], with a choice of `pacing`. An attempt's `turn` is held until the records are committed
-    /// and applied, even if the caller is cancelled.
+    /// Like [`Self::append`], with a choice of `pacing`. `turn` is the attempt's lock. It is held until the records are
+    /// committed and applied, even if the caller is cancelled.
     pub async fn append_with(
         &self,
         records: Vec<EncodedRecord>,
@@ -82,7 +82,7 @@ impl Log {
             })?;
         let committed = place.await.map_err(|_| AppendError::Stopped)?;
         if self.shared.fork.is_forked() {
-            // The records are on disk and will be salvaged, but nothing may be acknowledged under a forked incarnation.
+            // The records are on disk and will be salvaged, but a log that has forked must acknowledge nothing more.
             return Err(AppendError::Stopped);
         }
         Ok(committed)
@@ -101,17 +101,15 @@ impl Log {
         self.shared.id
     }
 
-    /// Returns the log's id as text.
     pub fn name(&self) -> &str {
         &self.shared.name
     }
 
-    /// Returns a reader for the committed frames.
     pub fn reader(&self) -> FrameReader {
         self.shared.reader.clone()
     }
 
-    /// Returns the mark through which this incarnation is ended after a fork.
+    /// Returns the flag that ends this incarnation of the log if it turns out to have forked.
     pub fn fork(&self) -> ForkMark {
         self.shared.fork.clone()
     }
@@ -121,7 +119,6 @@ impl Log {
         self.shared.head.clone()
     }
 
-    /// Returns the number of requests that are queued for the committer.
     pub fn queue_length(&self) -> usize {
         self.shared.requests.max_capacity() - self.shared.requests.capacity()
     }

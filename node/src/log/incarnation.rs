@@ -1,5 +1,5 @@
-//! One incarnation's directory, and the marker files beside it by which the next start decides whether it may be
-//! continued. Nothing here reads a frame.
+//! The files of one incarnation, which is one of a node's successive logs, each with its own id. Marker files beside
+//! its directory tell the next start whether it may be continued. Nothing here reads a frame.
 
 use std::{
     fs::{self, File},
@@ -14,7 +14,6 @@ use store::whole_file;
 
 use super::error::OpenError;
 
-/// The paths of one incarnation's directory and its marker files.
 pub(super) struct IncarnationPaths {
     pub(super) directory: PathBuf,
     shared: PathBuf,

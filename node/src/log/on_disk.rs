@@ -28,7 +28,6 @@ use super::handle::Log;
 /// The readers' view of the log that this node is writing.
 #[derive(Clone)]
 pub struct OwnLog {
-    /// Reads committed frames.
     pub reader: FrameReader,
     /// The watermark up to which the log is synced to this disk.
     pub head: watch::Receiver<Watermark>,
@@ -47,14 +46,13 @@ impl From<&Log> for OwnLog {
     }
 }
 
-/// Every log that is stored on this disk.
 #[derive(Clone)]
 pub struct LogsOnDisk {
     /// The log that is being written.
     pub own: OwnLog,
-    /// Earlier incarnations of the own log.
+    /// Earlier incarnations of this node's log, which are no longer written.
     pub earlier: EarlierLogs,
-    /// Copies of other logs.
+    /// Copies of logs that were received from other machines.
     pub copies: Copies,
 }
 
@@ -66,7 +64,6 @@ pub struct EarlierLogs {
 }
 
 impl EarlierLogs {
-    /// Returns a reader for each earlier incarnation.
     pub fn readers(&self) -> Vec<FrameReader> {
         self.readers
             .read()
@@ -74,8 +71,8 @@ impl EarlierLogs {
             .clone()
     }
 
-    /// Returns the incarnations whose files somebody has deleted. It checks under the lock, because retention deletes a
-    /// log's files after taking it off this list.
+    /// Returns the incarnations whose files somebody has deleted. It checks under the list's lock, so that a log that
+    /// retention is removing is not reported: retention takes it off the list first.
     pub(super) fn deleted(&self) -> Vec<FrameReader> {
         let readers = self.readers.read().unwrap_or_else(PoisonError::into_inner);
         readers.iter().filter(|log| log.is_deleted()).cloned().collect()
@@ -125,7 +122,6 @@ impl LogsOnDisk {
         readers
     }
 
-    /// Returns a reader for `log`, if it is on this disk.
     pub fn reader(&self, log: &LogId) -> Option<FrameReader> {
         if *log == self.own.reader.id() {
             return Some(self.own.reader.clone());

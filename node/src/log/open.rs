@@ -1,5 +1,5 @@
-//! Opens the log: every incarnation on disk is verified and replayed into the fold. Then one of them is continued, or a
-//! new one is begun.
+//! Opens the log: every incarnation on disk is verified and replayed into the caller's `fold` callback. Then one of
+//! them is continued, or a new one is begun.
 //!
 //! An incarnation is continued only if nobody can have a frame of it that this disk lacks. Frames go to peers before
 //! the local fsync, so an incarnation that still has its "shared" marker was not closed cleanly, and a peer may already
@@ -69,28 +69,23 @@ pub enum Fold<'a> {
     Frame(&'a Frame),
 }
 
-/// The parameters for opening the log.
 pub struct Opening<'a> {
     /// The directory of all incarnations.
     pub directory: &'a Path,
-    /// The node whose log is opened or begun.
     pub node: NodeId,
     /// The current district time, which decides the day and goes into the names of quarantined directories.
     pub now: Instant,
-    /// Returns whether no attempt is open, so that an earlier day's log may end and a large log may be packed. It is
-    /// called after all frames have been replayed.
+    /// Returns true if no attempt is open, in which case an earlier day's log may end and a large log may be packed. It
+    /// is called after all frames have been replayed.
     pub may_end: &'a dyn Fn() -> bool,
     /// The limits on queues, waiting and disk space.
     pub settings: &'a Settings,
-    /// The options of the storage engine.
     pub store: &'a store::Settings,
     /// A random number, which becomes the id of a new incarnation if one is begun.
     pub random: u64,
 }
 
-/// The result of opening the log.
 pub struct Opened {
-    /// The handle through which records are appended.
     pub log: Log,
     /// This node's earlier incarnations on this disk, which must be shipped and replicated like the current one.
     pub earlier: Vec<FrameReader>,
@@ -110,7 +105,8 @@ pub fn open(
 ) -> Result<Opened, OpenError> {
     fs::create_dir_all(opening.directory).map_err(|source| OpenError::file(opening.directory, source))?;
     whole_file::note(opening.directory, NOTE);
-    // Open the disk monitor first: it can give up the ballast, so that a full disk does not prevent opening the log.
+    // Open the disk monitor first: it can delete the ballast file, so that a full disk does not prevent opening the
+    // log.
     let disk = Disk::open(opening.directory, opening.settings.reserve());
     let (log, earlier, mark) = open_incarnations(opening, fold)?;
     let (id, head, reader) = (log.id(), log.head(), log.reader());

@@ -11,14 +11,13 @@ use tokio::time::Instant;
 /// The batch size from which a batch is no longer held, because the commit is then a small part of the appends' cost.
 pub(super) const APPENDS_ENOUGH: usize = 16;
 
-/// The maximum credit, which is the number of unhelpful intervals in a row after which pacing stops.
+/// The maximum credit. Pacing stops after at most this many intervals in a row in which waiting did not help.
 const CREDIT_MAX: u8 = 4;
 
-/// The number of intervals for which pacing is not tried again after it has stopped. Trying thus costs a closed loop
-/// about 2 % of its time.
+/// After pacing has stopped, it is not tried again for this many intervals. Callers that each wait for their last
+/// append thus lose about 2 % of their time to the retries.
 const BACKOFF_INTERVALS: u32 = 50;
 
-/// The state of one log's pacing.
 #[derive(Debug)]
 pub(super) struct Pacer {
     interval: Duration,
@@ -47,8 +46,8 @@ impl Pacer {
     /// Updates the credit for a batch of `appends` that goes to the committer. `joined` is when an append last joined
     /// it while it was held.
     pub(super) fn record(&mut self, appends: usize, joined: Option<Instant>, now: Instant) {
-        // Callers in a closed loop return right after the last commit, whereas independent callers also arrive in the
-        // interval's second half.
+        // Waiting helped only if an append arrived in the interval's second half. Callers that were merely waiting for
+        // the last commit return right after it.
         let has_helped = joined.is_some_and(|at| at >= self.last_batch + self.interval / 2);
         self.last_batch = now;
         if self.credit == 0 {

@@ -13,7 +13,6 @@ pub(crate) const REQUEST_BYTES_MAX: usize = FRAME_BYTES_MAX - 128;
 
 /// A message to the batcher.
 pub(super) enum Request {
-    /// Append these records to the log.
     Append(Append),
     /// Close the log after the earlier requests. Later requests are not committed.
     Close,
@@ -68,7 +67,6 @@ pub enum AppendError {
         "this exam server has more answers to write than it can take just now; send it again in a moment"
     )]
     Busy,
-    /// The disk is nearly full.
     #[error("this exam server's disk is nearly full ({free_bytes} bytes are left); use another exam server")]
     DiskFull { free_bytes: u64 },
     /// The records do not fit into one frame, or there are none.
@@ -84,7 +82,7 @@ pub enum AppendError {
 pub type Turn = OwnedMutexGuard<()>;
 
 impl Append {
-    /// What its records take in a frame, at most.
+    /// Returns the most bytes that the records take in a frame.
     pub(super) fn bytes(&self) -> usize {
         self.bytes
     }

@@ -1,6 +1,6 @@
 //! The acceptor: accepts and serves connections from the district's other nodes. It rejects everybody else, because the
-//! centre never dials a node and other districts' nodes need nothing here. As the one exception, a node that is not in
-//! the local directory may offer a bundle, because that bundle may be what delivers the directory.
+//! centre never dials a node and other districts' nodes need nothing here. As the one exception, a node that is missing
+//! from this node's directory of nodes may offer an offline bundle of the feed, which may contain the newer directory.
 
 use std::{sync::Arc, time::Duration};
 
@@ -18,19 +18,17 @@ use crate::{
 /// The maximum number of concurrent incoming connections, including those in a handshake.
 const LINKS_MAX: usize = 64;
 
-/// The timeout for a node that is not in the directory to offer a bundle.
+/// How long a node that is not in the node directory has to offer a feed bundle.
 const OFFER_WITHIN: Duration = Duration::from_secs(2);
 
-/// The idle timeout of such a node's connection while it sends the bundle.
+/// The idle timeout while a node that is not in the node directory sends its feed bundle.
 const OFFER_SILENCE_MAX: Duration = Duration::from_secs(10);
 
-/// The dependencies of the acceptor.
 #[derive(Clone)]
 pub struct Deps {
     pub node: NodeId,
-    /// The endpoint on which peers connect.
     pub endpoint: Endpoint,
-    /// Supplies the directory, which lists the peers.
+    /// Supplies the node directory, which lists the peers.
     pub feed: Feed,
     /// The logs that peers may read and replicate into.
     pub on_disk: LogsOnDisk,
@@ -42,7 +40,6 @@ pub struct Deps {
     pub peer_requests: replication::PeerRequests,
 }
 
-/// Starts the accept loop.
 pub fn start(deps: Deps, tasks: &Tasks) {
     let (owned, shutdown) = (tasks.clone(), tasks.shutdown_token());
     let slots = Arc::new(Semaphore::new(LINKS_MAX));
@@ -88,7 +85,7 @@ async fn welcome(incoming: Incoming, deps: Deps) {
         }
         return connection.close("only nodes of the same district are served here");
     };
-    // Log at debug level only, because each peer's checkup reconnects four times a minute.
+    // Log at debug level only, because each peer's health check reconnects four times a minute.
     tracing::debug!(%peer, "a peer linked to this node");
     if deps.links.get(peer).is_none() {
         deps.links.put(peer, connection.clone());

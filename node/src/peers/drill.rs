@@ -1,6 +1,6 @@
-//! This node's part in a drill (`docs/decisions/0025`): it adds the drill's sitting to the catalogue, and disconnects
-//! from the centre while it is told to. `pariksha-node drill` leads the drill. A drill begins only when no real exam is
-//! near, and ends by itself.
+//! This node's part in a drill, a rehearsal of an exam with a line outage (`docs/decisions/0025`). It adds the drill's
+//! sitting to the catalogue, and disconnects from the centre when told to. `pariksha-node drill` leads the drill. A
+//! drill begins only when no real exam is near, and ends by itself.
 
 use std::{io, path::PathBuf, time::Duration};
 
@@ -26,7 +26,6 @@ use crate::{
     uplink::Uplink,
 };
 
-/// How often the node checks whether the drill's time is over.
 const POLL_EVERY: Duration = Duration::from_secs(5);
 
 /// The stored record of the last drill that this node led.

@@ -13,20 +13,22 @@ use store::whole_file;
 
 use crate::{disk_work::disk_work, feed::Catalogue};
 
-/// The state of this node's first contact with an older peer, meaning a peer that its first directory listed.
+/// The state of this node's first contact with a peer that joined before it, that is, one listed in its first node
+/// directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Contact {
     /// No dial has finished yet, or the connection has only just been made.
     Untried,
     /// The peer does not answer, so this node serves alone, as it does whenever a peer is down.
     Silent,
-    /// The peer is running but closes each connection, because its directory lacks this node.
+    /// The peer is running but closes each connection, because this node is not in its node directory yet.
     TurnsAway,
     /// The peer is connected, and its logs are being copied here.
     CatchingUp,
 }
 
-/// The first-contact state of all older peers. Clones share their state. The default value has no older peers.
+/// The state of first contact with each peer that joined before this node. Clones share their state. The default value
+/// has no such peers.
 #[derive(Debug, Clone, Default)]
 pub struct FirstContacts {
     shared: Option<Arc<Shared>>,
@@ -36,7 +38,8 @@ pub struct FirstContacts {
 struct Shared {
     own: NodeId,
     path: PathBuf,
-    /// The older peers with which this node has not caught up. `None` until the first directory has arrived.
+    /// The peers that joined before this node and with which it has not caught up. `None` until the first node
+    /// directory has arrived.
     pending: Mutex<Option<BTreeMap<NodeId, Contact>>>,
 }
 
@@ -68,7 +71,7 @@ impl FirstContacts {
         }
     }
 
-    /// Returns the older peers with which this node has never caught up.
+    /// Returns the peers that joined before this node and with which it has never caught up.
     pub fn pending<'a>(&self, catalogue: &'a Catalogue) -> Vec<(&'a NodeEntry, Contact)> {
         let Some(shared) = &self.shared else {
             return Vec::new();
@@ -82,14 +85,15 @@ impl FirstContacts {
         peers.filter_map(|peer| Some((peer, contact(peer)?))).collect()
     }
 
-    /// Returns a pending peer that may be serving candidates. While there is one, no new attempt can begin here.
+    /// Returns a peer that this node has never caught up with and that may be serving candidates. While there is one,
+    /// no new attempt can begin here.
     pub fn awaited<'a>(&self, catalogue: &'a Catalogue) -> Option<&'a NodeEntry> {
         let mut pending = self.pending(catalogue).into_iter();
         pending.find_map(|(peer, contact)| (contact != Contact::Silent).then_some(peer))
     }
 
-    /// Marks `peers`, from a directory that lists this node, as the older peers. Only the first call in the node's life
-    /// has an effect.
+    /// Records `peers` as those that joined before this node. They come from the first node directory that lists this
+    /// node, so later calls have no effect.
     pub(super) async fn listed(&self, peers: Vec<NodeId>) {
         let Some(shared) = self.shared.clone().filter(|shared| shared.pending().is_none()) else {
             return;

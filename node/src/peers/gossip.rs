@@ -1,6 +1,6 @@
-//! Gossip within the district: which nodes are up, and their vitals. It drives status displays and the list of nodes
-//! for failover, **never correctness**: no acknowledgement depends on it. Each district forms one SWIM cluster (the
-//! "ring"), whose datagrams travel over replication's connections.
+//! Gossip within the district: which nodes are up, and their vitals, such as their load. It drives status displays and
+//! the list of nodes for failover, **never correctness**: no acknowledgement depends on it. Each district forms one
+//! SWIM cluster (the "ring"), whose datagrams travel over replication's connections.
 
 mod core;
 mod driver;
@@ -31,7 +31,6 @@ pub struct MemberView {
     pub vitals: Option<Vitals>,
 }
 
-/// A datagram from a peer.
 pub(crate) struct Inbound {
     pub(crate) data: Bytes,
 }

@@ -16,7 +16,6 @@ pub struct Links {
 }
 
 impl Links {
-    /// Registers `connection` for `peer`, replacing any earlier one.
     pub fn put(&self, peer: NodeId, connection: Connection) {
         self.links
             .write()

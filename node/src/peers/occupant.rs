@@ -10,7 +10,7 @@ use protocol::{feed::NodeEntry, ids::NodeId};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
-/// The timeout for a machine in the same hall to answer.
+/// How long to wait for a machine on the same LAN to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(4);
 
 /// The reason with which this process closes a connection that presents its own certificate. It contains a random
@@ -35,7 +35,8 @@ pub enum Occupant {
 /// Identifies the occupant of `address`, by dialling it once for each node of the district that could be there.
 pub async fn at(address: SocketAddr, endpoint: &Endpoint, own: NodeId, peers: &[&NodeEntry]) -> Occupant {
     let dial = |node: NodeId| endpoint.connect(address, Expect::Exactly(PeerName::Node(node.0)));
-    // A node closes a connection with its own certificate at once, so the close may arrive during or after the dial.
+    // A node at once closes a connection that presents its own certificate, so the close may arrive during or after the
+    // dial.
     let same_node = async {
         let reason = match dial(own).await {
             Ok(connection) => connection.closed().await,

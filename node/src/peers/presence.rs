@@ -1,5 +1,6 @@
-//! Polls the district's other nodes every two seconds for the pages that they have heard from, so that all nodes show
-//! the same hall. After each round, it logs the silences that have ended.
+//! Polls the district's other nodes every two seconds for the exam pages that they have heard from, so that the hall
+//! page shows the same at every node. After each round, it logs the periods of silence of pages that have since been
+//! heard from again.
 
 use std::{
     cmp::Reverse,
@@ -24,12 +25,13 @@ use super::links::Links;
 use crate::{attempts::Attempts, feed::Feed, log::on_disk::LogsOnDisk};
 
 const EVERY: Duration = Duration::from_secs(2);
-/// The maximum number of sightings in a report, which at 25 bytes each fit into one message. The newest are kept.
+/// The maximum number of sightings (when an attempt's page was last heard from) in a report. At 25 bytes each they fit
+/// into one message. The newest are kept.
 const SIGHTINGS_MAX: usize = 30_000;
-/// How far each report reaches back before the previous one's time. A request records its sighting slightly after it
-/// has read the clock.
+/// How far each report overlaps the previous one. This is needed because a request records its sighting slightly after
+/// it has read the clock.
 const OVERLAP_MS: i64 = 200;
-/// The maximum number of silences that are logged concurrently, so that a whole hall's records share one fsync.
+/// How many records of a page's silence are appended concurrently, so that a whole hall's records share one fsync.
 const AT_ONCE: usize = 256;
 
 /// A function that returns the last sequence of a log that the centre has.
@@ -56,7 +58,8 @@ impl PresenceSync {
         }
     }
 
-    /// Starts the polling task. It calls `on_log_ends` with the ends of a peer's logs from each report.
+    /// Starts the polling task. For each peer's report, it calls `on_log_ends` with the last sequence of each of that
+    /// peer's logs.
     pub fn start(
         &self,
         feed: Feed,

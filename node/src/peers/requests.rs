@@ -1,5 +1,5 @@
-//! Peer requests that are not about logs, such as checking how a node looks from its peer, or joining a drill. [`ask`]
-//! opens a new connection for each request, so that it tests what a fresh connection would meet.
+//! Peer requests that are not about logs, such as asking a peer whether it can reach this node's exam page, or joining
+//! a drill. [`ask`] opens a new connection for each request, so that it also tests whether new connections work.
 
 use std::{sync::Arc, time::Duration};
 
@@ -32,14 +32,12 @@ const ANSWER_MAX: Duration = Duration::from_secs(10);
 /// The maximum number of queued requests from peers, and of concurrent reachability checks.
 pub const REQUESTS_MAX: usize = 8;
 
-/// The reason why a peer gave no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Unanswered {
     /// The peer could not be reached, or did not answer in time.
     #[error("it does not answer")]
     Silent,
-    /// The peer runs a version that does not support the request.
     #[error("it runs an earlier version")]
     Earlier,
 }

@@ -2,8 +2,9 @@
 //! ([`protocol::answers_file`]). The file's responses take the same path as any save: the same rules judge them, and
 //! they are durable when the import returns. So a file can safely be imported twice, or at several nodes.
 //!
-//! The file is authenticated by its key, and each response by the token of the epoch ("stay") in which it was given. An
-//! expired token is accepted for some days more, because the file may have been found late.
+//! The file is authenticated by its key, and each response by the token of the epoch in which it was given. An epoch,
+//! here called a "stay", is one device's spell on the attempt. An expired token is accepted for some days more, because
+//! the file may have been found late.
 //!
 //! Known gap: if both nodes of a site are lost, nobody can import its candidates' answers files until a replacement
 //! node runs.
@@ -50,7 +51,6 @@ fn elsewhere(error: &AnswersFileError) -> &'static str {
     }
 }
 
-/// Imports answers files. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Importer {
     attempts: Attempts,
@@ -63,7 +63,6 @@ pub enum ImportError {
     /// The file is damaged, or no key of this site opens it.
     #[error("{0}{advice}", advice = elsewhere(.0))]
     File(#[from] AnswersFileError),
-    /// This node has not received the feed yet.
     #[error(
         "this exam server has not heard from the main server yet; import the file at another exam server, or wait"
     )]
@@ -73,21 +72,17 @@ pub enum ImportError {
         "this exam server has no sitting {0}; import the file at an exam server that serves the candidate's exam centre"
     )]
     NoSitting(SittingId),
-    /// The sitting's paper is not in this node's feed.
     #[error("this exam server does not know paper {0} yet; import the file at another exam server, or wait")]
     NoPaper(PaperRef),
-    /// An append to the log failed.
     #[error("{0}; import the file again, what was saved before is not saved twice")]
     Log(#[from] AppendError),
 }
 
-/// The attempt and the paper's outline, which every step of an import needs.
 struct ImportContext<'a> {
     key: AttemptKey,
     outline: &'a Outline,
 }
 
-/// Decrypts `file` with the first of `keys` that fits.
 fn opened(keys: &[Hash], file: &Bytes) -> Result<(AttemptKey, AnswersFile), AnswersFileError> {
     let mut opened = Err(AnswersFileError::DoesNotOpen);
     for key in keys {
@@ -146,7 +141,7 @@ impl Importer {
         let stays = Stays::of(&file.tokens, keys, key, self.attempts.when().at);
         let mut imported = Imported::of(key, file.made_at);
         let applied = self.apply(&context, &file, &stays, &mut imported).await;
-        // Log the note even after an error, because some responses may already have been saved.
+        // Record the import even after an error, because some responses may already have been saved.
         self.note(&imported).await;
         applied.map(|()| imported)
     }
@@ -161,8 +156,8 @@ impl Importer {
         let own = in_stays(&file.responses)
             .into_iter()
             .map(|(number, requests)| (stays.get(number), requests));
-        // Responses that the device read back from a node are sent under the last epoch's token, which vouches for
-        // their epochs.
+        // `file.told` has the responses that the device read back from a node. Save them under the last epoch's token,
+        // which vouches for their epochs.
         let told = (stays.latest(), file.told.iter().map(told).collect());
         for (stay, requests) in own.chain([told]) {
             match stay {

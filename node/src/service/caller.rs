@@ -31,11 +31,11 @@ pub(super) struct Session {
     pub(super) name: String,
     pub(super) hall: HallId,
     pub(super) day: Day,
-    /// The generation of the hall code that was used to sign in.
+    /// The generation of the hall code that was used to sign in. It changes when the board replaces the code.
     #[serde(default)]
     pub(super) generation: u32,
-    /// The id of the sign-in's entry. That entry is stored under `sitting`, which is `None` for a hall that never had a
-    /// sitting planned.
+    /// The id of the log entry that records the sign-in. That entry is stored under `sitting`, which is `None` for a
+    /// hall that never had a sitting planned.
     pub(super) id: EntryId,
     pub(super) sitting: Option<SittingId>,
 }
@@ -53,7 +53,7 @@ impl Invigilator {
         (self.session.hall, self.session.day)
     }
 
-    /// Wraps this invigilator as a [`Caller`], for the operations that are shared with the commands.
+    /// Wraps this invigilator as a [`Caller`], for the operations that the command line also offers.
     pub fn caller(&self) -> Caller {
         Caller::Invigilator(self.clone())
     }
@@ -114,8 +114,8 @@ impl Service {
         self.authorize(&who.caller(), Some(sitting), &members)
     }
 
-    /// Logs which invigilator did something that affects the whole node. The action is already done, so a failure is
-    /// only logged.
+    /// Records in the answer log which invigilator did something that affects the whole node. The action is already
+    /// done, so a failure is traced and not returned.
     pub(super) async fn note_for_node(&self, caller: &Caller, what: &str) {
         let Caller::Invigilator(who) = caller else { return };
         let Some(sitting) = who.session.sitting else {

@@ -1,5 +1,5 @@
-//! Confirming the clock: after the machine was off and while it can ask nobody for the time, a person compares its
-//! clock with a watch.
+//! Manual confirmation of the clock. If the machine was off and cannot reach the centre or a peer for the time, a
+//! person compares its clock with a watch.
 
 use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
@@ -10,13 +10,12 @@ use super::{Caller, Error, Service};
 /// that the clock may have been changed since they checked it.
 const LOOKED_AT_MAX_MS: u64 = 5 * 60_000;
 
-/// A request to confirm the machine's clock.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConfirmClockForm {
     /// The time that this machine's clock showed the person, in milliseconds since 1970 (UTC).
     pub shown: Instant,
-    /// Whether only to report the effect, without confirming.
+    /// If true, only report the effect, without confirming.
     #[serde(default)]
     pub preview: bool,
 }
@@ -28,8 +27,7 @@ pub struct ConfirmedClock {
     pub now: Instant,
     /// Whether the time was already confirmed, in which case nothing has changed.
     pub already: bool,
-    /// The milliseconds by which district time jumps forward. According to its clock, that is how long the machine was
-    /// off.
+    /// The milliseconds by which district time jumps forward. By the machine's clock, that is how long it was off.
     #[serde(default)]
     pub moved_ms: i64,
     /// The number of open attempts that are over at the new time.

@@ -17,7 +17,6 @@ use crate::{
 /// An operation's failure, worded for the invigilator. Where a variant has a candidate's id and then a string, that
 /// string is their name.
 #[derive(Debug, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages describe the variants")]
 pub enum Error {
     /// The request is invalid regardless of the node's state.
     #[error("{0}")]
@@ -94,15 +93,13 @@ pub enum CorrectionRefusal {
     /// The requested choice, which the field describes, is not available.
     #[error("this cannot be chosen: {0}")]
     NotOffered(String),
-    /// The candidate has begun, so their questions are fixed.
+    /// The candidate has begun, so their medium and electives can no longer change.
     #[error(
         "the candidate has begun, so medium and subjects stay as they are; write an incident for the board"
     )]
     Begun,
-    /// The candidate's exam is over, so they need no seat.
     #[error("the candidate's exam is over")]
     Over,
-    /// The correction would change nothing.
     #[error("the candidate has all of this already")]
     NoChange,
 }

@@ -1,6 +1,6 @@
 //! Extensions: an invigilator gives candidates more time than planned, for example after a power cut. The reply lists
-//! who gained how much, and who gained nothing and why. Each attempt gets an entry, and one incident note informs the
-//! centre.
+//! who gained how much, and who gained nothing and why. Each attempt gets a log entry, and one incident note informs
+//! the centre.
 
 use std::{
     cmp::Reverse,
@@ -36,7 +36,6 @@ pub const CANDIDATES_MAX: usize = 2_000;
 /// The maximum number of grants that are written concurrently, so that they share fsyncs.
 const AT_ONCE: usize = 64;
 
-/// A request for extra time.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExtendForm {
@@ -45,13 +44,13 @@ pub struct ExtendForm {
     /// The sitting. With `None`, each candidate's latest begun sitting is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sitting: Option<SittingId>,
-    /// The minutes to add if `add` is set, and otherwise the new total of this kind of time.
+    /// The minutes to add if `add` is set. Otherwise, the new total for the kind of time that `entitled` selects.
     pub minutes: u16,
     /// Whether `minutes` is an addition and not a total.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub add: bool,
-    /// Each candidate's [`Gain::had_ms`] from a preview. With it, nothing is added twice even if this node has more or
-    /// fewer records than the node that made the preview.
+    /// Each candidate's previously granted time, as a preview returned it in [`Gain::had_ms`]. With it, nothing is
+    /// added twice even if this node has more or fewer records than the node that made the preview.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub had: BTreeMap<CandidateId, u32>,
     /// Whether the time is an entitlement for a disability, and not compensation for lost time. The two kinds add up.
@@ -60,23 +59,21 @@ pub struct ExtendForm {
     /// The reason, for the record. A preview needs none.
     #[serde(default)]
     pub why: String,
-    /// Whether only to report the effect, without granting anything.
+    /// If true, only report the effect, without granting anything.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub preview: bool,
 }
 
-/// The result of a request for extra time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExtendReply {
-    /// The attempts that now have the time.
+    /// The attempts that now have the extra time, including those that already had it.
     pub extended: Vec<ExtendedAttempt>,
-    /// The candidates who did not get the time.
     pub refused: Vec<NotExtended>,
     /// In a request for everybody, the number of candidates who have not begun as far as this node knows.
     pub not_begun: usize,
 }
 
-/// An attempt that has the requested time.
+/// An attempt that has the requested extra time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExtendedAttempt {
     pub candidate: CandidateId,
@@ -86,7 +83,7 @@ pub struct ExtendedAttempt {
     pub sitting: SittingId,
     /// The attempt's new deadline, in district time.
     pub deadline: Instant,
-    /// The total minutes that staff have granted, of both kinds.
+    /// The total minutes that staff have granted, for lost time and for a disability together.
     pub minutes: u32,
     /// How many of those `minutes` compensate for lost time, as opposed to an entitlement.
     #[serde(default)]
@@ -104,13 +101,12 @@ pub struct Gain {
     /// The time that the request added, now or when it was first sent. It is 0 only if the candidate already had the
     /// requested total.
     pub added_ms: u32,
-    /// The time of this kind that staff had granted before the request.
+    /// The time that staff had granted before the request, counting only the requested kind: lost time or entitlement.
     pub had_ms: u32,
     /// The breakdown of the candidate's total time afterwards.
     pub time: TimeParts,
 }
 
-/// A candidate who did not get more time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotExtended {
     pub candidate: CandidateId,

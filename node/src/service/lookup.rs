@@ -16,7 +16,6 @@ use crate::{
 /// The number of candidates above which an entry's text is limited to [`FOR_MANY_CHARS_MAX`], because the entry is
 /// stored once for each candidate.
 const MANY: usize = 100;
-/// The maximum text length of an entry for more than [`MANY`] candidates.
 const FOR_MANY_CHARS_MAX: usize = 1_000;
 
 /// Refuses a text that is too long for an entry about this number of `candidates`. Texts are never truncated.

@@ -22,7 +22,7 @@ use crate::{
 /// How long before their sitting opens a candidate counts as expected. A hall is prepared on the day before.
 const AHEAD_MS: i64 = 24 * 3_600_000;
 
-/// A candidate who has needs.
+/// A candidate with special needs, such as a screen reader or extra time.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct WithNeeds {
     /// The number with which the candidate signs in.
@@ -32,7 +32,6 @@ pub struct WithNeeds {
     pub roll: String,
     /// The roster's batch, which decides the candidate's sittings.
     pub batch: String,
-    /// The needs that the roster currently lists.
     pub needs: Needs,
     /// Extra time in thousandths of the duration.
     pub extra_permille: u16,
@@ -48,7 +47,6 @@ pub enum Presence {
     Answering,
     /// The candidate has signed in, but not begun.
     SignedIn,
-    /// The candidate has not signed in.
     Expected,
 }
 

@@ -1,5 +1,5 @@
-//! Releasing a paper with officers' shares while the centre cannot be reached. A wrong try reveals nothing, and tries
-//! are rate-limited.
+//! Releasing a paper with officers' key shares while the centre cannot be reached. A wrong try reveals nothing, and
+//! tries are rate-limited.
 
 use protocol::{
     ids::PaperRef,
@@ -10,25 +10,22 @@ use serde::{Deserialize, Serialize};
 use super::{Caller, Error, Operation, Service};
 use crate::{disk_work::disk_work, feed::Unlocking};
 
-/// A request to release a paper with officers' shares.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OpenPaperForm {
-    /// The words of each share.
+    /// Each officer's key share, written as words.
     pub shares: Vec<String>,
 }
 
-/// The result of releasing a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OpenPaperReply {
     /// The paper and its version, written like `1v1`.
     pub paper: String,
-    /// Whether the paper was already released.
     pub already: bool,
 }
 
 impl Service {
-    /// Releases `paper`, which is written like `1v1`, and logs which officers' shares were used.
+    /// Releases `paper`, which is written like `1v1`, and logs which officers' key shares were used.
     pub async fn open_paper(
         &self,
         caller: &Caller,

@@ -25,8 +25,8 @@ use crate::{
     reason::ReasonKind,
 };
 
-/// How long a new node may wait for an older peer before it counts as not ready. Catching up takes a moment, or about 5
-/// s if the node must first introduce itself.
+/// How long a new node may wait to catch up with an existing peer before it counts as not ready. Catching up takes a
+/// moment, or about 5 s if the peer must first be told about this node.
 const PEER_AWAITED_AFTER_MS: u64 = 8_000;
 
 impl Service {
@@ -143,8 +143,8 @@ impl Service {
         *known = Some(faults);
     }
 
-    /// Returns the checkup to report to the centre. It is `None` until the first checkup has run, so that a restart
-    /// does not clear a fault there.
+    /// Returns the health check's result to report to the centre. It is `None` until the first check has run, so that a
+    /// restart does not clear a fault there.
     pub fn checkup(&self, drill: Option<(Instant, Hash)>) -> Option<Checkup> {
         let mut said = Checkup::default();
         said.faults = self
@@ -175,7 +175,8 @@ impl Service {
         said
     }
 
-    /// Returns the health to report to the centre: replication, the papers that are here, and a slow line.
+    /// Returns the health to report to the centre: whether answers are replicated, which sittings' papers are here, and
+    /// whether the line is slow.
     pub fn health(&self) -> Health {
         let deps = self.deps();
         let (catalogue, now) = (deps.feed.catalogue(), deps.time.now());

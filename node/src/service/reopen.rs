@@ -18,11 +18,9 @@ use crate::attempts::{
     rules::{MINUTES_MAX, ReopenRefusal},
 };
 
-/// A request to reopen a submitted attempt.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReopenForm {
-    /// The candidate who submitted by mistake.
     pub candidate: CandidateId,
     /// The sitting. With `None`, the latest sitting that the candidate has begun is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -35,7 +33,6 @@ pub struct ReopenForm {
     pub why: String,
 }
 
-/// An attempt that has been reopened.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReopenedAttempt {
     pub candidate: CandidateId,

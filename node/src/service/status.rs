@@ -12,9 +12,7 @@ use store::disk::SpaceState;
 use super::{Deps, Service};
 use crate::{clock::DistrictTime, reason::ReasonKind, ship::Backlog, storage::retention::RetentionReport};
 
-/// The node's status.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's; what needs words has them")]
 pub struct Report {
     pub node: NodeReport,
     /// `None` until the first feed has arrived.
@@ -50,25 +48,21 @@ pub struct Report {
     pub version: String,
 }
 
-/// The reporting node. Its name is empty until the directory has arrived.
+/// The reporting node. Its name is empty until the node directory has arrived in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct NodeReport {
     pub id: NodeId,
     pub name: String,
 }
 
-/// The district that the node serves, as the feed names it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct DistrictReport {
     pub id: DistrictId,
     pub name: String,
 }
 
-/// Counts of candidates. `known` counts all lists, and the others count only this node.
+/// Counts of candidates. `known` covers everybody on the candidate lists, and the other counts cover only this node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct Candidates {
     pub known: usize,
     pub signed_in: u32,
@@ -93,7 +87,6 @@ pub struct Wan {
 
 /// Another node of the district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's; what needs words has them")]
 pub struct Peer {
     pub id: NodeId,
     pub name: String,
@@ -111,9 +104,7 @@ pub struct Peer {
     pub open_attempts: Option<u32>,
 }
 
-/// A log on this disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct LogReport {
     pub id: String,
     pub head: Sequence,
@@ -124,7 +115,6 @@ pub struct LogReport {
 
 /// The disk's free space. New answers are refused below `high_water` free bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct SpaceReport {
     pub free_bytes: u64,
     pub high_water: u64,
@@ -140,13 +130,11 @@ pub struct SpaceReport {
 
 /// What the node has received from the centre, and what is still missing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct FeedReport {
     pub revision: Revision,
     pub sittings: usize,
     pub papers: usize,
     pub released: usize,
-    /// The number of withdrawn papers.
     #[serde(default)]
     pub withdrawn: usize,
     pub blobs_missing: usize,
@@ -160,12 +148,12 @@ pub struct FeedReport {
 
 /// How well district time is known, and how far it is from the machine's clock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct Clock {
     pub error_ms: u32,
     pub measured: bool,
     pub offset_ms: i64,
-    /// One sentence for each clock that contradicts district time. Such a coordinator's time is ignored.
+    /// One sentence for each clock that contradicts district time. If the clock is a coordinator's, its time is
+    /// ignored.
     pub doubts: Vec<String>,
 }
 
@@ -185,7 +173,6 @@ pub struct Certificates {
 }
 
 impl Service {
-    /// Builds the current status report.
     pub fn status(&self) -> Report {
         let deps = self.deps();
         let catalogue = deps.feed.catalogue();
@@ -237,8 +224,8 @@ impl Service {
                 .earlier
                 .readers()
                 .iter()
-                // Use the longest version: the copy extends further if the centre or a peer had more of it than this
-                // disk.
+                // Use the longer of the incarnation and its copy. The copy extends further if the centre or a peer had
+                // frames that this disk lost.
                 .map(|incarnation| log(incarnation.id(), deps.on_disk.mark(&incarnation.id())))
                 .collect(),
             copies: deps
@@ -259,7 +246,6 @@ impl Service {
         }
     }
 
-    /// Returns the remaining lifetime of the node's certificates, with any alarm.
     pub fn certificates(&self) -> Certificates {
         let (status, now) = (self.deps().renewal.status(), self.deps().time.now());
         Certificates {

@@ -13,7 +13,6 @@ use crate::{
     disk_work::disk_work,
 };
 
-/// A telephone code as it was typed.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CodeForm {
@@ -26,7 +25,6 @@ pub struct CodeForm {
 pub struct CodeEntered {
     /// The sitting that the code was made for.
     pub sitting: SittingId,
-    /// The sitting's title, as candidates see it.
     pub title: String,
     /// The change that the code makes to the sitting, such as `is cancelled`.
     pub change: String,
@@ -35,7 +33,7 @@ pub struct CodeEntered {
     /// The opening and closing time of the window in which candidates can begin. `None` if the sitting is cancelled or
     /// its paper withdrawn.
     pub window: Option<(Instant, Instant)>,
-    /// The sitting's paper, if its key is not on this node and officers' shares must release it.
+    /// The sitting's paper, if its key is not on this node, so that officers must release it with their key shares.
     pub sealed: Option<PaperRef>,
     /// Whether somebody must confirm this node's clock before anybody can begin.
     pub clock_unconfirmed: bool,

@@ -15,11 +15,9 @@ use crate::{
     feed::Catalogue,
 };
 
-/// A request to unlock a candidate's attempt for another device.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct UnlockForm {
-    /// The candidate who needs another device.
     pub candidate: CandidateId,
     /// The sitting. With `None`, all of the candidate's open attempts are unlocked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -29,7 +27,6 @@ pub struct UnlockForm {
     pub device: Option<DeviceNumber>,
 }
 
-/// The result of an unlock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnlockReply {
     pub candidate: CandidateId,
@@ -44,7 +41,6 @@ pub struct UnlockReply {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnlockedAttempt {
     pub sitting: SittingId,
-    /// The sitting's title, as the candidate sees it.
     pub title: String,
     /// When the unlock expires, in district time.
     pub until: Instant,
@@ -73,7 +69,7 @@ impl Service {
 }
 
 /// Calls `unlock` for each of the candidate's attempts that `form` selects, and fails if none could be unlocked.
-/// `unlock` returns when its unlock expires.
+/// `unlock` returns the time at which the unlock expires.
 async fn unlocked<F: Future<Output = Result<Instant, Failure<NotUnlocked>>>>(
     catalogue: &Catalogue,
     table: &AttemptTable,
@@ -180,8 +176,8 @@ mod tests {
         (candidate.id, candidate)
     }
 
-    /// Requests an unlock from a catalogue with two sittings of one batch, of which the second is open, and one
-    /// candidate of another batch.
+    /// Runs an unlock against a test catalogue. It has two sittings of one batch, of which the second is open, and one
+    /// candidate in another batch.
     fn ask(candidate_no: u32, named: Option<u32>) -> Result<UnlockReply, String> {
         ask_for(candidate_no, named, None)
     }

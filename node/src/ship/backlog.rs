@@ -28,7 +28,8 @@ const WINDOW_MIN_MS: u64 = 3_000;
 /// shipping.
 const READ_BYTES_MAX: usize = 4 << 20;
 
-/// The minimum size of a span. Small frames are merged into spans to save memory.
+/// The minimum size of a span, a run of consecutive frames that is counted as one entry. Merging small frames saves
+/// memory.
 const SPAN_BYTES_MIN: u64 = 4 * 1024;
 
 /// The frames that wait for a line that is up but too slow.
@@ -55,7 +56,7 @@ pub(super) struct BacklogMeter {
 struct Measured {
     /// The log's head at recent updates, each with its monotonic time.
     heads: VecDeque<(u64, Sequence)>,
-    /// The last sequence and the bytes of each undelivered span.
+    /// The last sequence and the size in bytes of each span, or run of frames, that is not yet delivered.
     spans: VecDeque<(Sequence, u64)>,
 }
 
@@ -68,8 +69,9 @@ struct Sample {
 }
 
 impl BacklogMeter {
-    /// Takes a sample and returns the backlog, or `None` if nothing has waited long. `behind` lists each log that the
-    /// centre lacks a part of, with the centre's last sequence. `acknowledged_bytes` is the connection's running total.
+    /// Takes a sample and returns the backlog, or `None` if nothing has waited long. `behind` lists the logs that are
+    /// not fully delivered, each with the centre's last sequence. `acknowledged_bytes` is the connection's running
+    /// total.
     pub(super) async fn update(
         &mut self,
         behind: Vec<(FrameReader, Sequence)>,

@@ -47,7 +47,6 @@ impl BatchSize {
         self.bytes.max(BYTES_MIN).min(self.bytes_max)
     }
 
-    /// Records that a batch of `bytes` that ends at `last` was sent.
     pub(super) fn sent(&mut self, log: LogId, last: Sequence, bytes: usize, now_ms: u64) {
         self.in_flight.push_back(Batch {
             log,
@@ -58,8 +57,8 @@ impl BatchSize {
         });
     }
 
-    /// Records that the centre has `log` up to `sequence`, and updates the size. The rate is the bytes acknowledged
-    /// while the newest of the now completed batches was in flight.
+    /// Records that the centre has `log` up to `sequence`, and updates the batch size. It measures the rate over the
+    /// round trip of the newest batch that this acknowledges.
     pub(super) fn delivered(&mut self, log: LogId, sequence: Sequence, now_ms: u64) {
         let (done, open) = std::mem::take(&mut self.in_flight)
             .into_iter()

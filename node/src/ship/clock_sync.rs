@@ -1,6 +1,6 @@
-//! The task that collects time measurements beyond those from the shipper's single coordinator. It queries all
-//! coordinators periodically, and at once after a first or a contradicting measurement. It also passes on the times
-//! that peers gossip. Nothing waits for it.
+//! The task that measures the time against more clocks than that of the shipper's one coordinator. It queries all
+//! coordinators periodically, and at once after a first or a contradicting measurement. It also feeds the peers'
+//! gossiped times into district time. Nothing waits for it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -29,25 +29,22 @@ use crate::{
 /// How often the task reads the peers' gossiped times, and checks whether a query is due.
 const POLL_EVERY: Duration = Duration::from_secs(1);
 
-/// How often all coordinators are queried while no clock is in doubt. A majority resets the error bound, which drift
-/// widens.
+/// How often all coordinators are queried while no clock contradicts district time. Drift widens the error bound, and
+/// agreement among a majority of them resets it.
 const ASK_EVERY: Duration = Duration::from_mins(10);
 
-/// How often all coordinators are queried while a clock is in doubt.
+/// How often all coordinators are queried while some clock contradicts district time.
 const ASK_IN_DOUBT_EVERY: Duration = Duration::from_secs(5);
 
-/// The timeout without progress on the connection while waiting for a coordinator's time.
+/// How long the connection may make no progress while this node waits for a coordinator's time.
 const SILENCE_MAX: Duration = Duration::from_secs(8);
 
-/// The dependencies of clock synchronisation.
 pub struct Deps {
     /// Receives the measurements.
     pub time: DistrictTime,
-    /// Dials the coordinators.
     pub endpoint: Endpoint,
-    /// The coordinators to query.
     pub coordinators: Coordinators,
-    /// Supplies the directory, which lists all coordinators.
+    /// Supplies the installation's directory of machines, which lists all coordinators.
     pub feed: Feed,
     /// Supplies the peers' times.
     pub gossip: Gossip,
@@ -57,7 +54,6 @@ pub struct Deps {
     pub ship: Ship,
 }
 
-/// Starts the clock synchronisation task.
 pub fn start(deps: Deps, tasks: &Tasks) {
     let watch = Watch {
         deps: Arc::new(deps),
@@ -73,7 +69,6 @@ struct Watch {
     last_seen: BTreeMap<NodeId, (u64, u64)>,
 }
 
-/// The reason why a coordinator returned no time.
 #[derive(Debug, thiserror::Error)]
 enum AskError {
     #[error(transparent)]
@@ -125,8 +120,8 @@ impl Watch {
         }
     }
 
-    /// Updates the number of coordinators. It prefers the directory, which lists all of them, because the configuration
-    /// may list only some.
+    /// Updates the number of coordinators. It prefers the feed's list, which has all of them, because the configuration
+    /// may name only some.
     fn count_coordinators(&self) {
         let listed = self.deps.feed.catalogue().directory.coordinators.len();
         let known = if listed > 0 {

@@ -17,7 +17,6 @@ const BACKOFF_MS: u64 = 500;
 /// The pause after a refusal that a person must fix, after which shipping is retried in case somebody has.
 const LONG_BACKOFF_MS: u64 = 30_000;
 
-/// The shipping state of one log.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Cursor {
     /// The highest watermark that the centre has ever acknowledged. It never decreases.
@@ -61,7 +60,6 @@ impl Cursor {
         head.0.saturating_sub(self.sent.0)
     }
 
-    /// Records that a batch ending at `last` was sent.
     pub fn sent(&mut self, last: Sequence) {
         self.sent = self.sent.max(last);
         self.in_flight.push_back(last);
@@ -76,7 +74,6 @@ impl Cursor {
         }
     }
 
-    /// Handles the centre's acknowledgement of the log up to `watermark`.
     pub fn delivered_to(&mut self, watermark: Watermark) {
         self.advance(watermark);
         while self
@@ -88,7 +85,6 @@ impl Cursor {
         }
     }
 
-    /// Handles the centre's refusal of a batch.
     pub fn refused(&mut self, refusal: &Refusal, now_ms: u64) {
         // The batches after the refused one are refused too, so all of them are resent.
         self.in_flight.clear();

@@ -14,12 +14,12 @@ use protocol::{
 
 use super::cursor::Cursor;
 
-/// How long a log must not have grown before its unsent records are shipped, in milliseconds. It is longer than the
-/// interval between paced commits.
+/// Unsent records are shipped once their log has not grown for this long. It is longer than the interval between paced
+/// commits.
 pub const LINGER_MS: u64 = 100;
 
-/// The maximum time for which the oldest unsent record lingers while the log keeps growing, in milliseconds. Each batch
-/// costs every coordinator a Raft entry and two fsyncs, and no candidate waits for it.
+/// The longest that the oldest unsent record waits for more records while the log keeps growing. Waiting pays, because
+/// each batch costs every coordinator a Raft entry and two fsyncs, and no candidate waits for shipping.
 const LINGER_MAX_MS: u64 = 500;
 
 /// The maximum additional time for which new records wait for the previous batch's acknowledgement, in milliseconds.
@@ -27,14 +27,13 @@ const LINGER_MAX_MS: u64 = 500;
 /// node at a time anyway.
 pub const HOLD_MAX_MS: u64 = 1_500;
 
-/// The number of unsent records from which a batch is sent without lingering.
+/// With this many unsent records, a batch is sent without waiting for more.
 const RECORDS_ENOUGH: u64 = 512;
 
-/// How long the centre may receive nothing of a connected peer's log before this node ships its copy, in milliseconds.
-/// The largest frame needs a minute when two nodes share 16 kbit/s.
+/// How long delivery of a peer's log may stall before this node ships its copy, if that peer is connected to the
+/// centre. The largest frame needs a minute when two nodes share 16 kbit/s.
 const LINKED_PEER_PATIENCE_MS: u64 = 120_000;
 
-/// Tracks how far each log has been delivered, and picks what to ship next.
 #[derive(Debug)]
 pub struct Deliveries {
     own: LogId,
@@ -65,8 +64,8 @@ impl Tracked {
         self.cursor.delivered().sequence < self.head
     }
 
-    /// Returns the sequence from which to send, if the cursor allows it and the unsent records are many enough or have
-    /// lingered long enough.
+    /// Returns the sequence from which to send, if the cursor allows it and the unsent records are either numerous
+    /// enough or overdue.
     fn next(&self, now_ms: u64) -> Option<Sequence> {
         let from = self.cursor.next(self.head, now_ms)?;
         let has_waited = self.due_ms().is_some_and(|due| now_ms >= due);
@@ -96,8 +95,8 @@ impl Tracked {
 }
 
 impl Deliveries {
-    /// Creates the tracker with only the log `own`. A copy of which the centre receives nothing for `patience_ms` is
-    /// shipped from here.
+    /// Creates the tracker with only the log `own`. This node ships its copy of a peer's log once that log's delivery
+    /// has stalled for `patience_ms`.
     pub fn new(own: LogId, patience_ms: u64) -> Self {
         let logs = BTreeMap::from([(own, Tracked::default())]);
         Self {
@@ -154,17 +153,14 @@ impl Deliveries {
         self.change(log, now_ms, |cursor| cursor.watermark(watermark));
     }
 
-    /// Handles the centre's acknowledgement of `log` up to `watermark`.
     pub fn delivered_to(&mut self, log: LogId, watermark: Watermark, now_ms: u64) {
         self.change(log, now_ms, |cursor| cursor.delivered_to(watermark));
     }
 
-    /// Handles the centre's refusal of a batch of `log`.
     pub fn refused(&mut self, log: LogId, refusal: &Refusal, now_ms: u64) {
         self.change(log, now_ms, |cursor| cursor.refused(refusal, now_ms));
     }
 
-    /// Records that a batch of `log` ending at `last` was sent.
     pub fn sent(&mut self, log: LogId, last: Sequence) {
         if let Some(tracked) = self.logs.get_mut(&log) {
             tracked.cursor.sent(last);
@@ -228,7 +224,8 @@ impl Deliveries {
         lacking.map(|(log, _)| *log).collect()
     }
 
-    /// Returns the logs of which the centre lacks frames that it would accept, each with the centre's last sequence.
+    /// Returns the logs that are not fully delivered and that the centre would accept, each with the centre's last
+    /// sequence.
     pub fn behind(&self) -> Vec<(LogId, Sequence)> {
         let behind = self
             .logs

@@ -22,7 +22,8 @@ pub(super) struct Lag {
     delivered: BTreeMap<String, Sequence>,
     saved: BTreeMap<String, Sequence>,
     saved_ms: u64,
-    /// For each log, a delivered sequence and the timestamp of the first record after it.
+    /// For each log, the last delivered sequence when this was cached, and the timestamp of the first undelivered
+    /// record.
     oldest: BTreeMap<String, (Sequence, Instant)>,
 }
 

@@ -1,5 +1,6 @@
-//! Relays to the centre where each peer last reported that its logs end. The shipper does this while that peer has no
-//! connection to the centre, so that the centre can tell whether a dead node acknowledged answers that nobody else has.
+//! Relays to the centre the last sequences that each peer reported for its own logs. The shipper does this while that
+//! peer has no connection to the centre, so that the centre can tell whether a dead node acknowledged answers that
+//! nobody else has.
 //!
 //! While the line is down, the reports are kept in a file, because schools switch their machines off. If the file is
 //! missing or corrupt, the centre waits for the peer itself.
@@ -21,7 +22,7 @@ const SAVE_EVERY_MS: u64 = 5_000;
 /// The maximum number of peers whose reports are kept. Beyond it, the oldest report is dropped.
 const PEERS_MAX: usize = 64;
 
-/// The latest report of each peer's log ends. Clones share their state.
+/// The latest report from each peer of its logs' last sequences. Clones share their state.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PeerEnds(Arc<Mutex<BTreeMap<NodeId, LogEnds>>>);
 

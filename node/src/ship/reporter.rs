@@ -9,7 +9,6 @@ use store::frames::FrameReader;
 
 use crate::{attempts::AttemptTable, clock::DistrictTime};
 
-/// Builds status reports. Clones share their state.
 #[derive(Clone)]
 pub struct Reporter {
     own: FrameReader,

@@ -35,22 +35,19 @@ use super::{
 };
 use crate::{clock::DistrictTime, disk_work::disk_work, log::on_disk::LogsOnDisk, uplink::Uplink};
 
-/// The dependencies of the shipper.
 pub struct Deps {
     /// The logs to ship: this node's current log, its earlier ones, and the copies of peers' logs.
     pub on_disk: LogsOnDisk,
     pub uplink: Uplink,
     /// Receives every measurement of the centre's clock.
     pub time: DistrictTime,
-    /// Builds the periodic status report.
     pub reporter: Reporter,
     /// The file that stores the centre's watermarks for this node's logs, so that the lag is known after a restart.
     pub delivered_file: PathBuf,
-    /// The file that stores the ends of the peers' logs while the line is down.
+    /// The file that stores the last sequences of the peers' logs while the line is down.
     pub peer_ends_file: PathBuf,
 }
 
-/// Starts the shipper.
 pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Ship {
     let deliveries = Deliveries::new(deps.on_disk.own.reader.id(), settings.copy_patience_ms);
     let first = WanStatus {
@@ -234,8 +231,9 @@ impl Shipper {
         Ok(())
     }
 
-    /// Sends the peers' log ends, the watermark query for unfinished logs, and then the report. The centre relies on
-    /// this order: it treats an earlier log that is not queried before a report as completely delivered.
+    /// Sends the last sequences of the peers' logs, the watermark query for undelivered logs, and then the report. The
+    /// centre relies on this order: it treats an earlier log that is not queried before a report as completely
+    /// delivered.
     async fn report(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
         if version >= LOG_ENDS_SINCE {
             let linked_peers = self.deliveries().linked_peers().to_vec();
@@ -257,8 +255,8 @@ impl Shipper {
             .backlog
             .update(behind.collect(), acknowledged_bytes, self.now_ms())
             .await;
-        // Announce a transfer only if the line is the bottleneck. While the centre is busy, or the backlog is a peer's,
-        // the rate says nothing about this connection.
+        // Let the uplink measure its rate only if the line is the bottleneck. While the centre is busy, or the backlog
+        // is a peer's, the rate says nothing about this connection.
         let waits_for_the_line =
             backlog.is_some() && session.busy_since_ms.is_none() && self.deliveries().is_any_window_full();
         session.transfer = waits_for_the_line.then(|| self.deps.uplink.transfer());
@@ -320,7 +318,7 @@ impl Shipper {
         self.note_fork();
     }
 
-    /// Publishes a fork immediately, because nothing more may be acknowledged under this incarnation.
+    /// Publishes a fork of the current log immediately, because nothing more may be acknowledged in a forked log.
     fn note_fork(&self) {
         let fork = self.deliveries().own_fork();
         self.status.send_if_modified(|status| {

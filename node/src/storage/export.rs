@@ -33,7 +33,6 @@ pub struct ExportSigner {
     signing_key: SigningKey,
 }
 
-/// Exports the logs of a running node.
 #[derive(Clone)]
 pub struct Exporter {
     maker: ExportSigner,
@@ -52,7 +51,8 @@ struct ExportInProgress {
 // === impl Maker ===
 
 impl ExportSigner {
-    /// Loads the signer from the identity directory. Returns `None` if this node has no endorsement.
+    /// Loads the signer from the identity directory. Returns `None` if this node has no endorsement, which is the
+    /// cluster's signature on its key.
     pub fn load(identity_directory: &Path) -> Result<Option<Self>, anyhow::Error> {
         let Some(credentials) = credentials::load(identity_directory)? else {
             return Ok(None);
@@ -88,7 +88,6 @@ impl Exporter {
         Self { maker, on_disk, time }
     }
 
-    /// Returns every log on this disk with its head.
     pub fn logs(&self) -> Vec<(LogId, Watermark)> {
         self.on_disk.logs()
     }

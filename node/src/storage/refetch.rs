@@ -20,16 +20,14 @@ use crate::{
     uplink::Uplink,
 };
 
-/// How often the centre is asked which logs it has.
 const ASK_EVERY: Duration = Duration::from_secs(5);
 
 /// The delay before retrying a failed round.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
-/// The timeout without progress on the connection while waiting for the centre.
+/// How long the connection may make no progress while this node waits for the centre.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 
-/// The dependencies of refetching.
 pub struct Deps {
     pub node: NodeId,
     pub uplink: Uplink,
@@ -54,7 +52,6 @@ impl Refetch {
     }
 }
 
-/// Starts the task that fetches from the centre the frames that this disk lacks.
 pub fn start(deps: Deps, tasks: &Tasks) -> Refetch {
     let (done, rounds) = watch::channel(0);
     let fetcher = Fetcher {
@@ -118,9 +115,9 @@ impl Fetcher {
         Ok(())
     }
 
-    /// Returns the sequence up to which `log` should be on this disk. A live peer replicates its own log, so after the
-    /// first round only what the centre already had in the previous round is wanted. The log that this node is writing
-    /// is never fetched.
+    /// Returns the sequence up to which `log` should be on this disk, or `None` if it is not to be fetched, as for the
+    /// log that this node is writing. After the first round, a peer's log is wanted only as far as the centre had it in
+    /// the previous round, because a live peer replicates the rest itself.
     fn wanted(&self, log: &LogId, now: &BTreeMap<LogId, Sequence>) -> Option<Sequence> {
         if *log == self.deps.on_disk.own.reader.id() {
             return None;

@@ -28,7 +28,7 @@ pub struct Settings {
     /// only if the centre and a peer have all of it. With 0, it is removed as soon as they do and its attempts are
     /// over.
     pub days: u32,
-    /// How often the logs and the former candidates are checked for removal, in milliseconds.
+    /// How often to check for logs, and for candidates who have left the lists, that can be removed, in milliseconds.
     pub look_every_ms: u64,
     /// Whether a running node rotates its log at night, between 02:00 and 05:00 district time, by restarting itself for
     /// a second or two. Otherwise the log is rotated only when the node is started on a later day.
@@ -46,7 +46,6 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// Returns the retention period in milliseconds.
     pub fn retention_ms(&self) -> i64 {
         i64::try_from(u64::from(self.days) * DAY_MS).unwrap_or(i64::MAX)
     }

@@ -43,27 +43,26 @@ const ROUNDS_BEFORE: u64 = 2;
 /// number for each log.
 const EVIDENCE_MAX: usize = 8;
 
-/// The timeout without progress on the connection while waiting for the centre's reply.
+/// How long the connection may make no progress while this node waits for the centre's reply.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 
 /// The delay before retrying an append when the log is busy or the disk is full.
 const AGAIN: Duration = Duration::from_secs(1);
 
-/// The name suffix of the marker file that records that a quarantine has been salvaged.
+/// The name suffix of the marker file beside a quarantined log that has been salvaged.
 const DONE: &str = ".salvaged";
 
-/// A quarantine whose frames are not all known to be stored elsewhere yet.
+/// A quarantined log with frames that may not be stored anywhere else yet.
 pub struct Pending {
     directory: PathBuf,
     salvage: Salvage,
 }
 
-/// The dependencies of the salvage task.
 pub struct Deps {
     pub node: NodeId,
     /// The quarantines that [`collect`] found at start-up.
     pub pending: Vec<Pending>,
-    /// This node's current log, which receives the records that fit into no other log.
+    /// This node's current log. It receives the records of frames that cannot be put back into their own log.
     pub log: Log,
     pub on_disk: LogsOnDisk,
     /// Signals when the centre's frames have been fetched.
@@ -109,7 +108,8 @@ pub fn collect(directories: &[PathBuf], on_disk: &LogsOnDisk, table: &AttemptTab
     pending
 }
 
-/// Starts the task that appends the records of the remaining frames to this node's log.
+/// Starts the task that finishes the salvage. For frames that cannot be put back into their own log, it appends their
+/// records to this node's current log.
 pub fn start(deps: Deps, tasks: &Tasks) {
     if deps.pending.is_empty() {
         return;
@@ -138,8 +138,8 @@ async fn salvage(mut deps: Deps) {
 }
 
 impl Deps {
-    /// Stores each frame of a quarantine in its log, or else, for this node's own logs, appends its records to the
-    /// current log. Returns the number of records appended.
+    /// Puts each frame of a quarantined log back into its log. If that fails for a frame that this node wrote, its
+    /// records are appended to the current log instead. Returns the number of records appended.
     async fn settle(&self, pending: &Pending) -> Result<usize, AppendError> {
         let (mut carried, mut shown) = (0, 0);
         for frame in pending.salvage.frames() {
@@ -221,7 +221,7 @@ impl Deps {
     }
 }
 
-/// Stores `frame` in the copies if it continues its log there, and returns its fate. Blocks on the disk.
+/// Tries to put `frame` back into the copy of its log, and returns the outcome. Blocks on the disk.
 fn place_of(frame: &Frame, on_disk: &LogsOnDisk) -> FrameFate {
     if frame.log() == on_disk.own.reader.id() || on_disk.holds(frame) {
         return FrameFate::Held;

@@ -45,7 +45,6 @@ pub(crate) struct Contents {
     pub(crate) busy_every: Option<usize>,
     /// Sends every reply on the shipping stream twice.
     pub(crate) repeat_answers: bool,
-    /// How far the coordinator's clock is ahead.
     pub(crate) clock_off_ms: i64,
     /// Ends each blob stream after this many chunks.
     pub(crate) chunks_max: Option<usize>,
@@ -137,7 +136,6 @@ impl Coordinator {
         }
     }
 
-    /// Also accepts connections over TCP on `listener`.
     pub(crate) fn answer_tcp(&mut self, listener: tokio::net::TcpListener) {
         self.tasks.spawn(self.endpoint.clone().answer_tcp(listener));
     }

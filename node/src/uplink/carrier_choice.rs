@@ -9,7 +9,7 @@ use std::time::Duration;
 use link::Carrier;
 use tokio::time::Instant;
 
-/// The number of consecutive stalls on one carrier after which the other is dialled first.
+/// The number of consecutive stalls on one carrier (UDP or TCP) after which the other is dialled first.
 const STALLS_MAX: u32 = 2;
 
 /// A connection that lasts this long before it stalls resets the count of consecutive stalls.

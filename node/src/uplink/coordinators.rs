@@ -1,5 +1,5 @@
-//! The coordinators' addresses, from both the configuration and the centre's directory. The configured coordinators may
-//! have been replaced long ago. Used by all code that dials the centre.
+//! The coordinators' addresses, from both the configuration and the feed, because the configured coordinators may have
+//! been replaced long ago. Used by all code that dials the centre.
 
 use std::{fmt, sync::Arc};
 
@@ -25,7 +25,6 @@ impl Coordinators {
         }
     }
 
-    /// Uses only the given addresses.
     #[cfg(test)]
     pub(crate) fn configured(addresses: &[String]) -> Self {
         Self::of(addresses, Vec::new)

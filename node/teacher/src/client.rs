@@ -28,7 +28,6 @@ pub struct Client {
     pub memory: Memory,
 }
 
-/// The problem details in a node's error response.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Problem {
     /// The problem's type, as `urn:pariksha:problem:<slug>`.
@@ -41,7 +40,6 @@ pub struct Problem {
     pub retry_after_ms: Option<u64>,
 }
 
-/// Why an API call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum Refused {
     /// The node could not be reached, or its response could not be read.
@@ -53,7 +51,6 @@ pub enum Refused {
         status: StatusCode,
         /// The fields that every error body has.
         problem: Problem,
-        /// The complete response body.
         body: Value,
     },
 }
@@ -135,7 +132,6 @@ impl Client {
         &self.nodes[self.at]
     }
 
-    /// Switches to the next known node.
     pub fn fail_over(&mut self) {
         self.at = (self.at + 1) % self.nodes.len();
     }
@@ -160,13 +156,11 @@ impl Client {
         Ok(self.shape::<Sittings>(&answer)?.sittings)
     }
 
-    /// Fetches the current state of the candidate's sittings.
     pub async fn sittings(&self) -> Result<Vec<SittingView>, Refused> {
         let answer: Value = self.call(Method::GET, "sittings", None).await?;
         Ok(self.shape::<Sittings>(&answer)?.sittings)
     }
 
-    /// Downloads a sealed paper.
     pub async fn paper(&self, paper: &str) -> Result<Vec<u8>, Refused> {
         let url = format!("{}/api/v1/papers/{paper}", self.node());
         let answer = self.http.get(url).bearer_auth(&self.token).send().await?;
@@ -182,7 +176,7 @@ impl Client {
     }
 
     /// Continues the attempt at the node in use. Like the page, it sends the attempt's token as proof, because that
-    /// node may not know the latest epoch.
+    /// node may not know yet which device has the attempt.
     pub async fn resume(&mut self, sitting: SittingId) -> Result<Started, Refused> {
         self.start_with(sitting, json!({ "proof": self.token })).await
     }

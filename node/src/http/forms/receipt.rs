@@ -34,11 +34,11 @@ pub struct CheckForm {
 /// The reply to `POST receipts/check`.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct CheckReply {
-    /// Whether a node of the state signed it.
+    /// Whether one of the installation's nodes signed the receipt.
     pub signature: SignatureState,
-    /// Whether this node holds that submission.
+    /// Whether this node has the receipt's submission.
     pub held: bool,
-    /// Whether the centre has that submission.
+    /// Whether the centre has the receipt's submission, as far as this node knows. False if this node does not have it.
     pub delivered: bool,
     /// The verdict as a sentence for the person who checks.
     pub detail: String,

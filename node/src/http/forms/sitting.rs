@@ -44,8 +44,8 @@ pub struct SittingForm {
     pub closes: Instant,
     /// The sitting's duration in milliseconds, before extra time.
     pub duration_ms: u32,
-    /// The candidate's extra time by the roster and the board. A start at `now` ends at the earlier of `now + duration_ms` and `closes`,
-    /// plus this.
+    /// The extra time that the roster and the board give the candidate. An attempt started at time t ends at the
+    /// earlier of t + `duration_ms` and `closes`, plus this.
     pub extra_ms: i64,
     /// What the candidate can do.
     pub state: SittingState,

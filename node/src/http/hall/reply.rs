@@ -62,7 +62,7 @@ impl IntoResponse for Error {
             | Self::Bundle(_) => (refused, "other"),
         };
         let detail = match self {
-            // Send only the occupant's name, which the page puts into its own sentence.
+            // Send only the name of the seat's occupant, which the page puts into its own sentence.
             Self::NotCorrected(CorrectionRefusal::SeatTaken(_, name)) => name,
             other => other.to_string(),
         };

@@ -1,5 +1,5 @@
-//! `POST /api/v1/attempt/heartbeat`: the exam page reports that it is alive, which the hall page shows. Nothing is
-//! logged except a new count in `left`.
+//! `POST /api/v1/attempt/heartbeat`: the exam page reports that it is alive, which the hall page shows. Only a rise in
+//! `left`, the number of times that the page went out of view, is written to the log.
 
 use axum::{Json, extract::State};
 use schemars::JsonSchema;

@@ -11,7 +11,7 @@ use crate::http::{
     problem::Problem,
 };
 
-/// Logs in the attempt, once for each notice, that the notice was shown.
+/// Records in the attempt's log that the notices were shown, once for each notice.
 pub async fn shown(
     State(backend): State<Backend>,
     token: OnAttempt,

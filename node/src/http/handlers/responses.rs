@@ -30,7 +30,6 @@ use crate::{
     log::Log,
 };
 
-/// The initial capacity of the reply's buffer, which fits the reply for one response.
 const REPLY_BYTES: usize = 320;
 
 /// Wraps [`save`] for the route table. Real requests bypass the router and call [`save`] directly, so [`save`]
@@ -43,7 +42,6 @@ pub async fn save_routed(
     save(&backend, request).await
 }
 
-/// Validates the token, saves the responses durably, and builds the reply.
 pub async fn save<B>(backend: &Backend, request: Request<B>) -> Result<Response, Problem>
 where
     B: HttpBody<Data = Bytes> + Unpin,
@@ -80,7 +78,7 @@ where
     respond(backend, &requests, saved, catalogue.stopped(sitting), headers)
 }
 
-/// Logs the times at which the device says that its late answers were given. A failure is only logged, because the
+/// Records when the late answers were given, according to the device. A failure only causes a warning, because the
 /// answers themselves are already durable.
 async fn note_late(
     backend: &Backend,

@@ -1,5 +1,5 @@
-//! `POST /api/v1/sign-in`: checks a candidate's number and access code against the lists, and issues a token that is
-//! valid at every node of the site.
+//! `POST /api/v1/sign-in`: checks a candidate's number and access code against the candidate lists, and issues a token
+//! that is valid at every node of the site.
 
 use std::net::IpAddr;
 
@@ -29,11 +29,11 @@ use crate::{
     },
 };
 
-/// How long before a sitting opens a sign-in is logged as a sign-in for that sitting.
+/// A sign-in is logged for a sitting if it happens at most this long before the sitting opens.
 const AHEAD_MS: i64 = 12 * 3_600_000;
 
-/// A dummy candidate that is checked when the number is unknown, so that the response time does not reveal that. No
-/// code matches it.
+/// A dummy candidate, checked in place of an unknown number so that the response time does not reveal which numbers
+/// exist. No code matches it.
 static NOBODY: Candidate = Candidate {
     id: CandidateId(0),
     district: DistrictId(0),
@@ -52,8 +52,8 @@ pub async fn sign_in(
     let catalogue = backend.feed().catalogue();
     let district = district(&catalogue)?;
     let candidate = authenticate(&backend, &catalogue, district, address, &form).await?;
-    // Draw a new tag for each sign-in. An id that the page stores could have been cloned to other computers with the
-    // disk.
+    // Generate a new device tag at each sign-in. An id stored by the page could have been copied to other computers
+    // with a disk image.
     let device = DeviceTag(rand::random());
     let now = backend.when().at;
     if backend.limiter().is_sign_in_noted(candidate.id) {
@@ -93,8 +93,8 @@ async fn authenticate<'a>(
 ) -> Result<&'a Candidate, Problem> {
     let known = eligibility::candidate(catalogue, backend.attempts().table(), form.candidate);
     let (one, typed) = (known.unwrap_or(&NOBODY), &form.access_code);
-    // An exam's entrants have their code hashes rehashed for the site, and roster candidates do not. Compute both, so
-    // that the timing reveals nothing.
+    // Code hashes are rehashed for the site if the candidate is registered for an exam, but not if they are on the
+    // district roster. Check both ways, so that the timing reveals nothing.
     let is_entrant =
         (catalogue.site.as_ref()).is_some_and(|site| site.is_access_code(&district.code_key, one, typed));
     let is_right = (is_access_code(&district.code_key, one, typed) | is_entrant)

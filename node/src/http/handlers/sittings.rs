@@ -34,9 +34,7 @@ use crate::{
     },
 };
 
-/// The header that carries `look_again_ms` in a 304 response.
 const LOOK_AGAIN_MS: HeaderName = HeaderName::from_static("look-again-ms");
-/// The header that carries the district time in a 304 response.
 const SERVER_TIME_MS: HeaderName = HeaderName::from_static("server-time-ms");
 
 /// A candidate's sittings at one moment, the earliest first.
@@ -44,13 +42,12 @@ pub(super) struct Lobby<'a> {
     sittings: Vec<LobbyEntry<'a>>,
     /// The candidate's listing for their current or next sitting. Medium and electives may differ between exams.
     listing: Listing<'a>,
-    /// The choices for the current or next sitting, with the hall's corrections.
+    /// The medium and electives for the current or next sitting, with the invigilator's corrections.
     choices: Choices,
     now: Instant,
     is_time_known: bool,
 }
 
-/// One sitting as this candidate sees it.
 struct LobbyEntry<'a> {
     sitting: &'a Sitting,
     exam_title: Option<&'a str>,
@@ -60,7 +57,7 @@ struct LobbyEntry<'a> {
     deadline: Option<Instant>,
     extra_ms: i64,
     is_released: bool,
-    /// The paper's notice, once the sealed paper is on this node.
+    /// The paper's metadata from the feed. `None` until the sealed paper is on this node.
     sealed: Option<&'a PaperNotice>,
 }
 
@@ -83,8 +80,8 @@ pub async fn sittings(
         answer.insert(SERVER_TIME_MS, number(when.at.0));
         response
     } else {
-        // Check the file on this thread. The sign-in has put its path into the kernel's cache, and a hand-off to a
-        // blocking thread would cost more than the whole request.
+        // Check for the photo file on this thread. The sign-in has put its path into the kernel's cache, and a hand-off
+        // to a blocking thread would cost more than the whole request.
         let photo = backend.photos().is_some_and(|photos| photos.has(candidate.id));
         Json(SittingsReply {
             server_time: when.at,
@@ -99,7 +96,6 @@ pub async fn sittings(
     Ok(response)
 }
 
-/// Checks on a blocking thread whether the candidate has a photo.
 pub(super) async fn has_photo(backend: &Backend, candidate: CandidateId) -> bool {
     let Some(photos) = backend.photos().cloned() else {
         return false;
@@ -149,7 +145,6 @@ impl<'a> Lobby<'a> {
         }
     }
 
-    /// Builds the candidate's data for the reply.
     pub(super) fn candidate_form(&self, photo: bool) -> CandidateForm {
         let (candidate, choices) = (self.listing.candidate, &self.choices);
         CandidateForm {
@@ -164,7 +159,6 @@ impl<'a> Lobby<'a> {
         }
     }
 
-    /// Builds the list of sittings for the reply.
     pub(super) fn forms(&self) -> Vec<SittingForm> {
         self.sittings.iter().map(LobbyEntry::form).collect()
     }
@@ -233,7 +227,7 @@ impl<'a> LobbyEntry<'a> {
                 other => other,
             },
             deadline,
-            // The time that a start at the last moment of the window would still give.
+            // The extra time is how far past `closes` an attempt that starts at `closes` would run.
             extra_ms: deadline::at_start(sitting, sitting.closes, extra_permille).0 - sitting.closes.0
                 + i64::from(amendment.time.more_ms),
             is_released: catalogue.releases.contains_key(&sitting.paper),

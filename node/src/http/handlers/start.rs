@@ -1,5 +1,5 @@
 //! `POST /api/v1/sittings/{id}/start`: begins an attempt, resumes it, or moves it to this device, and returns the
-//! paper's key. Once a person has submitted the attempt, it returns only the receipt.
+//! paper's key. Once the attempt has been submitted by hand, rather than by the deadline, it returns only the receipt.
 
 use axum::{
     Json,
@@ -41,7 +41,6 @@ use crate::{
     },
 };
 
-/// Starts, resumes or moves the candidate's attempt.
 pub async fn start(
     State(backend): State<Backend>,
     SignedIn(claims): SignedIn,
@@ -60,8 +59,8 @@ pub async fn start(
     };
     not_stopped(&backend, &catalogue, sitting, key)?;
     let Device { claims, stay } = device(token_keys(&catalogue)?, key, &claims, &form);
-    // A device whose token proves an attempt always continues it, whatever this node does not know yet about the time,
-    // its peers or other exams.
+    // If the device's token proves that the attempt has begun, skip the checks for a new attempt: the clock, the peers
+    // and other open exams.
     if stay.is_none() {
         may_begin(&backend, &catalogue, candidate, key)?;
     }
@@ -120,8 +119,8 @@ pub async fn start(
     Ok(Json(if sits { answer } else { receipt_only(answer) }))
 }
 
-/// Describes the client's computer for the lock check. Returns `None` in a sitting by batch, which records nothing
-/// about computers.
+/// Describes the client's computer for the lockdown check (Safe Exam Browser or boot stick). Returns `None` for a
+/// sitting that belongs to no exam, which records nothing about computers.
 fn lock_check(
     catalogue: &Catalogue,
     sitting: &Sitting,
@@ -151,8 +150,8 @@ fn lock_check(
     })
 }
 
-/// Returns the electives for the attempt. Those in the token take precedence over the roster, which may have changed
-/// since the attempt began at a node whose log has not arrived.
+/// Returns the attempt's electives, preferring the token's to the roster's. The attempt may have begun at another node
+/// whose log has not arrived, and the roster may have changed since.
 fn electives(offered: &ElectiveItems, chosen: &Electives, stay: Option<AttemptClaim>) -> Electives {
     let rostered = offered.mask(chosen);
     offered.unmask(stay.and_then(|stay| stay.electives).unwrap_or(rostered))
@@ -186,8 +185,8 @@ fn not_stopped(
     }
 }
 
-/// Checks that a new attempt may begin: the time is confirmed, no peer is awaited, and the candidate has no other exam
-/// open.
+/// Checks that a new attempt may begin: the time is confirmed, this node need not first catch up with a peer, and the
+/// candidate has no other exam open.
 fn may_begin(
     backend: &Backend,
     catalogue: &Catalogue,
@@ -269,7 +268,6 @@ fn refused(backend: &Backend, key: AttemptKey, failure: Failure<StartRefusal>, d
     })
 }
 
-/// Identifies the device from its token and the proofs in `form`.
 fn device(keys: Keys<'_>, key: AttemptKey, claims: &Claims, form: &StartForm) -> Device {
     let shown = DeviceProof {
         claims,

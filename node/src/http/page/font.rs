@@ -15,7 +15,6 @@ use super::{is_unchanged, not_modified, tag_of};
 /// The maximum size of the font file. Noto Sans Devanagari has 220 KB.
 const BYTES_MAX: u64 = 4 * 1024 * 1024;
 
-/// Lets browsers cache the font for a week.
 const CACHING: &str = "public, max-age=604800";
 
 /// The font file, which is read once at start-up.

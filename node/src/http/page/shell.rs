@@ -27,8 +27,8 @@ struct Document<'a> {
     first: &'a str,
     start: &'a Linked,
     words: &'a ShellTexts,
-    /// The texts of every language, the document's own first. A browser that is too old for the page cannot switch the
-    /// language, and school browsers ask for English.
+    /// The texts of every language, the document's own first. All are included because a browser that is too old for
+    /// the page has no language switch, and school browsers ask for English.
     all_words: Vec<&'a (&'static str, ShellTexts)>,
     browsers: &'a str,
     institution: &'a str,

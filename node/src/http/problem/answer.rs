@@ -38,10 +38,12 @@ pub(in crate::http) struct Extensions {
     /// one of them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) nodes: Option<Vec<String>>,
-    /// With `unlock-needed` and `lock-needed`: the four digits by which the invigilator tells this device from others that wait.
+    /// With `unlock-needed` and `lock-needed`: the four digits by which the invigilator identifies this device among
+    /// those that wait.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) device: Option<String>,
-    /// With `sign-in-refused`: number and code are right, and the candidate's nearest sitting is served elsewhere.
+    /// With `sign-in-refused`: where the candidate is seated. Sent if the number and code are right, but another site
+    /// serves the candidate's nearest sitting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) seated_at: Option<Whereabouts>,
     /// With `sign-in-refused`: the exam centre that this node serves. Sent if the node could not ask the main server

@@ -6,7 +6,6 @@ use protocol::{ids::PaperRef, sitting::Sitting};
 use super::Problem;
 
 impl Problem {
-    /// Returns the 410 for a paper that the board has withdrawn.
     pub fn withdrawn(paper: PaperRef, reason: &str) -> Self {
         let detail = format!(
             "paper {paper} was withdrawn by the board: {reason}; answers that were given are kept, ask the invigilator"

@@ -1,5 +1,5 @@
-//! The refusals of a sign-in. They share one slug, so that a client that knows only the plain refusal also stops at the
-//! others.
+//! The refusals of a sign-in. They share one slug, so that a client that knows only the basic refusal treats them all
+//! as final.
 
 use axum::http::StatusCode;
 use protocol::wire::whereabouts::Whereabouts;
@@ -19,8 +19,8 @@ impl Problem {
         )
     }
 
-    /// Returns the refusal at a venue's own node, which cannot distinguish a wrong code from a candidate of another
-    /// venue.
+    /// Returns the sign-in refusal of a node that serves one venue and could not ask the centre. It cannot distinguish
+    /// a wrong code from a candidate of another venue.
     pub fn sign_in_refused_at(venue: &str) -> Self {
         let detail = format!(
             "nobody at {venue} has this number and access code; check both on the admit card, which also names the \

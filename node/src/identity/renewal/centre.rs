@@ -15,7 +15,7 @@ use tokio::{
 use super::status::RenewalStatus;
 use crate::uplink::{Uplink, coordinators::Coordinators};
 
-/// The timeout without progress on the link while waiting for the centre to acknowledge a report.
+/// How long the link may make no progress while the node waits for the centre to acknowledge a report.
 const SILENCE_MAX: Duration = Duration::from_secs(15);
 
 /// The delay before repeating a report that the centre did not acknowledge.

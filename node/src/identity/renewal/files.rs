@@ -27,7 +27,8 @@ pub struct CertificateFiles {
     directory: PathBuf,
     pub(super) endpoint: Endpoint,
     pub(super) served: Option<https::InUse>,
-    /// Serialises writes, because a renewal over the line, a carried file and a move can all bring certificates.
+    /// Serialises writes, because an online renewal, an offline renewal and a change of address can all install
+    /// certificates.
     writing: Arc<Mutex<()>>,
 }
 
@@ -83,12 +84,13 @@ impl CertificateFiles {
         let held = self.endpoint.identity();
         Ok(RenewalRequest {
             link: HeldCertificate {
-                // Include the CA's handover chain, for a coordinator that knows only the previous CA.
+                // Append the chain that links the current CA to the previous one, for a coordinator that knows only the
+                // previous CA.
                 certificate: held.authorities().https_chain(held.certificate_pem()),
                 signing_request: held.key().signing_request()?,
             },
-            // This fails for a key of an unsupported kind, whose certificate somebody else issued. That certificate is
-            // left out.
+            // `held_https` fails for an unsupported kind of key. Somebody else issued such a key's certificate, so it
+            // is left out.
             https: self.held_https().ok(),
         })
     }
@@ -146,7 +148,7 @@ impl CertificateFiles {
         Some(self.held_https().ok()?.signing_request)
     }
 
-    /// Starts serving the HTTPS certificate `leaf` that the centre issued for a move.
+    /// Starts serving the HTTPS certificate `leaf` that the centre issued for this node's new address.
     pub(crate) fn show_moved(&self, leaf: &str, ca: &str) -> Result<()> {
         let _alone = self.alone();
         self.show(&Authorities::from_pem(ca)?.https_chain(leaf))

@@ -5,7 +5,6 @@ use protocol::{
     wire::renewal::{CertificatesInUse, URGENT_DAYS},
 };
 
-/// The status of this node's certificates.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RenewalStatus {
     /// The expiry times and issuers of the certificates in use.

@@ -47,7 +47,7 @@ const CACHE_BYTES: u64 = 8 * 1024 * 1024;
 /// The number of bytes of frames that are read at a time when a copy is replayed into the hook.
 const VISIT_BYTES: usize = 1024 * 1024;
 
-/// The handle to all copies. Clones share their state.
+/// The handle to the copies of other logs on this disk. Clones share their state.
 #[derive(Clone)]
 pub struct Copies {
     shared: Arc<Shared>,
@@ -71,7 +71,6 @@ struct Copy {
     reader: FrameReader,
 }
 
-/// The write state of a copy.
 enum Writer {
     /// The store is open for appending.
     Open(FrameLog),
@@ -191,8 +190,8 @@ impl Copies {
         Ok(())
     }
 
-    /// Packs a node's other open copies into plain files when its log `coming` begins, except the log that the node is
-    /// currently writing.
+    /// Called when a node's log `coming` is first copied. Packs that node's other open copies into plain files, except
+    /// the log that it is currently writing.
     fn complete_others(&self, coming: LogId) {
         let written = self.shared.peer_watermarks.written_by(coming.node);
         let earlier: Vec<_> = {
@@ -229,12 +228,10 @@ impl Copies {
         self.read().len()
     }
 
-    /// Returns the tombstones of the logs that were removed from this disk.
     pub fn removed(&self) -> &Removed {
         &self.shared.removed
     }
 
-    /// Returns the watermarks that peers have reported.
     pub fn peer_watermarks(&self) -> &PeerWatermarks {
         &self.shared.peer_watermarks
     }
@@ -348,7 +345,8 @@ impl Copies {
     }
 }
 
-/// Handles a frame of a removed log: it is confirmed if the tombstone covers it, and refused otherwise.
+/// Handles a frame of a removed log: it is confirmed if it ends at or before the tombstone's head, and refused
+/// otherwise.
 fn after_removal(gone: &Tombstone, frame: &Frame) -> Result<Watermark, CopyError> {
     if frame.last() <= gone.head.sequence {
         return Ok(gone.head);
@@ -392,8 +390,8 @@ fn written_at(path: &Path) -> Option<SystemTime> {
         .ok()
 }
 
-/// Opens and verifies one copy, and replays it into `absorb`. `goes_on` keeps it open for appending. Returns `None`,
-/// and logs the reason, if the copy cannot be used.
+/// Opens and verifies one copy, and replays it into `absorb`. If `goes_on` is true, it stays open for appending;
+/// otherwise it is packed. Returns `None`, and logs the reason, if the copy cannot be used.
 fn open_copy(
     path: &Path,
     id: LogId,
@@ -433,8 +431,7 @@ fn open_copy(
     }
 }
 
-/// Passes all frames of a copy to `absorb`. Call it only after verification, because absorbed frames cannot be taken
-/// back.
+/// Passes all frames of a copy to `absorb`. Call it only after verification, because `absorb` cannot be undone.
 fn show(reader: &FrameReader, absorb: &OnFrame) -> Result<(), StoreError> {
     let mut from = Sequence(1);
     loop {

@@ -12,13 +12,12 @@ use protocol::{
     watermark::Watermark,
 };
 
-/// The highest watermark up to which a party has ever reported storing a log durably. A later, lower report changes
-/// nothing.
+/// The highest watermark up to which a peer or the centre has ever reported storing a log durably. A later, lower
+/// report changes nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct HighWatermark(Option<Watermark>);
 
 impl HighWatermark {
-    /// Raises the watermark to `mark`, if that is higher.
     pub fn advance(&mut self, mark: Watermark) {
         if self.0.is_none_or(|held| mark.sequence > held.sequence) {
             self.0 = Some(mark);

@@ -27,7 +27,6 @@ use crate::log::incarnation::IncarnationPaths;
 /// The name suffix of a directory that is being removed. Such a directory is never opened as a log.
 pub(crate) const REMOVING: &str = ".removing";
 
-/// The name suffix of a tombstone file.
 const TOMBSTONE: &str = ".gone";
 
 /// The magic and format version at the start of a tombstone.
@@ -42,7 +41,6 @@ pub struct Tombstone {
     pub log: LogId,
     /// The log's head when it was removed. Retention had confirmed that it was stored elsewhere up to here.
     pub head: Watermark,
-    /// When the log was removed.
     pub at: Instant,
 }
 
@@ -52,7 +50,6 @@ impl Tombstone {
     }
 }
 
-/// The error when a log cannot be removed, or the tombstones cannot be read.
 #[derive(Debug, thiserror::Error)]
 #[error("{path}: {source}; check the disk's space and that the directory belongs to the exam server's user")]
 pub struct RemovedError {
@@ -102,7 +99,6 @@ impl Removed {
         Ok(removed)
     }
 
-    /// Returns the tombstone of `log`, if it was removed.
     pub fn get(&self, log: &LogId) -> Option<Tombstone> {
         let gone = self.shared.gone.read().unwrap_or_else(PoisonError::into_inner);
         gone.get(log).copied()
@@ -140,7 +136,7 @@ impl Removed {
         rename_and_delete(&copy).map_err(|source| RemovedError { path: copy, source })
     }
 
-    /// Returns the disk space that `log` uses, as an own incarnation and as a copy together.
+    /// Returns the disk space that `log` uses, both as an incarnation of this node's log and as a copy.
     pub(crate) fn bytes_of(&self, log: &LogId) -> u64 {
         let incarnation = IncarnationPaths::of(&self.shared.own, *log);
         bytes_below(&incarnation.directory) + bytes_below(&self.shared.copies.join(log.to_string()))

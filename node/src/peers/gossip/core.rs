@@ -1,5 +1,5 @@
-//! The gossip state machine: foca with this crate's identity, codec and vitals. It turns events into effects, and does
-//! no I/O and reads no clock. One task owns it, and nothing in it blocks.
+//! The gossip state machine: foca, a SWIM library, with this crate's identity, codec and vitals. It turns events into
+//! effects, and does no I/O and reads no clock. One task owns it, and nothing in it blocks.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -33,7 +33,6 @@ const VITALS_MAX: usize = 256;
 /// The actions that the driver must perform after an event.
 #[derive(Debug, Default)]
 pub(super) struct Effects {
-    /// The datagrams to send, each with its recipient.
     pub(super) send: Vec<(NodeId, Bytes)>,
     /// The timers to pass to [`Core::timer`] after their delays.
     pub(super) schedule: Vec<(Duration, Timer<Member>)>,
@@ -78,13 +77,11 @@ impl Core {
         self.effects(result)
     }
 
-    /// Handles a received datagram.
     pub(super) fn data(&mut self, data: &[u8]) -> Effects {
         let result = self.foca.handle_data(data, &mut self.runtime);
         self.effects(result)
     }
 
-    /// Handles a timer that has expired.
     pub(super) fn timer(&mut self, timer: Timer<Member>) -> Effects {
         let result = self.foca.handle_timer(timer, &mut self.runtime);
         self.effects(result)
@@ -100,7 +97,6 @@ impl Core {
         self.effects(Ok(()))
     }
 
-    /// Announces that this node is leaving the cluster.
     pub(super) fn leave(&mut self) -> Effects {
         let result = self.foca.leave_cluster(&mut self.runtime);
         self.effects(result)

@@ -22,7 +22,6 @@ use super::{
 use crate::peers::links::Links;
 use protocol::ids::NodeId;
 
-/// The maximum number of datagrams that wait for the gossip task.
 const INBOX_MAX: usize = 256;
 
 /// The maximum number of pending timers. foca needs only a few for each member.
@@ -34,17 +33,14 @@ const TELL_EVERY: Duration = Duration::from_secs(1);
 /// A function that returns this node's vitals. The driver fills in `generation` and `count`.
 pub type VitalsOf = Arc<dyn Fn() -> Vitals + Send + Sync>;
 
-/// The dependencies of gossip.
 pub struct Deps {
-    /// This node and its generation ([`super::next_generation`]).
+    /// This node's id and generation, which grows with each start ([`super::next_generation`]).
     pub own: Member,
     /// The connections on which datagrams are sent.
     pub links: Links,
-    /// Supplies the vitals to broadcast.
     pub vitals: VitalsOf,
 }
 
-/// Starts the gossip task.
 pub fn start(deps: Deps, tasks: &Tasks) -> Gossip {
     let (inbox, received) = mpsc::channel(INBOX_MAX);
     let members = Arc::new(RwLock::new(BTreeMap::new()));

@@ -10,7 +10,6 @@ use protocol::{ids::NodeId, time::Instant};
 use serde::{Deserialize, Serialize};
 use store::whole_file;
 
-/// The identity of a gossip member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Member {
     /// The node's id, which stays the same across restarts.
@@ -38,7 +37,6 @@ impl foca::Identity for Member {
     }
 }
 
-/// The error when the generation's file cannot be read or written.
 #[derive(Debug, thiserror::Error)]
 #[error("{path}: {source}; check the disk's space and that the directory belongs to the node's user")]
 pub struct GenerationError {

@@ -6,12 +6,12 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// A node's vitals. The field order is the wire format, so add new fields only at the end.
+/// A node's load, log position and clock state. The field order is the wire format, so add new fields only at the end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Vitals {
-    /// The node that these vitals describe.
     pub node: NodeId,
-    /// The node's generation. After a restart, `count` starts again under a higher generation.
+    /// A number that grows with each start of the node. After a restart, `count` starts again under a higher
+    /// generation.
     pub generation: u64,
     /// A counter that orders the node's vitals within one generation.
     pub count: u64,

@@ -1,5 +1,5 @@
-//! Keeps one connection to each peer in the directory, and runs on it everything that goes to that peer: the current
-//! log, earlier logs and queries. It also maintains the number of confirming peers.
+//! Keeps one connection to each peer in the node directory, and uses it for everything that goes to that peer: the
+//! current log, earlier logs and queries. It also counts the peers that are confirming frames.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -42,12 +42,10 @@ const DISPUTES_MAX: u32 = 6;
 /// The interval at which earlier logs that a peer lacks are offered to it again.
 const OFFER_AGAIN: Duration = Duration::from_secs(30);
 
-/// The dependencies of replication.
 pub struct Deps {
     pub node: NodeId,
-    /// The endpoint from which peers are dialled.
     pub endpoint: Endpoint,
-    /// Supplies the directory, which lists the peers.
+    /// Supplies the node directory, which lists the peers.
     pub feed: Feed,
     /// The logs to send, and the copies to fetch into.
     pub on_disk: LogsOnDisk,
@@ -61,11 +59,11 @@ pub struct Deps {
     pub copied: watch::Sender<Sequence>,
     /// Publishes the number of peers that are connected and confirming.
     pub live_peers: watch::Sender<usize>,
-    /// Receives the progress of the first contact with each older peer.
+    /// Tracks whether this node has caught up with each peer that joined before it.
     pub contacts: FirstContacts,
 }
 
-/// Starts replication to every peer that the directory lists, now and later.
+/// Starts replication to every peer in the node directory, including those added later.
 pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Peers {
     let peers = Peers::with(deps.contacts.clone());
     let dialler = Arc::new(Dialler {
@@ -123,7 +121,7 @@ impl Drop for Confirming<'_> {
 }
 
 impl Dialler {
-    /// Follows the directory, and keeps one task running for each peer in it.
+    /// Keeps one task running for each peer in the node directory, as that changes.
     async fn follow_directory_loop(self: Arc<Self>, tasks: Tasks) {
         let mut held: BTreeMap<NodeId, PeerTasks> = BTreeMap::new();
         let mut changes = self.deps.feed.changes();
@@ -300,9 +298,9 @@ impl Dialler {
         liveness.confirmed(sequence, head, self.deps.time.monotonic_ms());
     }
 
-    /// Sends the peer each of this node's earlier logs. That includes logs that came back from a peer after a power cut
-    /// or a lost disk, because that peer may lose its copy too. It never returns, because returning would end the
-    /// connection.
+    /// Sends the peer each of this node's earlier logs. That includes logs that this node recovered from a peer after a
+    /// power cut or a lost disk, because that peer may lose its copy too. It never returns, because returning would end
+    /// the connection.
     async fn copy_earlier(&self, peer: NodeId, connection: &Connection) {
         let mut taken = BTreeMap::new();
         loop {

@@ -3,7 +3,6 @@
 
 use protocol::ids::Sequence;
 
-/// The confirmation state of one peer.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Liveness {
     confirmed: Option<Sequence>,

@@ -10,7 +10,6 @@ use tokio::sync::watch;
 
 use crate::peers::first_contact::FirstContacts;
 
-/// The replication state of one peer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerView {
     pub node: NodeId,
@@ -38,7 +37,7 @@ impl Peers {
         }
     }
 
-    /// Returns the state of the first contact with each older peer.
+    /// Returns the state of catching up with the peers that joined before this node.
     pub fn contacts(&self) -> &FirstContacts {
         &self.contacts
     }
@@ -53,7 +52,6 @@ impl Peers {
         self.fork.send_replace(Some(at));
     }
 
-    /// Returns the state of each peer that the directory lists.
     pub fn views(&self) -> Vec<PeerView> {
         self.views
             .read()

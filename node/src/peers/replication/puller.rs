@@ -25,8 +25,8 @@ pub(super) struct Puller {
     pub(super) on_disk: LogsOnDisk,
     pub(super) silence: Duration,
     before: BTreeMap<LogId, Sequence>,
-    /// The logs that are here and not at the peer, about which the peer has already been asked whether it once had
-    /// them.
+    /// The logs that are on this disk but not in the peer's list, and that the peer has already been asked about. It
+    /// may have had them until retention removed them.
     asked_after: BTreeSet<LogId>,
 }
 

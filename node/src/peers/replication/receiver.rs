@@ -45,7 +45,6 @@ enum ServeError {
 /// The channel for streams that are not about logs, each with the peer that opened it and its first message.
 pub type PeerRequests = mpsc::Sender<(NodeId, Open, FramedStream)>;
 
-/// Serves a peer until its connection ends.
 pub async fn serve(connection: Connection, peer: NodeId, on_disk: LogsOnDisk, peer_requests: PeerRequests) {
     let mut streams = JoinSet::new();
     loop {

@@ -21,7 +21,7 @@ use crate::disk_work::disk_work;
 /// The number of bytes that are read from disk at a time while a peer catches up.
 const CATCH_UP_BYTES: usize = 512 * 1024;
 
-/// The timeout without progress on the connection while waiting for the peer's first watermark.
+/// How long the connection may make no progress while this node waits for the peer's first watermark.
 const FIRST_ANSWER_MAX: Duration = Duration::from_secs(5);
 
 /// How long to wait for this disk to catch up with a peer that is ahead of it.
@@ -30,7 +30,6 @@ const AHEAD_MAX: Duration = Duration::from_secs(1);
 /// The stream priority for an earlier log, which is lower than that of live frames.
 const EARLIER_PRIORITY: i32 = -1;
 
-/// The reason why a replication stream ended.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum SendError {
     #[error(transparent)]

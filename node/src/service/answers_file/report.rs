@@ -15,7 +15,6 @@ use crate::{
     log::Durability,
 };
 
-/// The result of importing one file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Imported {
     pub candidate: CandidateId,
@@ -33,11 +32,9 @@ pub struct Imported {
     pub refused: Vec<RefusedResponse>,
     /// The weakest durability among the accepted saves, or `None` if there were none.
     pub durability: Option<Durability>,
-    /// The outcome of the file's submission.
     pub handed_in: HandedIn,
 }
 
-/// A response that the import refused.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RefusedResponse {
     pub item: ItemNo,
@@ -59,15 +56,14 @@ pub enum HandedIn {
     },
     /// The attempt had already been submitted with the same answers.
     Already {
-        /// The reference of the submission in force.
+        /// The receipt reference of the earlier submission.
         reference: String,
     },
     /// The attempt had already been submitted with other answers, usually by its deadline before these arrived.
     Otherwise {
-        /// The reference of the submission in force.
+        /// The receipt reference of the earlier submission, which stays in force.
         reference: String,
     },
-    /// The submission was refused.
     Refused {
         /// The reason, as a sentence for the invigilator.
         why: String,
@@ -77,7 +73,6 @@ pub enum HandedIn {
 // === impl Imported ===
 
 impl Imported {
-    /// Creates an empty report for the attempt `key`.
     pub(super) fn of(key: AttemptKey, made_at: Option<Instant>) -> Self {
         Self {
             candidate: key.candidate,
@@ -147,7 +142,6 @@ impl Imported {
         self.refused.is_empty() && is_handed_in
     }
 
-    /// Returns the text of the incident that records this import.
     pub(super) fn note_text(&self) -> String {
         format!("answers file imported at this exam server: {self}")
     }

@@ -1,5 +1,5 @@
-//! Validates the tokens in an answers file. Each token proves one epoch ("stay") of the attempt, and the deadline that
-//! applied in it. Pure.
+//! Validates the tokens in an answers file. Each token proves one epoch ("stay"), which is one device's spell on the
+//! attempt, and the deadline that applied in it. Pure.
 
 use std::collections::BTreeMap;
 
@@ -10,19 +10,17 @@ use crate::attempts::{
     tokens::{self, Keys, TokenError},
 };
 
-/// The reason why an epoch in a file is not proved.
+/// The reason why a file's tokens do not authenticate the responses of an epoch. The number in a variant is the
+/// epoch's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub(super) enum StayFault {
-    /// The file has no token for this epoch.
     #[error("the file does not prove stay {0} of the attempt: its token is missing")]
     Missing(u16),
-    /// The file has no tokens at all.
     #[error("the file has no token that proves the attempt")]
     NoToken,
     /// The token is invalid, or is for another attempt, epoch or device.
     #[error("the file does not prove stay {0} of the attempt: its token is not one of this attempt")]
     Foreign(u16),
-    /// The token expired too long ago to vouch for its responses.
     #[error("the token of stay {0} expired more than 7 days ago")]
     Expired(u16),
 }
@@ -44,7 +42,7 @@ impl Stays {
         Self(stays.collect())
     }
 
-    /// Returns the sender that the token of epoch `number` proves.
+    /// Returns the sender that the token of epoch `number` authenticates.
     pub(super) fn get(&self, number: u16) -> Result<Sender, StayFault> {
         self.0
             .get(&number)

@@ -1,5 +1,5 @@
-//! The entries that an invigilator records, and two actions that have no command: submitting for a candidate, and
-//! issuing a spare code.
+//! The entries that an invigilator records, and two actions that the command line lacks: submitting for a candidate,
+//! and issuing a spare sign-in code.
 
 use futures::{StreamExt, TryStreamExt, stream};
 use protocol::{
@@ -19,8 +19,8 @@ use crate::{
 };
 
 const SEAT_CHARS_MAX: usize = 12;
-/// The number of entry records for one attempt, counting each part of a long entry, at which further remarks are
-/// refused. Unlocking, extending and submitting still work.
+/// The most entry records for one attempt, counting each part of a long entry. Further entries are refused, but
+/// unlocking, extending and submitting still work.
 const ENTRIES_MAX: usize = 200;
 /// The maximum number of entries that are written concurrently, so that they share fsyncs.
 const AT_ONCE: usize = 64;
@@ -53,8 +53,8 @@ impl Written {
 }
 
 impl Service {
-    /// Records attendance, an incident, a change of seat, a waived lock, or a similar entry for the candidates in
-    /// `form`.
+    /// Records attendance, an incident, a change of seat, a waiver of the browser lockdown, or a similar entry for the
+    /// candidates in `form`.
     pub async fn record(&self, who: &Invigilator, form: RecordForm) -> Result<Written, Error> {
         let RecordForm {
             sitting,
@@ -189,7 +189,6 @@ impl Service {
     }
 }
 
-/// Trims and validates a seat's label.
 pub(super) fn seat_label(typed: &str) -> Result<String, Error> {
     let label = typed.trim();
     if !(1..=SEAT_CHARS_MAX).contains(&label.chars().count()) || label.contains(char::is_control) {

@@ -34,7 +34,7 @@ pub struct CorrectForm {
     seat: Option<String>,
 }
 
-/// The electives, mediums and rooms from which a correction can choose.
+/// The electives, mediums and rooms that the invigilator can choose from in a correction.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Offer {
     offered: Vec<Elective>,

@@ -15,7 +15,8 @@ use crate::{
     service::{Invigilator, Service},
 };
 
-/// How long the scan of the district is cached. All halls poll at the same time, so they share one scan.
+/// How long the list of the district's unfinished halls is cached. All halls poll at the same time, so they share one
+/// computation.
 const CACHED_MS: u64 = 1_000;
 
 #[derive(Debug, Serialize)]
@@ -47,7 +48,7 @@ struct Remaining {
     unreceived: Vec<SeatView>,
 }
 
-/// The cached result of the last scan: its day and cache period, and the halls that have not finished.
+/// The cached list of halls that have not finished. `of` is the day and the cache period for which it was computed.
 #[derive(Debug, Default)]
 pub(in crate::service) struct Unfinished {
     of: Option<(Day, u64)>,
@@ -103,8 +104,8 @@ impl Service {
             for seat in exam.all_seats().filter(counts) {
                 let hall = seat.hall.id();
                 match seat.state {
-                    // Ignore a candidate who was removed from the list, because no hall may be able to check their
-                    // computer.
+                    // Ignore a candidate who was removed from the list, because there may be no hall left that can
+                    // check their computer.
                     SeatState::Unreceived if catalogue.is_listed(sitting.exam(), seat.candidate) => {
                         halls.entry(hall).or_default().unreceived.push(seat);
                     }

@@ -12,7 +12,7 @@ use protocol::{
 use super::seat::Exam;
 use crate::{attempts::eligibility::OVERRUN_MS, feed::Catalogue, service::Service};
 
-/// How long before it opens a sitting counts as due in its hall.
+/// A sitting counts as due in its hall from this long before it opens.
 const DUE_WITHIN_MS: i64 = 2 * 3_600_000;
 /// How long after the last deadline staff can still collect answers, write reports and end the day.
 pub(super) const MARGIN_MS: i64 = 2 * 3_600_000;
@@ -20,7 +20,7 @@ pub(super) const MARGIN_MS: i64 = 2 * 3_600_000;
 /// day's code.
 const NIGHT_MS: i64 = 5 * 3_600_000;
 
-/// Returns the sittings that are neither drills nor reserves.
+/// Returns the sittings other than drills and reserve sittings, which replace an original with a reserve paper.
 pub(super) fn originals(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting> {
     catalogue
         .sittings
@@ -28,8 +28,8 @@ pub(super) fn originals(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting>
         .filter(|one| !one.id.is_drill() && catalogue.original_of(one.id) == one.id)
 }
 
-/// Returns the days on which a sitting may be sat. After a late start, they still include the day whose code was
-/// printed for it.
+/// Returns the days on which a sitting may be sat. If the board has delayed its start, they still include the planned
+/// day, for which the hall code was printed.
 pub(super) fn days_of(catalogue: &Catalogue, sitting: &Sitting) -> RangeInclusive<Day> {
     let late_ms = i64::from(catalogue.amendment(sitting.id).opens_late_ms);
     Day::of(sitting.opens.plus_ms(-late_ms))..=Day::of(sitting.closes.plus_ms(sitting.duration_ms.into()))
@@ -40,14 +40,14 @@ pub(super) fn is_due(sitting: &Sitting, now: Instant) -> bool {
     sitting.opens.since_ms(now) < DUE_WITHIN_MS
 }
 
-/// Returns `false` if, by the times alone, nobody can be sitting this sitting or waiting for it.
+/// Returns whether `sitting` may be running or about to open, judging only by the time.
 pub(super) fn may_be_on(sitting: &Sitting, now: Instant) -> bool {
     is_due(sitting, now) && now.since_ms(sitting.closes) < OVERRUN_MS
 }
 
 impl Service {
-    /// Returns whether the code for `hall` and `day` may act in `sitting`. That is so for a sitting of that day, and
-    /// for any sitting that is running in the hall now.
+    /// Returns whether an invigilator who signed in with the code for `hall` and `day` may act in `sitting`. They may
+    /// in a sitting of that day, and in any sitting that is running in the hall now.
     pub(in crate::service) fn is_in_scope(
         &self,
         catalogue: &Catalogue,

@@ -26,8 +26,8 @@ pub struct SeatElsewhere {
 }
 
 impl Service {
-    /// Returns the seats of the candidates whose candidate number, application number or name is `typed`, from the
-    /// session's day on and the earliest first.
+    /// Returns the seats of the candidates whose candidate number, application number or name is `typed`. It covers the
+    /// sittings from the invigilator's day onwards, the earliest first.
     pub fn places_of(&self, who: &Invigilator, typed: &str) -> Vec<SeatElsewhere> {
         let (catalogue, typed) = (&*self.deps.feed.catalogue(), typed.trim());
         if typed.is_empty() {

@@ -1,5 +1,5 @@
-//! Derives one candidate's state in one exam for the hall page, from the log's records and the presence of their exam
-//! page.
+//! Derives one candidate's state in one exam for the hall page, from the log's records and their exam page's
+//! heartbeats.
 
 use std::{cell::LazyCell, sync::Arc};
 
@@ -30,10 +30,11 @@ use crate::{
 
 /// How long after being marked present a candidate who has not signed in is flagged as needing help.
 const SIGN_IN_TAKES_MS: i64 = 3 * 60_000;
-/// How long before the exam opens that flag can appear at the earliest. See [`SIGN_IN_TAKES_MS`].
+/// A candidate who has not signed in is flagged at the earliest this long before the exam opens. See
+/// [`SIGN_IN_TAKES_MS`].
 const SIGN_IN_BY_MS: i64 = 10 * 60_000;
-/// An upper bound on how long after its deadline a running node submits an attempt, including one that another node
-/// left behind.
+/// The longest that a running node takes to submit an attempt after its deadline, even if the attempt ran at a node
+/// that has failed.
 const HANDED_IN_WITHIN_MS: i64 = 2 * 60_000;
 
 /// One candidate's row on the hall page. Nothing in it changes while all is well, so an unchanged hall need not be sent
@@ -51,7 +52,8 @@ pub(super) struct SeatView {
     /// The candidate's electives among those that the paper offers. After the start, these are the ones that the
     /// attempt began with.
     electives: Electives,
-    /// The original sitting. One person can be in the same room for two sittings.
+    /// The original sitting, even if the candidate sits a reserve. One candidate can be in the same room for two
+    /// sittings.
     exam: SittingId,
     /// The sitting that the candidate actually sits: the original or a reserve.
     pub(super) sitting: SittingId,
@@ -72,20 +74,21 @@ pub(super) struct SeatView {
     pub(super) done: bool,
     pub(super) deadline: Option<Instant>,
     time: TimeParts,
-    /// The total length of the candidate's silences. `given_ms` is the time granted for lost time.
+    /// The total time for which the candidate's page was silent. `given_ms` is the extra time granted as compensation
+    /// for lost time.
     silent_ms: i64,
     given_ms: u32,
-    /// Whether the attempt can get more time: it has begun, no person has submitted it, and it is not `closed`. More
-    /// time also reopens an attempt that its deadline has submitted.
+    /// Whether the attempt can get more time: it has begun, neither the candidate nor an invigilator has submitted it,
+    /// and it is not `closed`. More time also reopens an attempt that was submitted automatically at its deadline.
     extendable: bool,
     /// Whether the board has closed the exam.
     pub(super) closed: bool,
 }
 
-/// Flags for the entries that the hall has written about a candidate.
+/// Flags that summarise the invigilator's entries about a candidate.
 #[derive(Debug, Clone, Default, Hash, Serialize)]
 pub(super) struct Remarks {
-    /// Whether the candidate's choices or seat differ from the registration.
+    /// Whether the candidate's medium, electives or seat differ from the registration.
     corrected: bool,
     /// Whether an incident about the candidate was written since the sitting closed, and not crossed out. An earlier
     /// one cannot explain why they never began.
@@ -114,14 +117,14 @@ pub(super) enum SeatState {
     HandedIn,
 }
 
-/// An original sitting and its reserves.
+/// An original sitting and its reserve sittings, which replace it with a reserve paper.
 pub(super) struct Exam<'a> {
     pub(super) original: &'a Sitting,
     papers: Vec<&'a Sitting>,
     catalogue: &'a Catalogue,
     service: &'a Service,
     pub(super) now: Instant,
-    /// Whether this node has been running long enough that a page that has not been heard counts as silent.
+    /// Whether this node has been running long enough to count a page as silent if it has never heard from it.
     is_settled: bool,
 }
 
@@ -336,8 +339,8 @@ impl<'a> Exam<'a> {
             .max(merged.reopened_until())
             .map_or(start.at, |last| last.max(start.at));
         if self.now.since_ms(last) > SILENT_AFTER_MS && !is_closed_by_person(merged) {
-            // A peer of an earlier version reports no presence, but its copied answers also show that the page is
-            // alive.
+            // A peer of an earlier version does not report heartbeats, but answers replicated from it also show that
+            // the page is alive.
             last = state.last_answer().map_or(last, |answer| answer.max(last));
         }
         let is_on = self
@@ -361,8 +364,8 @@ impl<'a> Exam<'a> {
         };
         let is_recorded = since_the_end(|act| matches!(act, Act::Silence { .. }));
         let may_hold_answers = |submitted: Instant| {
-            // Presence is lost in a restart. Then assume a silence if this node stopped before the deadline, or if a
-            // late submission shows that the nodes were off at the end.
+            // The time of the last heartbeat is lost in a restart. Then assume that the page was silent if this node
+            // stopped before the deadline, or if a late automatic submission shows that the nodes were off at the end.
             let was_off = stopped < Some(deadline) || submitted.since_ms(deadline) > HANDED_IN_WITHIN_MS;
             let was_silent = heard.map_or(is_recorded || was_off, |heard| heard < deadline);
             (was_silent || view.unsent > 0) && !since_the_end(|act| *act == Act::ComputerChecked)

@@ -19,7 +19,8 @@ use crate::{
     service::{Error, Invigilator, Operation, Service, lookup::exams_of},
 };
 
-/// A function that runs the doctor's checks on this node. It blocks for as long as the centre takes to answer.
+/// A function that runs the diagnostic checks of `pariksha-node doctor`. It blocks for as long as the centre takes to
+/// answer.
 pub type Doctor = Box<dyn Fn() -> anyhow::Result<Findings> + Send + Sync>;
 
 /// How long the doctor's findings are cached for all halls, because each examination sends probes over the line.
@@ -105,8 +106,8 @@ impl Service {
         Ok(())
     }
 
-    /// Logs the replacement in each of the candidate's running or upcoming sittings, because a replaced photo could let
-    /// an impostor sit them.
+    /// Records that a photo was replaced in each of the candidate's running or upcoming sittings, because a new photo
+    /// could let an impostor sit them.
     async fn note_replaced_photo(&self, who: &Invigilator, candidate: CandidateId) -> Result<(), Error> {
         let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
         let mut own =
@@ -123,7 +124,7 @@ impl Service {
         Ok(())
     }
 
-    /// Imports a bundle, which this node then offers to the district's other nodes.
+    /// Imports an offline bundle of the feed, which this node then offers to the district's other nodes.
     pub async fn import_bundle(
         &self,
         who: &Invigilator,
@@ -142,7 +143,7 @@ impl Service {
         Ok(imported)
     }
 
-    /// Exports every log of which the centre lacks a part, encrypted so that only the centre can read it.
+    /// Exports every log that the centre does not have in full, encrypted so that only the centre can read it.
     pub async fn export(
         &self,
         who: &Invigilator,

@@ -19,13 +19,13 @@ use crate::{
     service::{Error, Invigilator, Operation, Service, caller::Session},
 };
 
-/// The maximum number of wrong codes per minute from one address. Beyond it the right code is refused too, or guessing
-/// could continue.
+/// The maximum number of wrong codes per minute from one address. Beyond it the right code is refused too, because
+/// otherwise guessing could continue.
 const WRONG_CODES_MAX: usize = 10;
-/// The maximum number of days of each sitting whose codes are tried while the time is unconfirmed.
+/// While the time is unconfirmed, a typed code is compared with the codes of each sitting's days, up to this many days
+/// per sitting.
 const DAYS_MAX: usize = 31;
 
-/// An invigilator's name and the hall's code, as typed.
 #[derive(Deserialize)]
 pub struct SignInForm {
     name: String,

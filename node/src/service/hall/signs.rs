@@ -12,17 +12,17 @@ use serde::Serialize;
 
 use crate::attempts::{AttemptTable, presence::Presence, state::AttemptState};
 
-/// The maximum number of candidates at one address that counts as a shared computer. More than this are assumed to be
-/// behind a router.
+/// The most candidates at one IP address who are taken to share a computer. A larger group is assumed to be behind a
+/// router.
 const AT_ONE_COMPUTER_MAX: usize = 3;
 
 /// The warning signs of one seat. It is empty while all is well.
 #[derive(Debug, Clone, Default, Hash, Serialize)]
 pub(super) struct Signs {
-    /// The devices that were refused for having no lock, and are waiting for the invigilator to waive it.
+    /// The devices that were refused for not being locked down, and are waiting for the invigilator's waiver.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     waiting: Vec<DeviceTag>,
-    /// Set if the candidate sits at an unlocked computer although the exam requires a lock.
+    /// Set if the candidate's computer is not locked down although the exam requires that.
     #[serde(skip_serializing_if = "Option::is_none")]
     unlocked: Option<Unlocked>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -30,7 +30,7 @@ pub(super) struct Signs {
     /// How often the candidate's page went out of view, and the last time.
     #[serde(skip_serializing_if = "Option::is_none")]
     left: Option<(usize, Instant)>,
-    /// Since when the candidate has used their current computer, and that computer.
+    /// When the candidate began to use their current computer, and that computer.
     #[serde(skip)]
     computer: Option<(Instant, Computer)>,
     /// When the last incident about the candidate was written.
@@ -44,7 +44,7 @@ struct Unlocked {
     allowed: bool,
 }
 
-/// The sign that another candidate is sitting an exam with the same computer or exam stick.
+/// A warning that another candidate is sitting an exam with the same computer or exam stick (a bootable USB drive).
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize)]
 struct Shared {
     what: Sharing,
@@ -61,11 +61,12 @@ enum Sharing {
     Stick,
 }
 
-/// A candidate with an open attempt, since when they have used their computer, and that computer.
+/// A candidate with an open attempt, when they began to use their computer, and that computer.
 type Sitter = (CandidateId, Instant, Computer);
 
 impl Signs {
-    /// Sets the signs that follow from this attempt alone. [`compare`] adds those about sharing.
+    /// Sets the warning signs that follow from this attempt alone. [`compare`] adds those about shared computers and
+    /// sticks.
     pub(super) fn read(&mut self, state: &AttemptState, presence: &Presence, now: Instant) {
         let (known, holder) = (&state.computers, state.merged.epoch().map(|epoch| epoch.device));
         self.waiting = known
@@ -82,7 +83,7 @@ impl Signs {
         self.left = known.left().max().map(|last| (known.left().count(), last));
     }
 
-    /// Clears the signs about locks, for an exam that requires none.
+    /// Clears the warnings about lockdown, for an exam that does not require it.
     pub(super) fn ignore_lock(&mut self) {
         (self.waiting, self.unlocked) = (Vec::new(), None);
     }
@@ -93,12 +94,12 @@ impl Signs {
     }
 }
 
-/// Marks the `seats` of one hall that share a computer, or that share an exam stick with any candidate known to this
-/// node.
+/// Marks the `seats` of one hall that share a computer, or that share an exam stick (a bootable USB drive) with any
+/// candidate known to this node.
 ///
 /// Without sticks, computers are distinguished by their IP address, and an address with many candidates is assumed to
-/// be a router. So this misses a hall behind a router, more than three candidates at one computer, and a group that is
-/// more than half of those who are sitting. While a hall with two routers is starting, it can report a shared computer
+/// be a router. So sharing is missed behind a router, and at a computer with more than three candidates or more than
+/// half of the hall's active candidates. While a hall with two routers is starting, it can report a shared computer
 /// wrongly.
 pub(super) fn compare(table: &AttemptTable, mut seats: Vec<(CandidateId, &mut Signs)>) {
     let mut by_address = HashMap::<IpAddr, Vec<Sitter>>::new();

@@ -26,7 +26,7 @@ use crate::{
     service::{Error, Invigilator, Service},
 };
 
-/// How long without a presence report before a peer is shown as not answering. Peers report every two seconds.
+/// A peer is shown as not answering after this long without a presence report. Peers report every two seconds.
 const PEER_SILENT_AFTER_MS: i64 = 8_000;
 
 #[derive(Debug, Serialize)]
@@ -76,7 +76,7 @@ struct ExamView {
     paper: String,
     /// The codes of the paper's languages; empty if the centre has not sent them.
     languages: Vec<String>,
-    /// `stopped`, `missing`, `sealed` or `open`.
+    /// The paper's state: `stopped` (withdrawn or cancelled), `missing`, `sealed` or `open`.
     state: &'static str,
     /// When the hall was reported ready, if it was.
     ready: Option<Instant>,
@@ -86,7 +86,7 @@ struct ExamView {
 pub struct CandidateDetail {
     answered: usize,
     last_answer: Option<Instant>,
-    /// The numbers that the waiting devices show.
+    /// The numbers shown on the devices that are waiting for an unlock.
     waiting: Vec<DeviceNumber>,
     entries: Vec<EntryView>,
     #[serde(flatten)]
@@ -305,8 +305,9 @@ impl Service {
     }
 }
 
-/// Returns whether this seat keeps its sitting in the hall's overview. An unresolved attendance case does so until
-/// [`MARGIN_MS`] after the exam's end, and after that only the board's list shows it.
+/// Returns whether this seat keeps its sitting in the hall's overview. An unfinished seat does. So does an unresolved
+/// mismatch between attendance and attempt, until [`MARGIN_MS`] after the exam's end. After that only the board's list
+/// shows the mismatch.
 fn keeps_exam_on(exam: &Exam<'_>, seat: &SeatView) -> bool {
     let is_open_case = seat.unchecked.is_some() || (seat.state == SeatState::NotBegun && !seat.written.noted);
     !seat.done || (is_open_case && exam.now.since_ms(exam.end_of(seat)) < MARGIN_MS)

@@ -8,7 +8,7 @@ use crate::{attempts::Completion, log::on_disk::HighWatermark};
 /// What is known of the peers' copies of a log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Others {
-    /// The directory has not arrived yet, so the peers are unknown.
+    /// The node directory has not arrived in the feed yet, so the peers are unknown.
     Unknown,
     /// The district has no other node.
     None,
@@ -27,7 +27,6 @@ pub struct Facts {
     pub last_record: Option<Instant>,
     /// The watermark that the centre has reported.
     pub centre: HighWatermark,
-    /// The watermarks that the district's other nodes have reported.
     pub others: Others,
     /// Whether the log's attempts are over. `None` if that has not been checked, because it is expensive.
     pub attempts: Option<Completion>,
@@ -37,16 +36,13 @@ pub struct Facts {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     Remove,
-    /// The log stays on the disk for this reason.
     Keep(KeepReason),
 }
 
-/// The reason why a log is kept.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum KeepReason {
     #[error("it may still be written")]
     Written,
-    /// District time has not been confirmed since the start.
     #[error("district time has not been measured since the start")]
     TimeUnmeasured,
     /// The centre is not known to have the log up to its head.
@@ -57,7 +53,6 @@ pub enum KeepReason {
     NotCopied,
     #[error("its last record cannot be read by this version")]
     Unreadable,
-    /// The retention period lasts until this time.
     #[error("it is kept until {0}")]
     Until(Instant),
     /// Everything else allows the removal, but [`Facts::attempts`] has not been determined yet.
@@ -296,7 +291,7 @@ mod tests {
             let mut after = facts.clone();
             let head = facts.head.sequence.0;
             let lower = |furthest: &mut HighWatermark| {
-                // Report only watermarks that are no higher than those reported before.
+                // Report the same or lower watermarks again.
                 let known = (0..12).find(|at| furthest.covers(mark(*at))).unwrap_or(0);
                 for at in back.iter().filter(|at| **at <= known) {
                     furthest.advance(mark(*at));

@@ -39,11 +39,10 @@ const READ_BYTES: usize = 1024 * 1024;
 /// The minimum interval between two sweeps, however often room for copies is requested.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// The dependencies of the sweeper.
 #[derive(Clone)]
 pub struct Deps {
     pub node: NodeId,
-    /// Supplies the directory, which lists the peers.
+    /// Supplies the node directory, which lists the peers.
     pub feed: Feed,
     pub on_disk: LogsOnDisk,
     /// Decides whether the retention period has passed.
@@ -57,27 +56,24 @@ pub struct Deps {
 /// The space that logs use and what retention will free, for status pages.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetentionReport {
-    /// The retention period.
     pub days: u32,
     /// The number of logs that are no longer written: earlier incarnations of this node's log, and finished copies.
     pub closed_logs: usize,
     /// The disk space that the closed logs use.
     pub closed_bytes: u64,
-    /// The number of closed logs that the centre and a peer have completely. Retention removes them when their period
-    /// has passed.
+    /// The number of closed logs that the centre and a peer have in full. Retention removes them when the retention
+    /// period has passed.
     pub freeable_logs: usize,
     /// The disk space that the freeable logs use.
     pub freeable_bytes: u64,
-    /// The number of closed logs that are past their retention period, but are kept because the centre or every peer
-    /// lacks a part, or because they cannot be read.
+    /// The number of closed logs that are past their retention period but are kept, because the centre or every peer
+    /// lacks some frames, or because they cannot be read.
     pub held_back_logs: usize,
-    /// The number of logs that have been removed.
     pub removed_logs: usize,
     /// The number of copied logs.
     pub copies: usize,
     /// The limit on copies. Logs that peers are currently writing may exceed it.
     pub copies_max: usize,
-    /// Whether `copies` is near `copies_max`.
     pub copies_near_max: bool,
 }
 
@@ -102,7 +98,6 @@ impl Retention {
     }
 }
 
-/// Starts the sweeper.
 pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Retention {
     let (sender, kept) = watch::channel(RetentionReport::default());
     let every = Duration::from_millis(settings.look_every_ms);
@@ -128,13 +123,11 @@ pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Retention {
     Retention { kept }
 }
 
-/// Examines the logs and removes those that the rule allows.
 pub(super) struct Sweeper {
     pub(super) settings: Settings,
     pub(super) deps: Deps,
 }
 
-/// A log on this disk, with the facts about it.
 struct StoredLog {
     log: LogId,
     reader: FrameReader,
@@ -168,8 +161,8 @@ impl Sweeper {
         kept
     }
 
-    /// If the limit on copies is reached, removes the oldest copies that the rule allows with a retention period of
-    /// zero.
+    /// If the limit on copies is reached, removes the oldest copies early. The retention period is waived, but the
+    /// other conditions for removal still apply.
     fn make_room(&self, mut staying: Vec<StoredLog>, now: Option<Instant>) {
         if self.deps.on_disk.copies.count() < COPIES_MAX {
             return;

@@ -63,8 +63,8 @@ impl Client {
         self.submit(submission).await
     }
 
-    /// Resends, with new sequence numbers, the acknowledged responses that differ from the node's `held` responses. A
-    /// transient error is ignored, because the caller's next try will meet it again.
+    /// Resends, with new sequence numbers, each acknowledged response that is missing from or different in `held`, the
+    /// node's responses. A transient error is ignored, because the caller's next try will meet it again.
     async fn send_missing(&mut self, held: &[Given]) -> Result<(), Refused> {
         let stands = self.memory.standing.values();
         let last = stands.clone().chain(held).map(|given| given.seq).max();
@@ -112,7 +112,8 @@ impl Client {
         self.go_on_at(None).await;
     }
 
-    /// Switches to the first known node among `named`, or else to the next node, and resumes the attempt there.
+    /// Switches to another node and resumes the attempt there. It picks the first known URL in `named`, which a
+    /// refusing node suggested, or else the next node.
     async fn go_on_at(&mut self, named: Option<&Vec<Value>>) {
         let known = named.into_iter().flatten().find_map(|url| {
             self.nodes

@@ -7,10 +7,8 @@ use store::{OpenError, StoreError};
 
 use super::COPIES_MAX;
 
-/// The reason why a frame was not copied.
 #[derive(Debug, thiserror::Error)]
 pub enum CopyError {
-    /// The directory of the copies could not be used.
     #[error(
         "{path}: {source}; check the disk's space and that the directory belongs to the exam server's user"
     )]
@@ -18,10 +16,8 @@ pub enum CopyError {
     /// The copy's store could not be created or reopened.
     #[error("a copy of log {log} cannot be made: {source}")]
     Open { log: LogId, source: OpenError },
-    /// The copy cannot be written.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// Frames are missing between the copy's head and this frame.
     #[error("frames of log {log} are missing before sequence {first}")]
     Gap {
         log: LogId,
@@ -37,7 +33,6 @@ pub enum CopyError {
         /// The first sequence of the frame that conflicts.
         first: Sequence,
     },
-    /// The limit on copied logs is reached.
     #[error("{COPIES_MAX} logs are copied here already; log {0} is not taken until one of them yields")]
     TooMany(LogId),
     /// The frame continues a log that retention has already removed.

@@ -4,12 +4,16 @@
 //!
 //! The modules follow an exam's life cycle: `prepare`, `exam_day`, [`close`], [`mark`] and `publish`. There are also
 //! `access`, `machines` and `by_batch`. The crates `ops_api`, `ctl` and the console use the same names. The remaining
-//! modules are shared by all of these.
+//! modules are shared by all of these. Among them, `verdicts` withholds whatever depends on a sealed answer key,
+//! `attempt_counts` counts candidates without reading any attempt, and `attempt_scan` reads the attempts for the few
+//! queries that need them.
 //!
 //! No operation knows about HTTP or terminals, and only `publish::portal_client` calls another server. An error carries
 //! its [`Remedy`] as a value, which each adapter (the API or the console) words in its own way.
 
 mod access;
+mod attempt_counts;
+mod attempt_scan;
 pub mod blocking;
 mod by_batch;
 mod cache;
@@ -25,6 +29,7 @@ pub mod mark;
 mod prepare;
 mod publish;
 pub mod query;
+mod verdicts;
 
 use std::{
     sync::{Arc, OnceLock, atomic::AtomicBool},
@@ -101,7 +106,6 @@ pub struct Service {
     result_caches: Arc<ResultCaches>,
     people_caches: Arc<prepare::namesakes::PeopleCaches>,
     limits: Arc<access::authentication::limits::Limits>,
-    /// The URL of this coordinator's ops API.
     own_url: Arc<str>,
     /// Whether `pariksha serve` has reported that no other computer has reached the exam page yet.
     is_lan_untried: Arc<AtomicBool>,
@@ -183,7 +187,7 @@ impl Service {
         self.certificates.served.clone()
     }
 
-    /// Returns the mark that identifies the CA which clients should trust, or `None` if the cluster's first CA was
+    /// Returns a fingerprint of the CA certificates that clients should trust, or `None` if the cluster's first CA was
     /// never replaced.
     pub fn ca_mark(&self) -> Option<String> {
         self.centre.read(|state| {

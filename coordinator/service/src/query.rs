@@ -4,6 +4,7 @@
 pub(crate) mod halls;
 mod labels;
 mod recent;
+pub(crate) mod shortfalls;
 mod sittings;
 
 use std::collections::BTreeMap;
@@ -28,8 +29,8 @@ pub(crate) use self::{
 /// never delayed for long.
 pub const CANDIDATES_AT_ONCE: usize = 500;
 
-/// The largest number of people that is still scanned in full. Scanning more takes many seconds, because most of them
-/// are on disk.
+/// The largest roster that is still scanned in full. Scanning a larger one takes many seconds, because most of it is on
+/// disk.
 const WALKED_WHOLE_MAX: usize = 1_000_000;
 
 const RECENT_MS: i64 = 180 * 86_400_000;
@@ -51,7 +52,6 @@ pub fn district_name(state: &State, id: DistrictId) -> String {
         .map_or_else(|| id.to_string(), |row| row.name.clone())
 }
 
-/// Counts the candidates of each batch.
 pub(crate) fn batches(state: &State) -> BTreeMap<String, usize> {
     let mut sizes = BTreeMap::new();
     for cohort in state.cohorts() {
@@ -86,7 +86,6 @@ pub(crate) fn nodes(state: &State) -> Vec<NodeRow> {
     state.nodes().map(row).collect()
 }
 
-/// Lists the published papers that satisfy `is_wanted`.
 pub(crate) fn papers(state: &State, is_wanted: impl Fn(protocol::ids::PaperRef) -> bool) -> Vec<PaperRow> {
     let row = |(paper, row): (protocol::ids::PaperRef, &state::PaperRow)| PaperRow {
         paper: paper.to_string(),
@@ -138,7 +137,7 @@ fn log_row(state: &State, log: LogId) -> LogRow {
     }
 }
 
-/// Converts an attempt to a row, including its answers. The caller must seal the row while
+/// Converts an attempt to a row, including its answers. The caller must hide those answers while
 /// [`State::are_answers_sealed`] is true.
 pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> AttemptRow {
     let submission = attempt.submission().map(|submitted| SubmissionRow {
@@ -186,7 +185,6 @@ fn response_row(item: ItemNo, register: &Register, late: bool) -> ResponseRow {
     }
 }
 
-/// Returns the name under which the API shows a policy for late answers.
 pub(crate) fn policy_name(policy: LatePolicy) -> &'static str {
     match policy {
         LatePolicy::InTimeOnly => "in-time-only",
@@ -194,7 +192,6 @@ pub(crate) fn policy_name(policy: LatePolicy) -> &'static str {
     }
 }
 
-/// Converts a request's `count_late` flag to a policy.
 pub(crate) fn policy_of(count_late: bool) -> LatePolicy {
     if count_late {
         LatePolicy::CountLate

@@ -24,10 +24,7 @@ use protocol::{hash::Hash, role::Role};
 use state::{Profile, State};
 
 pub use self::idle::BrowserSession;
-use crate::{
-    Caller, ErrorKind, Remedy, Service, ServiceError, caller::OPS, machines::districts,
-    prepare::papers::verdicts,
-};
+use crate::{Caller, ErrorKind, Remedy, Service, ServiceError, caller::OPS, machines::districts, verdicts};
 
 /// The maximum length of a token. No valid token is longer, so a longer one is rejected without being hashed.
 const TOKEN_BYTES_MAX: usize = 256;
@@ -39,7 +36,6 @@ const CURRENT_WITHIN: Duration = Duration::from_secs(10);
 /// unhealthy.
 const LISTS_CURRENT_WITHIN: Duration = Duration::from_secs(2);
 
-/// The tokens and the source address of a request.
 #[derive(Clone, Copy)]
 pub struct Credentials<'a> {
     /// A session, a named token, the operators' token, or [`host_token`].
@@ -79,8 +75,8 @@ impl Service {
             .unwrap_or(Caller::Anonymous(credentials.address))
     }
 
-    /// Checks that the caller has `permission`, and may access the districts, markers and sittings that `parameters`
-    /// name.
+    /// Checks that the caller has `permission`, and may access the districts, markers and sittings named in
+    /// `parameters`.
     pub(crate) async fn authorize(
         &self,
         caller: &Caller,

@@ -20,11 +20,10 @@ use crate::{
         set::{SetQuery, chosen},
         warnings::WarningCells,
     },
-    prepare::papers::verdicts,
     query::CANDIDATES_AT_ONCE,
+    verdicts,
 };
 
-/// The maximum number of sittings that a request for one merit list may name.
 const SITTINGS_MAX: usize = 100;
 
 impl Handler for ExportMeritList {
@@ -131,8 +130,8 @@ fn placed(service: &Service, sets: &Sets) -> Result<Vec<Ranked>, ServiceError> {
         .collect())
 }
 
-/// Returns the slots whose percentiles are hard to compare with the other slots' percentiles, each with the reason: a
-/// shared paper, or too few candidates.
+/// Returns a warning for each slot (a group ranked together) whose percentiles are hard to compare with the others: it
+/// shares its paper with another slot, or has too few candidates.
 fn doubts(service: &Service, list: &[Ranked]) -> Vec<(SittingId, WarningKind)> {
     let mut sizes = BTreeMap::<SittingId, u32>::new();
     for (placed, _) in list {

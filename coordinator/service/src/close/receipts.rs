@@ -8,9 +8,7 @@ use protocol::{
     receipt::{Receipt, SignedReceipt},
 };
 
-use crate::{
-    Caller, Handler, Service, ServiceError, blocking, prepare::papers::verdicts, query::policy_name,
-};
+use crate::{Caller, Handler, Service, ServiceError, blocking, query::policy_name, verdicts};
 
 impl Handler for CheckReceipt {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -141,8 +139,8 @@ fn on_sheet(
     (policy, Some(attempt.merged(receipt.paper).digest(policy)))
 }
 
-/// Returns whether a person handed the attempt in and the receipt is for the submission that is in force. All of that
-/// submission's responses then count.
+/// Returns whether the receipt is for the submission in force, and a person handed that submission in with its answers
+/// recorded. All of those answers then count.
 fn is_handed_in(attempt: &MergedAttempt, receipt: &Receipt) -> bool {
     let standing = attempt.submission().map(|standing| standing.submission.digest);
     attempt.handed_in().is_some() && standing == Some(receipt.digest)

@@ -1,5 +1,5 @@
-//! Reports the sites that have not delivered a sitting, in the form that all pages and commands show, and lets officers
-//! write such a site off.
+//! Reports the sites that have not delivered all their answers for a sitting, and lets officers write such a site off
+//! (stop waiting for it).
 //!
 //! [`state::deliveries`] decides which sites are outstanding. This module only adds whether each node is currently
 //! connected.
@@ -17,7 +17,6 @@ use ops_api::{
 use protocol::{
     ids::{CandidateId, NodeId, SittingId},
     site::Site,
-    sitting::Sitting,
     time::Instant,
 };
 use state::{
@@ -33,7 +32,8 @@ use crate::{
     query::district_name,
 };
 
-/// How long to wait for confirmations. A connected node confirms within two seconds, unless it has a backlog.
+/// How long to wait for nodes to confirm that they have delivered everything. A connected node confirms within two
+/// seconds, unless it has a backlog.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(10);
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
@@ -102,38 +102,7 @@ pub(crate) async fn preview_write_off(
     })
 }
 
-/// Returns the delivery shortfalls of the sites at which a sitting has ended. A closed sitting has ended everywhere.
-pub(crate) fn ended<'a>(state: &'a State, original: &'a Sitting, now: Instant) -> Vec<Shortfall<'a>> {
-    let is_closed = state.closing_of(original.id).is_some();
-    state.shortfalls(original, |terms| is_closed || terms.ends() <= now)
-}
-
-/// Returns the candidates for whom the centre cannot know whether they sat or finished, because their site has not
-/// delivered. A site at which somebody still has extra time is left out: it cannot confirm yet, and its counts are
-/// current as long as it is connected.
-pub(crate) fn undelivered_candidates(state: &State, original: &Sitting, now: Instant) -> RoaringBitmap {
-    let all = ended(state, original, now)
-        .into_iter()
-        .filter(|one| is_over(state, one, now));
-    all.fold(RoaringBitmap::new(), |all, one| all | one.candidates)
-}
-
-fn is_over(state: &State, shortfall: &Shortfall<'_>, now: Instant) -> bool {
-    state.busy_until(shortfall.terms.original, shortfall.terms.site) <= now
-        || shortfall.nodes.iter().any(|node| state.left_at(*node).is_some())
-}
-
-/// Returns whether a sitting is over everywhere, so that the outcome is known for everybody except the
-/// [`undelivered_candidates`].
-pub(crate) fn is_accounted_for(state: &State, original: &Sitting, now: Instant) -> bool {
-    state.tracks(original)
-        && (state.last_close(original) <= now || state.closing_of(original.id).is_some())
-        && ended(state, original, now)
-            .iter()
-            .all(|one| is_over(state, one, now))
-}
-
-/// Converts the shortfalls of one sitting to the API's type, keeping their order.
+/// Converts one sitting's undelivered sites to the API's type, keeping their order.
 pub(crate) fn rows(
     state: &State,
     shortfalls: &[Shortfall<'_>],
@@ -188,8 +157,8 @@ fn is_heard(state: &State, sessions: &Sessions, node: NodeId, now: Instant) -> b
             .is_some_and(|one| heartbeats::is_connected(one, now))
 }
 
-/// Waits briefly for confirmations that connected nodes are about to send, so that a decision is not taken a second too
-/// early. Only sittings and sites that satisfy `is_wanted` are considered.
+/// Waits briefly for the delivery confirmations that connected nodes are about to send, so that a decision is not taken
+/// a second too early. Only sittings and sites that satisfy `is_wanted` are considered.
 pub(crate) async fn await_confirmations(service: &Service, is_wanted: impl Fn(SittingId, Site) -> bool) {
     let (sessions, asked) = (heartbeats::all_sessions(service).await, service.now());
     let is_coming = |state: &State| {
@@ -216,9 +185,8 @@ pub(crate) async fn await_confirmations(service: &Service, is_wanted: impl Fn(Si
     let _ = tokio::time::timeout(CONFIRMED_WITHIN, confirmed).await;
 }
 
-/// Explains why a node's disk may have answers that the centre lacks, or returns `None` if it cannot have any. It may
-/// have some while its site has not delivered a sitting that has ended, and while the node is disconnected during a
-/// sitting.
+/// Explains why a node's disk may have answers that the centre lacks, or returns `None` if there is no such reason. For
+/// example, its site has not delivered a sitting that has ended, or the node is disconnected during a sitting.
 pub(crate) async fn why_disk_is_needed(service: &Service, node: NodeId) -> Option<String> {
     let site = service
         .centre

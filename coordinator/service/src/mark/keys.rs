@@ -29,7 +29,8 @@ use crate::{
     access::approvals,
     blocking,
     lookup::{paper_ref, unknown_paper},
-    prepare::papers::{answer_key, publish, unsealed, verdicts},
+    prepare::papers::{answer_key, publish, unsealed},
+    verdicts,
 };
 
 /// Previews a correction. It changes nothing, and reveals nothing about the key while somebody may still sit the paper.
@@ -57,14 +58,14 @@ impl Handler for PreviewKey {
     }
 }
 
-/// A paper's latest stored answer key, with the outline that it must match.
+/// A paper's latest stored answer key, with the paper's outline (its structure), which the key must match.
 struct Held {
     version: KeyVersion,
     wrapped: Vec<u8>,
     outline: Outline,
     /// Whether the key is unsealed for this caller, so that the reply may depend on its contents.
     is_open: bool,
-    /// The name of the paper's exam, if it has one. That exam is closed.
+    /// The name of the paper's exam, if it has one. Such an exam is always closed, because [`held`] fails otherwise.
     exam: Option<String>,
 }
 
@@ -89,7 +90,8 @@ impl Held {
             }
             return Ok(made);
         }
-        // A plain correction would drop the existing rules by medium, `spread` or `attempted`.
+        // Refuse, because a correction here would drop the key's existing rules for single mediums, and its `spread` or
+        // `attempted` cancellations.
         if !set.is_plain() {
             return Err(ServiceError::conflict(
                 "there are key corrections by medium, or with `spread` or `attempted`, so the key can be corrected only while its exam is closed",
@@ -213,7 +215,7 @@ pub(crate) async fn preview_waiting(
     .await?
 }
 
-/// Builds the preview of a correction that both officers read. It scores the paper's attempts, so it blocks the thread.
+/// Builds the preview of a key correction, for both officers. It scores the paper's attempts, so it blocks the thread.
 fn compare(
     service: &Service,
     caller: &Caller,

@@ -35,8 +35,8 @@ use crate::{
     lookup::known_sitting,
     machines::logs::reconciliation,
     mark::scoring::scorer,
-    prepare::papers::verdicts,
     query::{self, CANDIDATES_AT_ONCE},
+    verdicts,
 };
 
 impl Handler for ScoreSitting {

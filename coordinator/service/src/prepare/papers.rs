@@ -1,5 +1,5 @@
-//! Papers from their import to their release, and who may read a sealed paper or its answer key. Correcting a key changes scores, so
-//! that is in `mark::keys`.
+//! Papers from their import to their release, and reading a sealed paper. The crate's `verdicts` module decides who may
+//! see an answer key. Correcting a key changes scores, so that is in `mark::keys`.
 
 pub(crate) mod answer_key;
 pub(crate) mod electives;
@@ -10,5 +10,4 @@ pub(crate) mod repeats;
 mod shares;
 pub(crate) mod tags;
 pub(crate) mod unsealed;
-pub(crate) mod verdicts;
 pub(crate) mod versions;

@@ -27,15 +27,15 @@ use state::{
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError,
     access::approvals::countersign,
-    exam_day::attempt_scan,
+    attempt_scan,
     lookup::{self, paper_ref},
     machines::districts,
     prepare::exams,
     query,
 };
 
-/// The first node version that supports electives. Older nodes never receive such a paper, and with this minimum in the
-/// plan their status explains why they are not ready.
+/// The first node version that supports electives. Older nodes never receive a paper with electives. Putting this
+/// minimum in the sitting's plan makes their status explain why they are not ready.
 const ELECTIVES_SINCE: &str = "0.4.0";
 /// The first node version that supports exams. Older nodes never receive an exam's candidates.
 const EXAMS_SINCE: &str = "0.5.0";
@@ -146,7 +146,7 @@ impl Handler for ReplanSitting {
             duration_ms: asked.duration_ms.unwrap_or(held.duration_ms),
         };
         let new = service.centre.read(|state| state.check_replan(&plan))?;
-        // Check for attempts even if the paper is not released, because officers' shares can open it at a node.
+        // Check for attempts even if the paper is not released, because officers' key shares can unlock it at a node.
         let _loaded = service.centre.load(id).await?;
         if attempt_scan::any(&service, id, |attempt| attempt.started.is_some()) {
             return Err(ServiceError::conflict(format!(

@@ -10,13 +10,10 @@ use protocol::{
 };
 use state::{State, time_in_india};
 
-use crate::{
-    Service, ServiceError, blocking, machines::heartbeats, prepare::papers::verdicts,
-    query::CANDIDATES_AT_ONCE,
-};
+use crate::{Service, ServiceError, blocking, machines::heartbeats, query::CANDIDATES_AT_ONCE, verdicts};
 
 /// After a restore from backup, fails until half of the nodes are connected or a day has passed. Only the nodes can
-/// tell a restored centre that it had already signed an edition.
+/// tell a restored centre that it had already closed an exam.
 pub(crate) async fn require_nodes_after_restore(service: &Service) -> Result<(), ServiceError> {
     const WAIT_MS: i64 = 24 * 3_600_000;
     let now = service.now();

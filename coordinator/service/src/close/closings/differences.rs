@@ -1,4 +1,5 @@
-//! The differences that a closing would sign, and the check that its officer has read them.
+//! Previews the differences (changes made after an exam opened) that a closing would sign, and checks that the
+//! approving officer has seen them all.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,9 +13,9 @@ use protocol::{
 use crate::{
     Service, ServiceError, blocking,
     close::differences::{READ_AT_ONCE, arrange, before_closing},
+    query::shortfalls,
 };
 
-/// Returns the differences that closing `sittings` would sign.
 pub(super) async fn preview(
     service: &Service,
     exam: ExamId,
@@ -41,7 +42,7 @@ async fn first_starts(
         let loaded = service.centre.load(sitting).await?;
         let undelivered = loaded.read(|state, _| {
             let original = state.original_of(sitting);
-            original.map(|original| crate::exam_day::deliveries::undelivered_candidates(state, original, now))
+            original.map(|original| shortfalls::undelivered_candidates(state, original, now))
         })?;
         for some in candidates.chunks(READ_AT_ONCE) {
             loaded.read(|state, _| {
@@ -60,8 +61,8 @@ async fn first_starts(
     Ok(starts)
 }
 
-/// Refuses an officer's approval of a closing if the number of differences has changed since their preview, which
-/// showed `seen`. `None` skips the check.
+/// Refuses an officer's approval of a closing if the exam was changed after their preview. `seen` is the number of
+/// changes that the preview listed, and `None` skips the check.
 pub(super) async fn require_seen(
     service: &Service,
     exam: ExamId,

@@ -15,10 +15,11 @@ use super::nodes;
 use crate::{
     Service, ServiceError, blocking,
     prepare::{
-        papers::{answer_key, repeats, verdicts},
+        papers::{answer_key, repeats},
         sittings::sitting_detail,
         venues::names::some_of,
     },
+    verdicts,
 };
 
 pub(crate) async fn of_change(
@@ -92,8 +93,8 @@ pub(crate) async fn of_change(
     Ok(preview)
 }
 
-/// Plans a change. If an exam's sitting cannot be cancelled at a venue that has no nodes of its own, the error suggests
-/// an annulment instead.
+/// Works out what a change to a sitting would do. If it fails to cancel an exam's sitting at a venue without nodes of
+/// its own, the error suggests an annulment instead.
 pub(super) fn plan(
     service: &Service,
     asked: &SittingChange,
@@ -197,7 +198,8 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Amen
     Ok(preview)
 }
 
-/// Warns if another sitting needs the resit's seats at that time. A resit keeps its candidates' original seats.
+/// Warns if another sitting needs the resit's seats at that time. A resit keeps its candidates' original seats unless
+/// new ones are drawn.
 async fn warn_of_seats(
     preview: &mut AmendmentPreview,
     service: &Service,
@@ -227,8 +229,8 @@ async fn warn_of_seats(
     Ok(())
 }
 
-/// Warns if candidates' first attempts would still count should they skip the resit. After a leak, those who gained
-/// from it would simply stay away.
+/// Warns if candidates who skip the resit would keep their first attempt. After a leak, those who gained from it would
+/// simply stay away.
 async fn warn_of_first_attempts(
     preview: &mut AmendmentPreview,
     service: &Service,

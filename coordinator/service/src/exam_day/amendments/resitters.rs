@@ -1,4 +1,5 @@
-//! Selects a resit's candidates: those named individually, and those at the named places or with the named status.
+//! Selects a resit's candidates: those named individually, and those in the named districts, venues or hall. A result
+//! status, if given, narrows the latter.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,8 +13,8 @@ use protocol::{
 use results::Status;
 
 use crate::{
-    Remedy, Service, ServiceError, blocking, exam_day::attempt_scan, machines::districts,
-    prepare::venues::names, publish::results::with_status,
+    Remedy, Service, ServiceError, attempt_scan, blocking, machines::districts, prepare::venues::names,
+    publish::results::with_status,
 };
 
 type Halls = BTreeMap<(DistrictId, Hall), Vec<CandidateId>>;

@@ -8,12 +8,10 @@ use ops_api::{
 };
 use protocol::{hall::TimeParts, merge::MergedAttempt};
 
-use crate::{
-    Caller, Handler, Service, ServiceError, exam_day::attempt_scan, prepare::candidates, query::halls,
-};
+use crate::{Caller, Handler, Service, ServiceError, attempt_scan, prepare::candidates, query::halls};
 
-/// The minimum time that a candidate must have lost, to the sitting's close or to a silent computer, to be listed for
-/// that reason.
+/// The minimum time that a candidate must have lost to be listed for that reason. Time is lost when the sitting's close
+/// cuts an attempt short, or while the candidate's computer is offline.
 const SHORT_MS_MIN: i64 = 5 * 60_000;
 
 impl Handler for ListTroubled {

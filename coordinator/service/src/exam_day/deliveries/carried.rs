@@ -13,7 +13,9 @@ use protocol::{
 };
 use state::{Command, State, SubjectCommand, deliveries::DeliveryCommand};
 
-use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking, machines::heartbeats};
+use crate::{
+    APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking, machines::heartbeats, query::shortfalls,
+};
 
 /// The logs that one node has exported, each with its last sequence number.
 type Sections = Vec<(ExportHeader, Sequence)>;
@@ -102,7 +104,7 @@ async fn confirm(
     let sessions = heartbeats::all_sessions(service).await;
     service.centre.read(|state| {
         for original in waiting.iter().filter_map(|id| state.sitting(*id)) {
-            let mut own = super::ended(state, original, now);
+            let mut own = shortfalls::ended(state, original, now);
             own.retain(|one| Some(one.terms.site) == state.site_of_node(node));
             if until.is_ok() && own.iter().any(|one| one.nodes.contains(&node)) {
                 finished.warnings.push(format!(

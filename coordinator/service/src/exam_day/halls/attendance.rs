@@ -1,5 +1,5 @@
-//! A sitting's attendance by candidate: where the halls' marks disagree with who began the exam, and what was corrected
-//! at the door.
+//! A sitting's attendance by candidate: where the halls' attendance records disagree with who began the exam, and what
+//! was corrected at the door.
 
 use std::collections::BTreeMap;
 
@@ -17,8 +17,9 @@ use state::State;
 
 use super::reports;
 use crate::{
-    Caller, Handler, Service, ServiceError, blocking,
-    exam_day::{attempt_counts::Census, attempt_scan},
+    Caller, Handler, Service, ServiceError,
+    attempt_counts::Census,
+    attempt_scan, blocking,
     query::{
         CANDIDATES_AT_ONCE, district_name,
         halls::{Corrections, door},
@@ -163,7 +164,6 @@ async fn attendees(
     Ok((original.id, found, corrections))
 }
 
-/// Returns a candidate's CSV row, in the order of [`COLUMNS`].
 fn cells(state: &State, sitting: SittingId, one: &Attendee, corrections: &Corrections) -> Vec<String> {
     let (seat, chosen) = corrections.apply(state, one.id, one.district);
     vec![

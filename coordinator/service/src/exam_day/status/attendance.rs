@@ -20,11 +20,11 @@ use state::{RoaringBitmap, State, Terms};
 use super::sites::{SiteSitting, SiteStatus, seconds_before};
 use crate::{
     Service, ServiceError,
-    exam_day::{attempt_counts::Census, deliveries},
-    query::{self, is_counted},
+    attempt_counts::Census,
+    query::{self, is_counted, shortfalls},
 };
 
-/// The time after a sitting opens by which somebody should have begun in every hall.
+/// The grace period after a sitting opens. A site at which nobody has begun by then raises an alarm.
 const BEGUN_WITHIN_MS: i64 = 10 * 60_000;
 
 /// The minimum number of open attempts for which `QUIET_MINUTES` without any record raise an alarm. That many
@@ -32,13 +32,12 @@ const BEGUN_WITHIN_MS: i64 = 10 * 60_000;
 const QUIET_SITTING_MIN: u64 = 5;
 const QUIET_MINUTES: i64 = 10;
 
-/// How long before a sitting a site without nodes raises an alarm. Installing nodes takes longer than the half hour's
-/// notice that other problems get.
+/// How long before a sitting a site without nodes raises an alarm. Other problems are reported half an hour ahead, but
+/// installing nodes takes longer.
 const NO_NODE_AHEAD_MS: i64 = 24 * 3_600_000;
 
 const MS_PER_MINUTE: i64 = 60_000;
 
-/// The counts of candidates by progress, for each district, site and sitting.
 #[derive(Debug, Default)]
 pub(super) struct Attendance {
     districts: BTreeMap<DistrictId, CandidateCounts>,
@@ -74,7 +73,7 @@ impl Attendance {
         let now = service.now();
         let originals: Vec<Sitting> = service.centre.read(|state| {
             let is_awaited = |one| {
-                deliveries::ended(state, one, now)
+                shortfalls::ended(state, one, now)
                     .iter()
                     .any(|site| site.write_off.is_none())
             };
@@ -202,8 +201,8 @@ impl Attendance {
     }
 }
 
-/// Counts the candidates by district, each person once. If two exams register somebody in different districts, they
-/// count in the district where they are sitting now.
+/// Counts the candidates by district, each person once. Somebody whom two exams register in different districts counts
+/// where they are sitting now.
 fn by_district(
     state: &State,
     mut people: BTreeMap<DistrictId, People>,
@@ -230,9 +229,9 @@ fn by_district(
     districts
 }
 
-/// Returns the time of a node's last record, if the centre has all its records. While a cached earlier record is recent
-/// enough to show that the node's halls are not quiet, returns that record's time instead: reading the disk for every
-/// node would take too long.
+/// Returns the time of a node's last record, or `None` if the centre lacks that record. It may return a cached earlier
+/// time, if that is within `QUIET_MINUTES` and so cannot raise an alarm. Reading the disk for every node would take too
+/// long.
 pub(super) fn last_record_at(service: &Service, session: &NodeSession, now: Instant) -> Option<Instant> {
     let checkpoint = session.checkpoint?;
     let known = || {

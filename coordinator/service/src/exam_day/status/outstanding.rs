@@ -7,7 +7,7 @@ use state::State;
 use crate::{
     exam_day::deliveries::{self, Sessions},
     machines::districts::place::site_place,
-    query,
+    query::{self, shortfalls},
 };
 
 /// How long connected nodes have to deliver, counted from the last moment at which one of their candidates could
@@ -17,12 +17,12 @@ const OVERDUE_AFTER_MS: i64 = 10 * 60_000;
 /// How long the status lists a site after it was written off. The sitting's page lists it for ever.
 const WRITTEN_OFF_LISTED_MS: i64 = 7 * 24 * 60 * 60_000;
 
-/// Returns the outstanding sites and their alarms. A site raises an alarm as soon as the sitting ends if one of its
-/// nodes is disconnected, and otherwise once it is overdue.
+/// Returns the sites that have not delivered an ended sitting, and their alarms. A site with a disconnected node raises
+/// an alarm at once, and any other once it is overdue.
 pub(super) fn of(state: &State, sessions: &Sessions, now: Instant) -> (Vec<OutstandingSite>, Vec<Alarm>) {
     let (mut listed, mut alarms) = (Vec::new(), Vec::new());
     for original in state.unsettled_sittings() {
-        let mut shortfalls = deliveries::ended(state, original, now);
+        let mut shortfalls = shortfalls::ended(state, original, now);
         shortfalls.retain(|one| {
             one.write_off
                 .is_none_or(|decision| now.since_ms(decision.at) < WRITTEN_OFF_LISTED_MS)

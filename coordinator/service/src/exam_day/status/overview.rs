@@ -29,7 +29,7 @@ use crate::{
     caller::{OPS, Scope},
     exam_day::{cases, status},
     machines::districts,
-    query,
+    query::{self, shortfalls},
 };
 
 impl Handler for GetOverview {
@@ -117,8 +117,8 @@ impl Handler for ClaimProblem {
 
 type Shared = (Arc<Overview>, Arc<ReadinessReport>);
 
-/// Returns the overview and the readiness report for all districts. They are at most one tick old, or a few seconds old
-/// if they are slow to compute.
+/// Returns the cached overview and readiness report for all districts. They are at most `TICK_MS` old, or a few seconds
+/// old if they are slow to compute.
 pub(super) async fn shared(service: &Service) -> Result<Arc<Shared>, ServiceError> {
     match service
         .caches
@@ -221,7 +221,7 @@ fn fill_lists(
             .is_ok_and(|original| original.id == one.id)
     });
     overview.accounted_sittings = originals
-        .filter(|one| crate::exam_day::deliveries::is_accounted_for(state, one, Instant(overview.at)))
+        .filter(|one| shortfalls::is_accounted_for(state, one, Instant(overview.at)))
         .map(|one| one.id.0)
         .collect();
     overview.omits_older = !older.is_empty();

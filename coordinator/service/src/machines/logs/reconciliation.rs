@@ -1,5 +1,5 @@
-//! Reconciles a sitting's records, and reports what cannot be known: a disconnected node may have acknowledged more
-//! answers.
+//! Reconciles a sitting: checks that the answers which nodes acknowledged are stored and scored. It also reports what
+//! cannot be known, because a disconnected node may have acknowledged more answers.
 
 mod count;
 
@@ -21,8 +21,13 @@ use protocol::{
 use state::State;
 
 use crate::{
-    Caller, Handler, Service, ServiceError, blocking, exam_day::deliveries, lookup::known_sitting,
-    machines::heartbeats, mark::scoring::staleness, prepare::papers::verdicts, query,
+    Caller, Handler, Service, ServiceError, blocking,
+    exam_day::deliveries,
+    lookup::known_sitting,
+    machines::heartbeats,
+    mark::scoring::staleness,
+    query::{self, shortfalls},
+    verdicts,
 };
 
 /// How long scoring and reconciliation wait for records that nodes have reported but this coordinator has not applied
@@ -125,7 +130,7 @@ fn with_removed_nodes(
 ) -> Vec<OutstandingSite> {
     let shortfalls = state
         .original_of(sitting)
-        .map(|original| deliveries::ended(state, original, now));
+        .map(|original| shortfalls::ended(state, original, now));
     let mut rows = deliveries::rows(state, &shortfalls.unwrap_or_default(), sessions, now);
     rows.retain(|one| one.nodes.iter().any(|node| node.is_removed));
     rows
@@ -171,8 +176,8 @@ fn sites_of(state: &State, sittings: impl IntoIterator<Item = SittingId>) -> BTr
     known.flat_map(|sitting| state.sites_of(sitting)).collect()
 }
 
-/// Describes the answers that disconnected nodes may have. There is one sentence for each of the district's own nodes,
-/// and one for all its venues among `sites`.
+/// Returns sentences that warn of answers still on disconnected nodes: one for each such node of the district's own
+/// site, and one for all its affected venues among `sites`.
 fn not_known(
     state: &State,
     district: DistrictId,

@@ -17,7 +17,7 @@ impl Handler for GetMarkedQuestion {
         let (sitting, no) = (known_sitting(&service, self.sitting)?, self.item);
         // Markers do not need the question until the exam is over and there are answers to mark.
         if !caller.has(ops_api::Permission::Content) {
-            crate::prepare::papers::verdicts::require_exam_over(&service, [sitting].into()).await?;
+            crate::verdicts::require_exam_over(&service, [sitting].into()).await?;
         }
         let paper = service.centre.read(|state| Some(state.sitting(sitting)?.paper));
         let paper = paper.ok_or_else(|| unknown_sitting(sitting))?;

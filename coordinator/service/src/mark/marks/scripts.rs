@@ -10,8 +10,8 @@ use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::known_sitting,
     mark::scoring::scripts::{self, ByHand, Script, Scripts},
-    prepare::papers::verdicts,
     query::policy_of,
+    verdicts,
 };
 
 /// The number of scripts that are read at once. Each response may have tens of kilobytes.
@@ -23,7 +23,6 @@ const MODERATOR: &str = ",first,second";
 /// The last columns, which record for whom the file was exported and at which revision.
 const ORIGIN: &str = ",marker,revision";
 
-/// The context for producing each page of an export.
 struct ScriptPages {
     service: Service,
     scripts: Scripts,
@@ -74,7 +73,6 @@ impl ScriptPages {
         scripts::role(self.request.moderate)
     }
 
-    /// Returns the scripts that this marker may mark.
     fn open(&self) -> Vec<Script> {
         let mut scripts = self
             .scripts
@@ -132,7 +130,6 @@ impl ScriptPages {
     }
 }
 
-/// Formats a response for a marker to read.
 pub(super) fn shown(response: &Response) -> String {
     match response {
         Response::Text(text) => text.clone(),

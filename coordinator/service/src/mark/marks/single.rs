@@ -1,7 +1,7 @@
 //! On-screen marking: one script at a time, without reading the sitting's other attempts.
 //!
-//! A ticket consists of a script's id and its candidate's number, masked with a MAC of that id. So the centre can find
-//! the script directly, and the marker cannot tell whose it is.
+//! The marker refers to a script by a ticket: the script's id, and the candidate's number masked with a MAC of that id.
+//! So the centre can find the script directly, and the marker cannot tell whose it is.
 
 use import::{digits, spreadsheet};
 use ops_api::{
@@ -18,8 +18,8 @@ use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::known_sitting,
     mark::scoring::scripts::{ByHand, Scripts, role},
-    prepare::papers::verdicts,
     query::policy_of,
+    verdicts,
 };
 
 const MARKED_LISTED_MAX: usize = 200;

@@ -26,9 +26,10 @@ use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::{known_sitting, unknown_sitting},
     mark::scoring::{score_pages, scorer},
-    prepare::papers::{answer_key, publish, verdicts},
+    prepare::papers::{answer_key, publish},
     publish::results,
     query::policy_name,
+    verdicts,
 };
 
 /// The number of candidates that are read while holding the state's lock.

@@ -14,7 +14,7 @@ use protocol::{
 };
 use state::{Group, State, Terms};
 
-use crate::query::halls;
+use crate::query::{halls, shortfalls};
 
 /// How long after a sitting closes an attempt is still offered for reopening. After that the candidates have left the
 /// hall, and only a resit can help them.
@@ -58,8 +58,8 @@ fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
     };
     let is_meant = |sitting: &Sitting| {
         let terms = terms(state, id, sitting);
-        // An offline district may have sat the paper that was replaced. Only the attempts can show that, so an evicted
-        // sitting is kept as possible.
+        // An offline district may have sat the paper that was replaced. Only the attempts can show that, so keep the
+        // sitting if its attempts are not in memory.
         let is_possible = terms.is_selected() || state.attempts_of(sitting.id).is_none();
         let selected = state.selected(sitting, terms.site).planned;
         is_possible
@@ -102,7 +102,7 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
         .keys()
         .filter(|item| in_time.response(**item) != with_late.response(**item));
     let devices: BTreeSet<_> = attempt.epochs.iter().map(|epoch| epoch.device).collect();
-    // Sort the notes as text. A note that has a time begins with it.
+    // Sorting as text puts timed notes in time order, because they begin with their time.
     let notes: BTreeSet<String> = attempt
         .incidents
         .iter()
@@ -160,9 +160,7 @@ fn status(
         ExamStatus::Withdrawn
     } else if terms.closes() <= now {
         let original = state.original_of(terms.original);
-        if original.is_ok_and(|one| {
-            crate::exam_day::deliveries::undelivered_candidates(state, one, now).contains(id.0)
-        }) {
+        if original.is_ok_and(|one| shortfalls::undelivered_candidates(state, one, now).contains(id.0)) {
             return ExamStatus::NotReceived;
         }
         ExamStatus::Absent
@@ -171,8 +169,8 @@ fn status(
     }
 }
 
-/// Compares the hall's attendance mark with the candidate's progress. A missing mark is not reported here but in the
-/// sitting's attendance list, because finding out whether the hall takes attendance needs a scan of the sitting.
+/// Compares the hall's attendance record for the candidate with their progress. A missing record is reported only in
+/// the sitting's attendance list, because finding out whether the hall takes attendance needs a scan of the sitting.
 fn door(state: &State, sitting: SittingId, candidate: CandidateId, status: ExamStatus) -> Option<DoorCase> {
     let progress = match status {
         ExamStatus::Open | ExamStatus::HandedIn => Progress::Begun,

@@ -16,8 +16,9 @@ use state::{State, exam::Exam};
 
 use super::{district_name, walk};
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError, blocking, exam_day::attempt_scan, lookup,
-    machines::districts, query::CANDIDATES_AT_ONCE,
+    Caller, Handler, Remedy, Service, ServiceError, attempt_scan, blocking, lookup,
+    machines::districts,
+    query::{CANDIDATES_AT_ONCE, shortfalls},
 };
 
 const REGISTRATIONS: &[&str] = &[
@@ -90,8 +91,8 @@ impl Area {
             .read(|state| state.candidates_in(exam, self.district))
     }
 
-    /// Fails if no imported venue has the area's venue name. Call it only if nobody is seated there, because a list may
-    /// have seated people at a venue that was never imported.
+    /// Fails if no imported venue has the area's venue name. Call it only if nobody is seated there, because a seating
+    /// list may name a venue that was never imported.
     pub(super) fn check_venue(&self, service: &Service) -> Result<(), ServiceError> {
         let Some(name) = &self.venue else { return Ok(()) };
         let is_named = |venue: &&exams::Venue| {
@@ -152,7 +153,7 @@ impl Handler for ExportExam {
             let timetable = (list == List::Seating).then(|| service.centre.read(State::timetable));
             walk(&service, exam, &ids, |state, id, one| {
                 // Only the seating list shows resits. The other lists are meant to be imported again, and a
-                // registration's own sitting is never a resit.
+                // registration never names a resit as its sitting.
                 let sitting = match &timetable {
                     Some(timetable) => state.seated_for(timetable, (exam, id), one),
                     None => state.sitting_of(exam, one),
@@ -277,7 +278,7 @@ async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateI
         crate::exam_day::deliveries::await_confirmations(service, |id, _| id == original.id).await;
         let undelivered = service
             .centre
-            .read(|state| crate::exam_day::deliveries::undelivered_candidates(state, original, now));
+            .read(|state| shortfalls::undelivered_candidates(state, original, now));
         absent.retain(|id| !undelivered.contains(id.0));
     }
     if !has_closed {

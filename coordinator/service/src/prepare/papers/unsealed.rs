@@ -15,14 +15,13 @@ use state::{Command, State, SubjectCommand, keys::KeyCommand};
 use super::{
     answer_key,
     publish::{self, read_parts},
-    verdicts,
 };
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, blocking,
     lookup::{paper_ref, unknown_paper},
+    verdicts,
 };
 
-/// The version of the answer key that was imported with the paper.
 const FIRST_KEY: KeyVersion = KeyVersion(1);
 
 /// Returns the placeholder that a key correction's preview shows while the key is still sealed.

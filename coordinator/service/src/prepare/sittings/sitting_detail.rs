@@ -24,16 +24,13 @@ use state::{Act, HallRoll, State, Terms};
 use super::possible;
 use crate::{
     Caller, Handler, Service, ServiceError,
+    attempt_counts::Census,
+    attempt_scan::{self, Sitter},
     caller::Scope,
-    exam_day::{
-        attempt_counts::Census,
-        attempt_scan::{self, Sitter},
-        deliveries,
-        halls::reports,
-    },
+    exam_day::{deliveries, halls::reports},
     lookup::unknown_sitting,
     machines::heartbeats,
-    query::{self, halls::Corrections},
+    query::{self, halls::Corrections, shortfalls},
 };
 
 type Amendments = BTreeMap<Site, Amendment>;
@@ -43,7 +40,7 @@ pub(crate) struct Places {
     pub(crate) districts: Vec<DistrictState>,
     /// The venues, sorted by district and name.
     pub(crate) venues: Vec<DistrictState>,
-    /// The number of candidates in these places who have begun, each counted once.
+    /// The number of candidates in these districts and venues who have begun, each counted once.
     pub(crate) begun: u64,
     /// The number of the `begun` candidates who cannot continue.
     pub(crate) finished: u64,
@@ -63,7 +60,8 @@ impl Handler for GetSitting {
     }
 }
 
-/// Returns the amendment of each district in `scope`, and of each venue there that has changes of its own.
+/// Returns the changes to the sitting's plan for each district in `scope`, and for each venue there that has changes of
+/// its own.
 fn amendments(service: &Service, original: &Sitting, scope: &Scope) -> Amendments {
     service.centre.read(|state| {
         let seen = state
@@ -83,7 +81,7 @@ async fn detail(
     let now = service.now();
     let is_delivered = service
         .centre
-        .read(|state| deliveries::ended(state, original, now).is_empty());
+        .read(|state| shortfalls::ended(state, original, now).is_empty());
     let sessions = if is_delivered {
         deliveries::Sessions::new()
     } else {
@@ -97,7 +95,7 @@ async fn detail(
             .find_map(|terms| terms.named)
             .into_iter()
             .flatten();
-        let mut shortfalls = deliveries::ended(state, original, now);
+        let mut shortfalls = shortfalls::ended(state, original, now);
         shortfalls.retain(|one| scope.sees(one.terms.district));
         Ok(SittingDetail {
             outstanding: deliveries::rows(state, &shortfalls, &sessions, now),
@@ -285,8 +283,8 @@ fn split(rows: BTreeMap<Site, DistrictState>) -> [Vec<DistrictState>; 2] {
     [districts, venues]
 }
 
-/// Returns the sites as they would be under `amendments`. Computing the resulting deadlines needs a scan of the
-/// attempts.
+/// Returns the sitting's districts and venues as they would be under `amendments`. It scans the attempts to compute the
+/// resulting deadlines.
 pub(crate) async fn places(
     service: &Service,
     original: &Sitting,
@@ -346,7 +344,6 @@ fn deadline(
     Some(ends.0)
 }
 
-/// Returns a site's row with all counts at zero.
 pub(crate) fn row_without_counts(state: &State, terms: &Terms<'_>) -> DistrictState {
     DistrictState {
         terms: query::district_terms(state, terms),

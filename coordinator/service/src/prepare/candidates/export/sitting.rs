@@ -19,8 +19,8 @@ use super::CandidateExport;
 use crate::{
     ServiceError,
     mark::scoring::{scorer, scripts::Scripts},
-    prepare::{candidates::exams, papers::verdicts},
-    query,
+    prepare::candidates::exams,
+    query, verdicts,
 };
 
 impl CandidateExport {

@@ -6,7 +6,10 @@ use ops_api::SittingCounts;
 use protocol::{hall::Hall, ids::CandidateId, sitting::Sitting};
 use state::{HallRoll, RoaringBitmap, Stages, State};
 
-use crate::{Service, ServiceError, exam_day::deliveries, query::CANDIDATES_AT_ONCE};
+use crate::{
+    Service, ServiceError,
+    query::{CANDIDATES_AT_ONCE, shortfalls},
+};
 
 /// A snapshot of how far the candidates of a sitting and its reserves have got.
 pub(crate) struct Census {
@@ -16,8 +19,8 @@ pub(crate) struct Census {
 }
 
 impl Census {
-    /// Takes a snapshot. It first loads any of the sittings that are evicted and that this coordinator has never
-    /// counted.
+    /// Takes a snapshot of `original` and its reserves. A sitting that this coordinator has evicted and never counted
+    /// is loaded first.
     pub(crate) async fn of(service: &Service, original: &Sitting) -> Result<Self, ServiceError> {
         for sitting in service
             .centre
@@ -28,11 +31,10 @@ impl Census {
         let now = service.now();
         Ok(service.centre.read(|state| Self {
             stages: state.stages(original.id),
-            undelivered: deliveries::undelivered_candidates(state, original, now),
+            undelivered: shortfalls::undelivered_candidates(state, original, now),
         }))
     }
 
-    /// Counts the candidates in `roll` by their progress.
     pub(crate) fn count(&self, roll: &RoaringBitmap) -> SittingCounts {
         let not_begun = roll - &self.stages.begun;
         let open = (roll & &self.stages.begun) - &self.stages.handed_in;
@@ -57,8 +59,8 @@ impl Census {
         if let Some(halls) = service.centre.read(|state| state.hall_rolls(original, begun)) {
             return Ok(Arc::new(halls));
         }
-        // Somebody who begins without being assigned changes the halls but not the roster, so their number is part of
-        // the cache version.
+        // A candidate who begins without being assigned changes the halls but not the roster, so the count of such
+        // candidates is part of the cache version.
         let (revision, strangers) = service
             .centre
             .read(|state| (state.revision().0, state.begun_without_place(original, begun)));

@@ -1,5 +1,5 @@
-//! Withholds everything that depends on an answer key until that key is unsealed ("open"). Even one candidate's
-//! verdicts would reveal it.
+//! Withholds everything that depends on an answer key until that key is unsealed ("open"). Even seeing which of one
+//! candidate's answers are right would reveal it.
 //!
 //! In an exam, only the closing unseals a key. Outside an exam, the operators' token is trusted once the paper has left
 //! the centre, and callers with roles must wait until nobody can answer the paper any more.
@@ -14,13 +14,13 @@ use protocol::{
 };
 use state::{Command, State, SubjectCommand, Terms, keys::KeyCommand};
 
-use crate::{Caller, Service, ServiceError, blocking, exam_day::attempt_scan, query::CANDIDATES_AT_ONCE};
+use crate::{Caller, Service, ServiceError, attempt_scan, blocking, query::CANDIDATES_AT_ONCE};
 
 /// The longest that an attempt can continue after its sitting has closed.
 const OVERRUN_MS: i64 = 24 * 3_600_000;
 
-/// Refuses everybody while the exam of one of `sittings` is not closed. Also refuses callers with roles while anybody
-/// can still answer one of their papers.
+/// Fails if the answer key of any of `sittings` is sealed. It is sealed for everybody until its exam is closed, and for
+/// callers with roles while anybody can still answer the paper.
 pub(crate) async fn require_open(
     service: &Service,
     caller: &Caller,
@@ -70,7 +70,7 @@ pub(crate) async fn is_open(
     paper: PaperRef,
 ) -> Result<bool, ServiceError> {
     let (is_sealed, sittings) = service.centre.read(|state| {
-        // A later sitting by batch on a closed exam's paper does not seal its key again.
+        // Reusing a closed exam's paper for a batch, outside any exam, does not seal its key again.
         let is_by_batch = state.exam_of_paper(paper).is_none();
         let sittings = state.sittings().filter(|one| is_by_batch && one.paper == paper);
         (
@@ -96,8 +96,8 @@ async fn why_sealed(
 ) -> Result<Option<String>, ServiceError> {
     let now = service.now();
     let (by_exam, unrecorded) = service.centre.read(|state| {
-        // A closed sitting need not wait for any other. If its paper was not used, it has no verdicts, and its key
-        // cannot be unsealed.
+        // Skip closed sittings: they need not wait for other sittings of their paper. One whose paper was never used
+        // has no results, and its key cannot be unsealed.
         sittings.retain(|id| !state.is_closed(*id));
         let all = || sittings.iter().filter_map(|id| state.sitting(*id));
         let by_exam = all().find_map(|one| state.sealed_by_exam(one.paper));
@@ -137,8 +137,8 @@ async fn why_sealed(
     Ok(None)
 }
 
-/// Returns whether the caller may read the key itself, given that it [`is_open`]. Somebody who may read its results
-/// need not wait out extra time, or the rest of a late start, that nobody is left to use. They must wait for the
+/// Returns whether the caller may read the answer key itself, given that [`is_open`] is true. Callers with roles need
+/// not wait for extra time, or a late start's extension, that nobody is left to use. They must still wait for the
 /// sitting's close, because until then one officer could empty the roster and fill it again.
 pub(crate) fn may_see_key(service: &Service, caller: &Caller, paper: PaperRef) -> bool {
     let now = service.now();
@@ -179,7 +179,7 @@ pub(crate) fn is_over(service: &Service, paper: PaperRef) -> bool {
     // After the close, candidates with extra time may sit for up to one more duration. Those who were granted more
     // time, or whose attempt was reopened, are checked below.
     let has_ended = service.centre.read(|state| {
-        // An unused reserve, or the paper of a cancelled sitting, may be wanted for another day.
+        // The paper of an unused reserve sitting or a cancelled sitting may be wanted for another day.
         let was_sat = |one: &Sitting| {
             state
                 .all_terms(one)
@@ -267,8 +267,8 @@ pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: Candida
     let terms = state.terms_for(sitting, candidate, person.district);
     match own.deadline {
         _ if terms.is_cancelled() => None,
-        // The node may have applied the board's extension from a telephone code, which the stored deadline does not
-        // show yet.
+        // The node may have received the board's time extension as a code by telephone, which the stored deadline does
+        // not show yet.
         Some(deadline) => Some(deadline.max(terms.ends())),
         None => {
             let may_sit = terms.includes(candidate, person.group)
@@ -284,9 +284,10 @@ pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: Candida
     }
 }
 
-/// Fails for a drawn paper that is not released yet, so that a setter cannot learn whether it contains their question.
+/// Fails for an unreleased paper that was drawn from a question bank, so that a setter cannot learn whether it contains
+/// their question.
 pub(crate) fn require_not_secret_draw(service: &Service, paper: PaperRef) -> Result<(), ServiceError> {
-    if service.centre.read(|state| state.is_hand_secret(paper)) {
+    if service.centre.read(|state| state.is_drawn_and_unreleased(paper)) {
         return Err(ServiceError::forbidden(format!(
             "paper {paper} was drawn from a bank, so nothing is said of its questions before its release"
         )));

@@ -11,23 +11,22 @@ use protocol::{
 };
 use state::{HallRoll, Milestones, Remainder, Stages, State};
 
-use crate::{Service, ServiceError, exam_day::attempt_counts::Census, query::CANDIDATES_AT_ONCE};
+use crate::{Service, ServiceError, attempt_counts::Census, query::CANDIDATES_AT_ONCE};
 
 /// A candidate who is assigned to a sitting or has begun it.
 pub(crate) struct Sitter<'a> {
     pub(crate) id: CandidateId,
     pub(crate) district: DistrictId,
-    /// The site whose terms apply to the candidate. In an exam it is their venue, whether or not that has nodes.
+    /// The site whose times and paper apply to the candidate. In an exam it is their venue, even one without nodes.
     /// Otherwise it is their district.
     pub(crate) site: Site,
     /// The original or reserve sitting that the candidate began, and that attempt without its answers.
     pub(crate) begun: Option<(SittingId, &'a Remainder)>,
-    /// The milestones of the attempt in `begun`.
     pub(crate) milestones: Option<Milestones>,
     /// Whether the candidate has signed in but not begun.
     pub(crate) is_waiting: bool,
     pub(crate) hall: &'a Hall,
-    /// The hall's attendance mark for the candidate, or `None` if it made none.
+    /// Whether the hall marked the candidate present, or `None` if it recorded no attendance for them.
     pub(crate) is_present: Option<bool>,
 }
 
@@ -41,7 +40,7 @@ pub(crate) async fn visit(
     visit_if(service, original, |_, _| true, visit).await.map(drop)
 }
 
-/// Like [`visit`], but only for candidates who have begun. Returns the census and the halls of all candidates.
+/// Like [`visit`], but only for candidates who have begun. The returned counts and halls still cover all candidates.
 pub(crate) async fn visit_begun(
     service: &Service,
     original: &Sitting,
@@ -112,7 +111,7 @@ async fn visit_if(
     Ok((census, halls))
 }
 
-/// Returns the site whose terms apply to a hall: its venue in an exam, and otherwise its district.
+/// Returns the site whose times and paper apply to a hall: its venue in an exam, and otherwise its district.
 pub(crate) fn site_of(sitting: &Sitting, roll: &HallRoll) -> Site {
     match sitting.exam() {
         Some(_) => exams::Venue::site_named(roll.district, &roll.hall.centre),

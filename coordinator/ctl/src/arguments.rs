@@ -3,7 +3,6 @@
 use std::{error::Error, num::ParseIntError, path::PathBuf};
 
 use clap::{Parser, Subcommand, error::ContextKind};
-use protocol::ids::Sequence;
 
 use super::{
     access::{
@@ -11,14 +10,17 @@ use super::{
         approvals::ApprovalCommand,
         audit::AuditCommand,
     },
+    close::receipts::ReceiptCommand,
     exam_day::{
         attempts::AttemptCommand, cases::CaseCommand, halls::HallCommand, incidents::IncidentCommand,
     },
     failure::EXIT_CODES,
     machines::{
         capacity,
+        cluster::ClusterCommand,
         districts::DistrictCommand,
-        invitations::{InviteOptions, VenueOptions},
+        logs::LogCommand,
+        members::{CoordinatorCommand, NodeCommand, UpgradeCommand},
         tls::CaCommand,
         web_certificates::WebCommand,
     },
@@ -27,13 +29,8 @@ use super::{
         stored_scores::{ReportCommand, ResultCommand, ReviewCommand},
     },
     prepare::{
-        board::BoardCommand,
-        candidates::CandidateCommand,
-        exams::ExamCommand,
-        papers::PaperCommand,
-        registrations::RosterCommand,
-        release::{OfficerCommand, OfficerToken},
-        sittings::SittingCommand,
+        board::BoardCommand, candidates::CandidateCommand, exams::ExamCommand, papers::PaperCommand,
+        registrations::RosterCommand, release::OfficerCommand, sittings::SittingCommand,
         venues::VenueCommand,
     },
     publish::{
@@ -217,211 +214,6 @@ pub(super) enum Either<A: Subcommand, B: Subcommand> {
     Own(A),
     #[command(flatten)]
     Other(B),
-}
-
-#[derive(Debug, Subcommand)]
-pub(super) enum NodeCommand {
-    /// Makes the one-time invitation that `pariksha-node setup` takes
-    ///
-    /// With --venue or --all-venues, exam centres get their own pair of exam servers, and their candidates leave the district's.
-    Invite {
-        /// The exam server's name, e.g. mumbai-1. An exam centre's pair is named after it
-        #[arg(required_unless_present = "venues", conflicts_with = "all_venues")]
-        name: Option<String>,
-        /// Its district, by name or number
-        #[arg(long)]
-        district: String,
-        #[command(flatten)]
-        venues: VenueOptions,
-        #[command(flatten)]
-        carried: InviteOptions,
-    },
-    /// Shows the invitations that wait for the exam servers of exam centres, to hand them out
-    Invitations {
-        /// Only those of this district, by name or number
-        #[arg(long)]
-        district: Option<String>,
-        /// Write them to this CSV file
-        #[arg(long, value_name = "FILE")]
-        out: Option<PathBuf>,
-    },
-    /// Removes a lost or stolen exam server, and invites its replacement
-    ///
-    /// This cannot be undone. --dry-run checks it first.
-    Replace {
-        /// Its name or number
-        name: String,
-        /// Also if it has answers that the main server lacks; they can be imported later, should its disk be found
-        #[arg(long)]
-        undelivered: bool,
-        #[command(flatten)]
-        carried: InviteOptions,
-        /// Only check that it is possible, and say what it would do
-        #[arg(long)]
-        dry_run: bool,
-    },
-    /// Makes a one-time token with which an exam server joins
-    Token {
-        /// The exam server's name, e.g. mumbai-1
-        name: String,
-        /// Its district, by name or number
-        #[arg(long)]
-        district: String,
-    },
-    /// Lists the exam servers
-    List,
-    /// Answers the file of `pariksha-node renew request`: new certificates for an exam server without a line
-    Renew {
-        /// The exam server's request
-        file: PathBuf,
-        /// The file to carry back
-        #[arg(long, value_name = "FILE")]
-        out: PathBuf,
-    },
-    /// Removes an exam server that left or was stolen
-    ///
-    /// No candidate is signed out. Its name is free again, and its machine can join with a new invitation.
-    ///
-    /// This cannot be undone. --dry-run checks it first.
-    Remove {
-        /// Its name or number
-        name: String,
-        /// Also if it has answers that the main server lacks; they can be imported later, should its disk be found
-        #[arg(long)]
-        undelivered: bool,
-        /// Only check that it is possible, and say what it would do
-        #[arg(long)]
-        dry_run: bool,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(super) enum UpgradeCommand {
-    /// Shows each machine's version, and whether the upgrade can be finished
-    Show,
-    /// Ends an upgrade, and turns on the new version's features
-    ///
-    /// Afterwards no machine can go back to the version before.
-    ///
-    /// This cannot be undone. --dry-run checks it first.
-    Finish {
-        /// Only check that it is possible, and say what it would do
-        #[arg(long)]
-        dry_run: bool,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(super) enum CoordinatorCommand {
-    /// Makes the one-time invitation that `pariksha-coordinator setup` takes
-    Invite,
-    /// Removes a lost machine of the main server, and invites its replacement
-    ///
-    /// This cannot be undone. --dry-run checks it first.
-    Replace {
-        /// Its id, as `coordinator list` shows it
-        id: u64,
-        /// Only check that it is possible, and say what it would do
-        #[arg(long)]
-        dry_run: bool,
-    },
-    /// Makes a one-time token with which a machine joins
-    Token,
-    /// Lists the machines of the main server
-    List,
-    /// Removes a machine of the main server that will not come back
-    ///
-    /// Once it is wiped, it can join under a new id.
-    ///
-    /// This cannot be undone. --dry-run checks it first.
-    Remove {
-        /// Its id, as `coordinator list` shows it
-        id: u64,
-        /// Only check that it is possible, and say what it would do
-        #[arg(long)]
-        dry_run: bool,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(super) enum LogCommand {
-    /// Lists the logs and how far the main server has them
-    List {
-        /// Write the list to this file, signed by the main server: auditors check logs against it with `pariksha-node log verify --logs
-        /// FILE`
-        #[arg(long, value_name = "FILE")]
-        out: Option<PathBuf>,
-        /// With --out: the logs of this district alone
-        #[arg(long, value_name = "DISTRICT", requires = "out")]
-        district: Option<String>,
-    },
-    /// Lists the frames that contradict a log. They are kept as evidence, and never count
-    Forks {
-        /// The log, as `log list` shows it
-        log: String,
-        /// Write the frames to this file: for each its length (4 bytes, big-endian) and its bytes
-        #[arg(long, value_name = "FILE")]
-        out: Option<PathBuf>,
-    },
-    /// Writes a log's frames: for each its length (4 bytes, big-endian) and its bytes, unchanged
-    ///
-    /// Until an exam is closed, this is refused for its answers. --to still gives the frames before them.
-    Frames {
-        /// The log, as `log list` shows it
-        log: String,
-        /// From this sequence
-        #[arg(long, default_value = "1")]
-        from: Sequence,
-        /// Up to this sequence, for example the one that a signed list of logs names; without it up to the log's end
-        #[arg(long)]
-        to: Option<Sequence>,
-        /// The file to write
-        #[arg(long, value_name = "FILE")]
-        out: PathBuf,
-    },
-    /// Imports the answers in a file from `pariksha-node log export`
-    ///
-    /// Each answer counts once, however often it arrives. The whole file is checked first, and is refused if it is altered, incomplete or
-    /// from another installation.
-    Import {
-        /// The file
-        file: PathBuf,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(super) enum ClusterCommand {
-    /// Prints the main server's name and public key, with which receipts and logs are checked
-    Show,
-    /// Prints the context without its token: the ops.json for people who sign in
-    Context,
-    /// Turns strict mode on or off; takes two officers
-    ///
-    /// In strict mode the token in ops.json has only the role engineer, and officers must sign in.
-    Strict {
-        /// Whether it holds from now on
-        #[arg(value_parser = ["on", "off"])]
-        switch: String,
-        #[command(flatten)]
-        officer: OfficerToken,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(super) enum ReceiptCommand {
-    /// Checks a receipt offline, with the main server's public key alone
-    Verify {
-        /// The receipt as the candidate has it, JSON
-        file: PathBuf,
-        /// The main server's public key (pkc1-...), or a file that holds it
-        #[arg(long, value_name = "KEY|FILE")]
-        cluster_key: String,
-    },
-    /// Asks whether the main server has a receipt's answers, and scored exactly those
-    Check {
-        /// The receipt as the candidate has it, JSON
-        file: PathBuf,
-    },
 }
 
 /// If `error` means that a name was given instead of a sitting's or a candidate's number, returns advice on finding the

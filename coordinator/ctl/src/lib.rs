@@ -28,9 +28,9 @@ mod times;
 use std::{ffi::OsString, process::ExitCode};
 
 use access::{accounts::AccountCommand, audit::AuditCommand};
-use arguments::{Arguments, Command, Either, ReceiptCommand};
+use arguments::{Arguments, Command, Either};
 use client::{Client, context::Context, session_file::SessionFile};
-use close::closings::ClosingCommand;
+use close::{closings::ClosingCommand, receipts::ReceiptCommand};
 use export::preview::PageFiles;
 use failure::Failure;
 use machines::web_certificates::WebCommand;
@@ -42,12 +42,14 @@ pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles)
     ExitCode::from(exit_code_with(arguments, page, || {}))
 }
 
-/// Like [`main_from`], for tests: it returns the exit code as a number, and has no exam page.
+/// Like [`main_from`], for tests: it returns the exit code as a number, and has none of the exam page's files for
+/// `paper preview`.
 pub fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
     exit_code_with(arguments, |_| None, || {})
 }
 
-/// Runs the program, and calls `advise` after the failure of a command that needs the centre.
+/// Like [`main_from`], but returns the exit code as a number. It calls `advise` if a command that needs the centre
+/// fails, so that the caller can print a hint.
 pub fn exit_code_with(
     arguments: impl IntoIterator<Item = OsString>,
     page: PageFiles,
@@ -138,8 +140,8 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
         Command::Login { .. } | Command::Account(AccountCommand::Activate { .. })
     );
     let client = Client::new(&context, if signs_in { None } else { session.read()? })?;
-    // Give connections their own worker thread, so that they notice a close by the centre while this thread reads a
-    // large file or waits for a person.
+    // Give connections their own worker thread, so that they notice when the centre closes them, even while this thread
+    // reads a large file or waits for input.
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(1)
         .enable_all()

@@ -1,8 +1,9 @@
 //! `parikshactl receipt` checks that a receipt is genuine, which anyone can do offline, and that the centre has stored
 //! and scored its answers.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use clap::Subcommand;
 use ops_api::{ReceiptAnswer, ReceiptQuestion, machines::logs::CheckReceipt};
 use papers::plural::counted;
 use protocol::{
@@ -14,8 +15,24 @@ use serde::Deserialize;
 
 use crate::{client::Client, failure::Failure, output::Output};
 
-/// The maximum size of a receipt file.
 const RECEIPT_BYTES_MAX: u64 = 64 * 1024;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ReceiptCommand {
+    /// Checks a receipt offline, with the main server's public key alone
+    Verify {
+        /// The receipt as the candidate has it, JSON
+        file: PathBuf,
+        /// The main server's public key (pkc1-...), or a file that holds it
+        #[arg(long, value_name = "KEY|FILE")]
+        cluster_key: String,
+    },
+    /// Asks whether the main server has a receipt's answers, and scored exactly those
+    Check {
+        /// The receipt as the candidate has it, JSON
+        file: PathBuf,
+    },
+}
 
 /// A receipt file: either the bare receipt, or the whole response to a submission, as the exam page saves it.
 #[derive(Deserialize)]

@@ -1,5 +1,6 @@
-//! `parikshactl cluster` prints the cluster's identity or its context file, and switches strict mode.
+//! `parikshactl cluster` prints the cluster's identity or its context file `ops.json`, and turns strict mode on or off.
 
+use clap::Subcommand;
 use ops_api::{
     access::accounts::{ListAccounts, SetStrict, Strict},
     context_file::ContextFile,
@@ -7,12 +8,29 @@ use ops_api::{
 };
 
 use crate::{
-    arguments::ClusterCommand,
     client::{Client, context::Context},
     failure::Failure,
     output::{Output, table},
-    prepare::release::summary,
+    prepare::release::{OfficerToken, summary},
 };
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ClusterCommand {
+    /// Prints the main server's name and public key, with which receipts and logs are checked
+    Show,
+    /// Prints the context without its token: the ops.json for people who sign in
+    Context,
+    /// Turns strict mode on or off; takes two officers
+    ///
+    /// In strict mode the token in ops.json has only the role engineer, and officers must sign in.
+    Strict {
+        /// Turn strict mode on or off
+        #[arg(value_parser = ["on", "off"])]
+        switch: String,
+        #[command(flatten)]
+        officer: OfficerToken,
+    },
+}
 
 pub(crate) async fn run(
     command: ClusterCommand,

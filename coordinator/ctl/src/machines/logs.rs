@@ -2,17 +2,64 @@
 
 pub(crate) mod import;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use clap::Subcommand;
 use ops_api::machines::logs::{ExportFrames, ForkRow, GetSignedLogList, ListForks, ListLogs};
+use protocol::ids::Sequence;
 
 use crate::{
-    arguments::LogCommand,
     client::{self, Client},
     failure::Failure,
     files::NewFile,
     output::{Output, table},
 };
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum LogCommand {
+    /// Lists the logs and how far the main server has them
+    List {
+        /// Write the list to this file, signed by the main server: auditors check logs against it with `pariksha-node log verify --logs
+        /// FILE`
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
+        /// With --out: the logs of this district alone
+        #[arg(long, value_name = "DISTRICT", requires = "out")]
+        district: Option<String>,
+    },
+    /// Lists the frames that contradict a log. They are kept as evidence, and never count
+    Forks {
+        /// The log, as `log list` shows it
+        log: String,
+        /// Write the frames to this file: for each its length (4 bytes, big-endian) and its bytes
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
+    },
+    /// Writes a log's frames: for each its length (4 bytes, big-endian) and its bytes, unchanged
+    ///
+    /// Until an exam is closed, this is refused for its answers. --to still gives the frames before them.
+    Frames {
+        /// The log, as `log list` shows it
+        log: String,
+        /// From this sequence
+        #[arg(long, default_value = "1")]
+        from: Sequence,
+        /// Up to this sequence, for example the one that a signed list of logs names; without it up to the log's end
+        #[arg(long)]
+        to: Option<Sequence>,
+        /// The file to write
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
+    /// Imports the answers in a file from `pariksha-node log export`
+    ///
+    /// Each answer counts once, however often it arrives. The whole file is checked first, and is refused if it is altered, incomplete or
+    /// from another installation.
+    Import {
+        /// The file
+        file: PathBuf,
+    },
+}
 
 pub(crate) async fn run(command: LogCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {

@@ -1,5 +1,8 @@
 //! `parikshactl node`, `coordinator` and `upgrade`.
 
+use std::path::PathBuf;
+
+use clap::Subcommand;
 use ops_api::{
     CoordinatorRow, JoinTokenMade, MakeNodeToken, NodeRow, UpgradeState,
     machines::members::{
@@ -9,15 +12,141 @@ use ops_api::{
 };
 use protocol::ids::CoordinatorId;
 
-use super::{invitations, tls};
+use super::{
+    invitations::{self, InviteOptions, VenueOptions},
+    tls,
+};
 use crate::{
-    arguments::{CoordinatorCommand, NodeCommand, UpgradeCommand},
     client::Client,
     dry_run,
     failure::Failure,
     output::{Output, table},
     times,
 };
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum NodeCommand {
+    /// Makes the one-time invitation that `pariksha-node setup` takes
+    ///
+    /// With --venue or --all-venues, exam centres get their own pair of exam servers, and their candidates leave the district's.
+    Invite {
+        /// The exam server's name, e.g. mumbai-1. An exam centre's pair is named after it
+        #[arg(required_unless_present = "venues", conflicts_with = "all_venues")]
+        name: Option<String>,
+        /// Its district, by name or number
+        #[arg(long)]
+        district: String,
+        #[command(flatten)]
+        venues: VenueOptions,
+        #[command(flatten)]
+        carried: InviteOptions,
+    },
+    /// Shows the invitations that wait for the exam servers of exam centres, to hand them out
+    Invitations {
+        /// Only those of this district, by name or number
+        #[arg(long)]
+        district: Option<String>,
+        /// Write them to this CSV file
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
+    },
+    /// Removes a lost or stolen exam server, and invites its replacement
+    ///
+    /// This cannot be undone. --dry-run checks it first.
+    Replace {
+        /// Its name or number
+        name: String,
+        /// Even if it has answers that the main server lacks; they can be imported later if its disk is found
+        #[arg(long)]
+        undelivered: bool,
+        #[command(flatten)]
+        carried: InviteOptions,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
+    },
+    /// Makes a one-time token with which an exam server joins
+    Token {
+        /// The exam server's name, e.g. mumbai-1
+        name: String,
+        /// Its district, by name or number
+        #[arg(long)]
+        district: String,
+    },
+    /// Lists the exam servers
+    List,
+    /// Answers the file of `pariksha-node renew request`: new certificates for an exam server without a line
+    Renew {
+        /// The exam server's request
+        file: PathBuf,
+        /// The file to carry back
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
+    /// Removes an exam server that left or was stolen
+    ///
+    /// No candidate is signed out. Its name is free again, and its machine can join with a new invitation.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
+    Remove {
+        /// Its name or number
+        name: String,
+        /// Even if it has answers that the main server lacks; they can be imported later if its disk is found
+        #[arg(long)]
+        undelivered: bool,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum CoordinatorCommand {
+    /// Makes the one-time invitation that `pariksha-coordinator setup` takes
+    Invite,
+    /// Removes a lost machine of the main server, and invites its replacement
+    ///
+    /// This cannot be undone. --dry-run checks it first.
+    Replace {
+        /// Its id, as `coordinator list` shows it
+        id: u64,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
+    },
+    /// Makes a one-time token with which a machine joins
+    Token,
+    /// Lists the machines of the main server
+    List,
+    /// Removes a machine of the main server that will not come back
+    ///
+    /// Once it is wiped, it can join under a new id.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
+    Remove {
+        /// Its id, as `coordinator list` shows it
+        id: u64,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum UpgradeCommand {
+    /// Shows each machine's version, and whether the upgrade can be finished
+    Show,
+    /// Ends an upgrade, and turns on the new version's features
+    ///
+    /// Afterwards no machine can go back to the version before.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
+    Finish {
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
+    },
+}
 
 pub(crate) async fn node(command: NodeCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
@@ -200,7 +329,6 @@ pub(crate) async fn upgrade(
     })
 }
 
-/// Formats the coordinators as a table. `status` uses it too.
 pub(crate) fn coordinators(rows: &[CoordinatorRow]) -> String {
     table(
         &["id", "state", "role", "applied", "link", "ops", "certificate"],

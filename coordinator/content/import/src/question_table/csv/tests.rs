@@ -1,6 +1,6 @@
 use papers::answer_key::Key;
 use proptest::prelude::*;
-use protocol::ids::OptionId;
+use protocol::ids::{ItemNo, OptionId};
 
 use super::*;
 

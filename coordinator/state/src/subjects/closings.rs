@@ -1,11 +1,12 @@
 //! Closed exams and their answer sheets, in numbered [`Edition`]s.
 //!
 //! An edition takes three steps, because its sheets are too many for one command. First, two officers' approval freezes
-//! the registrations and the logs' heads. Then the leader computes the sheets and writes them in parts. Finally the
-//! leader signs the edition; only then do its sheets count and its papers' answer keys open. A closing never causes
-//! frames to be refused: frames beyond the frozen heads are stored but do not count.
+//! the registrations and each log's head (its latest position). Then the leader computes the sheets and writes them in
+//! parts. Finally the leader signs the edition; only then do its sheets count, and its papers' answer keys become
+//! readable. A closing never causes frames to be refused: frames beyond the frozen heads are stored but do not count.
 
 mod adoption;
+mod checks;
 mod command;
 #[cfg(test)]
 mod golden;
@@ -57,23 +58,23 @@ tables! {
         parts: PagedTable<PartKey, (Bytes, bool)> = PagedTable::new(83_u8),
         /// For each sitting, the exam and number of the edition that closes it.
         sittings: Table<SittingId, (ExamId, u32)> = Table::new(84_u8),
-        /// For each exam, the highest edition number that nodes have proved to a restored centre.
+        /// For each exam, the highest edition number whose existence a node has proved after a restore from backup.
         lost: Table<ExamId, u32> = Table::new(85_u8),
-        /// The sittings by batch that an exam is adopting, while their candidates are being registered in it.
+        /// The sittings planned outside any exam that an exam is now adopting. They stay here while their candidates
+        /// are being registered in it.
         adopting: Table<SittingId, ExamId> = Table::new(86_u8),
         /// When the centre was last restored from a backup, or recovered from one coordinator's disk.
         restored: Table<(), Instant> = Table::new(91_u8),
-        /// For each edition in format 2, the sites that had not delivered when it was approved. An edition without a
-        /// row here has format 1.
+        /// For each edition in format 2, the sites that had not delivered all answers when it was approved. An edition
+        /// without a row here has format 1.
         undelivered: Table<(ExamId, Offset), Vec<UndeliveredSite>> = Table::new(150_u8),
-        /// For each edition in format 2, the labels with which it was approved.
+        /// For each edition in format 2, the exam's title and the board's and districts' names at its approval.
         labels: Table<(ExamId, Offset), EditionLabels> = Table::new(221_u8),
         /// The list of differences that each closing signs, in parts keyed by their byte offset.
         differences: PagedTable<((ExamId, Offset), Number), Bytes> = PagedTable::with_paging(204_u8, Paging::BLOB_CHUNKS),
     }
 }
 
-/// An edition together with its progress.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct EditionRow {
     /// The edition as the officers approved it.
@@ -90,11 +91,8 @@ pub struct EditionRow {
 /// signature comes only after all sheets are written.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EditionLabels {
-    /// The exam's title.
     pub title: String,
-    /// The board's name.
     pub board: String,
-    /// The names of all districts.
     pub districts: BTreeMap<DistrictId, String>,
 }
 
@@ -104,8 +102,8 @@ pub struct EditionLabels {
 pub enum Stage {
     /// The leader is computing its sheets.
     Writing = 0,
-    /// The edition was signed before this centre was restored, and is being recovered. Its sheets come from the board's
-    /// copy, and must match the observer's file stored here.
+    /// The edition was lost in a restore from backup, and is being recovered from the board's copy. Its sheets must
+    /// match the signed file for observers, which this variant contains.
     TakingBack(String) = 1,
     /// The edition is signed, so its sheets count. The revision is that of its notice in the feed.
     Signed(Signature, Revision) = 2,
@@ -138,12 +136,10 @@ impl EditionRow {
         self.candidates.iter().map(CandidateId)
     }
 
-    /// Whether it has this candidate's sheet.
     pub fn has(&self, candidate: CandidateId) -> bool {
         self.candidates.contains(candidate.0)
     }
 
-    /// How many sheets it has so far.
     pub fn sheet_count(&self) -> u64 {
         self.candidates.len()
     }
@@ -157,7 +153,6 @@ impl SheetPart {
 }
 
 impl StoredSheet {
-    /// Encodes the sheet and the identity, each as one line of JSON.
     pub fn new(sheet: &Sheet, identity: &Identity) -> Self {
         let lines = [serde_json::to_vec(sheet), serde_json::to_vec(identity)];
         let [sheet, identity] =
@@ -223,8 +218,8 @@ impl State {
         undelivered.map_or((1, &[]), |sites| (2, sites))
     }
 
-    /// Returns the labels with which an edition was approved. For an edition that is not yet approved or has format 1,
-    /// returns the current labels.
+    /// Returns the exam's title and the board's and districts' names as they were when an edition was approved. For an
+    /// edition that is not yet approved or has format 1, returns the current ones.
     pub fn edition_labels(&self, exam: ExamId, number: u32) -> Option<EditionLabels> {
         let approved = self.subjects.closings.labels.get(&(exam, Offset(number)));
         approved.cloned().or_else(|| {
@@ -237,7 +232,8 @@ impl State {
         })
     }
 
-    /// Returns the sites that have not delivered one of the exam's sittings that are closed or being closed.
+    /// Returns the sites that have not delivered all answers of a closed sitting of the exam, or of one that is being
+    /// closed.
     pub fn undelivered_in_closed(&self, exam: ExamId) -> Vec<UndeliveredSite> {
         let closed = self
             .originals_in(exam)
@@ -245,7 +241,8 @@ impl State {
         closed.flat_map(|one| self.undelivered_sites(one)).collect()
     }
 
-    /// Returns the format that an edition or publication gets if it is approved now.
+    /// Returns the format that an edition or publication gets if it is approved now. A publication whose inputs need
+    /// format 3 gets that instead.
     pub fn current_format(&self) -> u16 {
         if self.tracks_deliveries() { 2 } else { 1 }
     }
@@ -258,7 +255,8 @@ impl State {
             .map(|((exam, _), row)| (*exam, row))
     }
 
-    /// Returns the highest edition number that nodes have proved, if this centre lacks that edition.
+    /// Returns the number of the newest edition that was lost in a restore from backup, as proved by a node. `None` if
+    /// none is known to be missing.
     pub fn lost_edition(&self, exam: ExamId) -> Option<u32> {
         let held = self
             .editions(exam)

@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 use super::{EditionRow, SHEETS_BYTES_PER_COMMAND_MAX, SheetPart, Stage};
 use crate::{
     model::{
-        bounds::{REASON_BYTES_MAX, RESIT_CANDIDATES_MAX, count_within, room, size, text},
+        bounds::{count_within, size},
         command::{
             Audit::{Audited, Unaudited},
             CommandSpec,
@@ -29,15 +29,12 @@ use crate::{
         },
         effects::{Changes, Outcome},
         rejection::Rejection,
-        wording::{list, time},
+        wording::list,
     },
     rules::{Rules, Values},
     state::State,
     storage::row::{Number, Offset},
 };
-
-/// The maximum number of editions of one exam.
-const EDITIONS_MAX: usize = 1000;
 
 /// The commands that close an exam and change its answer sheets.
 #[numbered]
@@ -46,7 +43,8 @@ pub enum ClosingCommand {
     /// Closes all of an exam's unclosed sittings, with two officers' approval. The proposer has checked that nobody can
     /// still answer.
     Close(ExamId, BTreeSet<SittingId>) = 0,
-    /// Admits an exception, with two officers' approval. It begins a new edition.
+    /// Admits an exception, which amends the answer sheets of a closed exam in a new edition. It needs two officers'
+    /// approval.
     Except(ExamId, NewException) = 1,
     /// Stores sheets of the unsigned edition with this number.
     Write(ExamId, u32, Vec<SheetPart>) = 2,
@@ -61,14 +59,14 @@ pub enum ClosingCommand {
         /// The sittings in which the sheets have at least one attempt.
         sat: BTreeSet<SittingId>,
     } = 3,
-    /// Begins or restarts the recovery of a lost edition, given its observer's file. The proposer has verified the
-    /// file's signature.
+    /// Begins or restarts the recovery of an edition that was lost in a restore. The string is the edition's signed
+    /// file for observers, whose signature the proposer has verified.
     TakeBack(ExamId, Edition, String) = 4,
     /// Patches registrations to match the sheets of the edition that is being recovered.
     Reinstate(ExamId, u32, Vec<(CandidateId, Patch)>) = 5,
-    /// Records that a node has proved that the edition with this number was signed.
+    /// Records a node's proof that the edition with this number was signed before a restore from backup.
     NoteLost(ExamId, u32) = 6,
-    /// Begins an exam's adoption of sittings by batch, with two officers' approval.
+    /// Begins moving finished sittings that belong to no exam into this exam. It needs two officers' approval.
     Adopt(ExamId, BTreeSet<SittingId>) = 7,
     /// Registers candidates of a sitting that is being adopted.
     Enlist(SittingId, Vec<CandidateId>) = 8,
@@ -80,12 +78,12 @@ pub enum ClosingCommand {
     WriteDifferences(ExamId, u32, u64, bytes::Bytes) = 11,
 }
 
-/// An exception as the first officer requests it.
+/// A request to amend the answer sheets of a closed exam, as the first officer makes it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewException {
-    /// What is admitted, and why.
     pub exception: Exception,
-    /// The logs' heads as that officer saw them. The approval does not cover records that arrive later.
+    /// The latest position of each log when the first officer made the request. The approval does not cover records
+    /// that arrive later.
     pub heads: Heads,
     /// For [`Scope::Details`], one patch for each of its candidates. Otherwise empty.
     pub patches: Vec<(CandidateId, Patch)>,
@@ -304,97 +302,6 @@ impl State {
             Scope::LateAnswers(all) => format!("the late answers of {}", list(all)),
             Scope::Details(all) => format!("other personal details of {}", list(all)),
         }
-    }
-
-    /// Checks that these sittings can be closed, as far as the state alone can tell.
-    pub fn check_close(
-        &self,
-        exam: ExamId,
-        sittings: &BTreeSet<SittingId>,
-        at: Instant,
-    ) -> Result<(), Rejection> {
-        let name = self.check_next_edition(exam)?;
-        let refused = |why: String| {
-            Err(Rejection::NotPossible(format!(
-                "exam {name} cannot be closed: {why}"
-            )))
-        };
-        if sittings.is_empty() && self.editions(exam).next().is_some() {
-            return Err(Rejection::NotPossible(format!("exam {name} is closed already")));
-        }
-        if self.adopting(exam).next().is_some() {
-            return refused("it is still adopting sittings; try again in a minute".into());
-        }
-        if !self.unclosed_sittings(exam).map(|one| &one.id).eq(sittings) {
-            return refused("its sittings have changed; ask again".into());
-        }
-        if sittings.is_empty() {
-            return refused("it has no sitting".into());
-        }
-        let mut all = self.unclosed_sittings(exam).flat_map(|one| self.all_terms(one));
-        match all.find(|terms| terms.takes_place() && at < terms.opens()) {
-            Some(terms) => refused(format!(
-                "sitting {} opens on {}; wait until it is over, or cancel it",
-                terms.planned.id,
-                time(terms.opens())
-            )),
-            None => Ok(()),
-        }
-    }
-
-    /// Whether every sitting of an exam has a signed closing, and nothing prevents a further edition.
-    pub fn is_closing_complete(&self, exam: ExamId) -> bool {
-        self.editions(exam).next().is_some()
-            && self.unclosed_sittings(exam).next().is_none()
-            && self.check_next_edition(exam).is_ok()
-    }
-
-    /// Checks that an exception can be admitted.
-    pub fn check_exception(&self, exam: ExamId, new: &NewException) -> Result<(), Rejection> {
-        let name = self.check_next_edition(exam)?;
-        if self.editions(exam).next().is_none() {
-            return Err(Rejection::NotPossible(format!(
-                "exam {name} is open, so nothing needs an exception: answers count as they arrive, and registrations can be corrected"
-            )));
-        }
-        text("the reason", &new.exception.reason, REASON_BYTES_MAX)?;
-        match &new.exception.scope {
-            Scope::Logs(district) => self.registry.known_district(*district).map(drop)?,
-            Scope::Attempts(all) | Scope::LateAnswers(all) | Scope::Details(all) => {
-                count_within("candidates of one exception", all.len(), RESIT_CANDIDATES_MAX)?;
-            }
-        }
-        let patched: Vec<_> = new.patches.iter().map(|(id, _)| id).collect();
-        match &new.exception.scope {
-            Scope::Details(all) if all.iter().eq(patched.iter().copied()) => {
-                self.check_personal_patches(exam, &new.patches)
-            }
-            Scope::Logs(_) | Scope::Attempts(_) | Scope::LateAnswers(_) if patched.is_empty() => Ok(()),
-            _ => Err(Rejection::Invalid(
-                "name each candidate once, with their new details".into(),
-            )),
-        }
-    }
-
-    /// Checks that the exam can begin another edition, and returns the exam's name.
-    fn check_next_edition(&self, exam: ExamId) -> Result<&str, Rejection> {
-        let name = &self.known_exam(exam)?.name;
-        room(
-            "closings and exceptions of an exam",
-            self.editions(exam).count(),
-            EDITIONS_MAX,
-        )?;
-        let why = match self.editions(exam).next_back().map(|row| &row.stage) {
-            Some(Stage::Writing) => "is still getting its answer sheets; try again in a minute".to_owned(),
-            Some(Stage::TakingBack(_)) => "is taking its closing back; finish that first".to_owned(),
-            Some(Stage::Signed(..)) | None => match self.lost_edition(exam) {
-                Some(lost) => format!(
-                    "had edition {lost} of its answer sheets before this main server was restored; take the closing back from the board's copy"
-                ),
-                None => return Ok(name),
-            },
-        };
-        Err(Rejection::NotPossible(format!("exam {name} {why}")))
     }
 }
 

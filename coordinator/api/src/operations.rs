@@ -12,7 +12,7 @@ use crate::{
     machines::{backups, districts, lan, logs, members, one_pc},
     mark::{marks, stored_scores},
     prepare::{
-        banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
+        allotment, banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
         registrations, shares, shifts, sittings, slips, venues,
     },
     publish::{class_marks, objections, portal, publications, results},
@@ -30,7 +30,7 @@ where
     V: sittings::Visitor + stored_scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
-    V: board::Visitor + roster::Visitor + banks::Visitor,
+    V: board::Visitor + roster::Visitor + banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
     V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
@@ -47,6 +47,7 @@ where
     candidate_data::Visitor::visit_all(visitor);
     debarments::Visitor::visit_all(visitor);
     exams::Visitor::visit_all(visitor);
+    allotment::Visitor::visit_all(visitor);
     registrations::Visitor::visit_all(visitor);
     venues::Visitor::visit_all(visitor);
     board::Visitor::visit_all(visitor);

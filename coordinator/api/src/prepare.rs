@@ -1,5 +1,6 @@
 //! Before the exam: exams and their registrations, venues, papers and their release, sittings, admit cards and slips.
 
+pub mod allotment;
 pub mod banks;
 pub mod board;
 pub mod candidate_data;

@@ -141,10 +141,10 @@ fn before_the_day() -> Vec<Route> {
         Post "/exams/{exam}/matches", prepare::exams::MatchChoices => exams::matching::save;
         Get "/exams/{exam}/files/{list}", prepare::exams::ExportExam => exams::file;
         Get "/exams/{exam}/seats", prepare::exams::GetExam => exams::seats::page;
-        Post "/exams/{exam}/seats", prepare::exams::AllotJointly => exams::seats::draw;
-        Get "/exams/{exam}/resit-seats", prepare::exams::PreviewResitSeats => exams::seats::resit::page;
-        Post "/exams/{exam}/resit-seats", prepare::exams::AllotResitSeats => exams::seats::resit::draw;
-        Post "/exams/{exam}/unseat", prepare::exams::UnseatCandidates => exams::seats::take_back;
+        Post "/exams/{exam}/seats", prepare::allotment::AllotJointly => exams::seats::draw;
+        Get "/exams/{exam}/resit-seats", prepare::allotment::PreviewResitSeats => exams::seats::resit::page;
+        Post "/exams/{exam}/resit-seats", prepare::allotment::AllotResitSeats => exams::seats::resit::draw;
+        Post "/exams/{exam}/unseat", prepare::allotment::UnseatCandidates => exams::seats::take_back;
         Get "/exams/{exam}/lock", prepare::exams::ListSebFiles => exams::lock::page;
         Post "/exams/{exam}/lock", prepare::exams::UpdateExam => exams::lock::set;
         Get "/exams/{exam}/lock/file", prepare::exams::ListSebFiles => exams::lock::file;

@@ -1,21 +1,19 @@
-//! Exams: their status, their lists, and the random draw that allots their seats. In paths, `{exam}` is an exam's name.
+//! Exams: their settings, their status and their lists. In paths, `{exam}` is an exam's name.
 
 use std::collections::BTreeSet;
 
-use exams::{Stage, Topic, allot::Reason};
+use exams::{Stage, Topic};
 use protocol::{choices::Electives, ids::SittingId};
 use serde::{Deserialize, Serialize};
 
 use crate::{Download, NamedCandidates, SittingRow, operation::operations};
 
-/// The default percentage of each hall's computers that a draw keeps spare.
-pub const SPARE_PERCENT: u8 = 10;
-
 operations! {
     /// Lists the exams, the newest first.
     Get "/api/v1/exams", Overview,
     ListExams {
-        /// Omits what is over, unless it belongs to one of the newest 200 sittings.
+        /// Omits the exams whose sittings are all closed and ended over 12 hours ago, except those with one of the
+        /// newest 200 sittings.
         recent: bool,
     } => Vec<ExamRow>;
 
@@ -41,8 +39,8 @@ operations! {
     Get "/api/v1/exams/{exam}/export", Records [Shows("list of an exam")],
     ExportExam {
         exam: String,
-        /// `registrations` (the default), `details` (with all personal columns), `seating` (by hall and seat), `unseated`, `absentees`, or
-        /// `changes` (all that changed since anybody could begin).
+        /// Which list: `registrations` (the default), `details` (with all personal columns), `seating` (by hall and
+        /// seat), `unseated`, `absentees`, or `changes` (all changes since the exam could first be begun).
         list: Option<String>,
         /// Includes only this district, given by name or number.
         district: Option<String>,
@@ -63,34 +61,6 @@ operations! {
         /// candidates with the need `reader`.
         screen_reader: bool,
     } => Vec<SebFile>;
-
-    /// Shows the seats that a draw would give. Changes nothing.
-    Post "/api/v1/exams/{exam}/allotment/preview", Manage,
-    PreviewAllotment { exam: String } with Draw => Allotment;
-
-    /// Draws seats for the candidates who have none. If it is interrupted, the seats allotted so far stay.
-    Post "/api/v1/exams/{exam}/allotment", Manage,
-    AllotSeats { exam: String } with Draw => Allotment;
-
-    /// Shows the seats that a draw would give the candidates of a resit. Changes nothing.
-    Post "/api/v1/exams/{exam}/resits/{sitting}/allotment/preview", Manage,
-    PreviewResitSeats { exam: String, sitting: SittingId } with ResitDraw => Allotment;
-
-    /// Gives the candidates of a resit new seats in their districts. It is refused unless each of them gets one.
-    Post "/api/v1/exams/{exam}/resits/{sitting}/allotment", Manage,
-    AllotResitSeats { exam: String, sitting: SittingId } with ResitDraw => Allotment;
-
-    /// Shows the seats that a joint draw for the exams of a day would give, exam by exam. Changes nothing.
-    Post "/api/v1/allotment/preview", Manage,
-    PreviewJointAllotment {} with JointDraw => Vec<Allotment>;
-
-    /// Draws seats for all exams of a day together. For a single exam, this equals that exam's own draw.
-    Post "/api/v1/allotment", Manage,
-    AllotJointly {} with JointDraw => Vec<Allotment>;
-
-    /// Clears allotted seats, so that a later draw gives new ones. Seats in sittings that have opened stay.
-    Post "/api/v1/exams/{exam}/unseat", Manage,
-    UnseatCandidates { exam: String } with Unseat => Unseated;
 }
 
 /// An exam to be created.
@@ -120,8 +90,8 @@ pub struct ExamChange {
     pub board: Option<String>,
     /// How long before a sitting opens its candidates must be at the venue.
     pub report_before_minutes: Option<u16>,
-    /// Whether candidates can begin only with the exam stick or in Safe Exam Browser. It is false for a new exam.
-    /// Switching it off needs two officers.
+    /// Whether candidates can begin only on a locked computer: one booted from the exam USB stick, or running Safe Exam
+    /// Browser. It is false for a new exam. Switching it off needs two officers.
     pub needs_lock: Option<bool>,
 }
 
@@ -162,7 +132,8 @@ pub struct ExamRow {
     pub board: String,
     /// How long before a sitting opens its candidates must be at the venue.
     pub report_before_minutes: u16,
-    /// Whether candidates can begin only with the exam stick or in Safe Exam Browser.
+    /// Whether candidates can begin only on a locked computer: one booted from the exam USB stick, or running Safe Exam
+    /// Browser.
     #[serde(default)]
     pub needs_lock: bool,
     /// The number of candidates, not counting removed ones.
@@ -171,8 +142,8 @@ pub struct ExamRow {
     pub seated: u64,
     /// The number of candidates for whom an admit card was made, whether it is outdated or not.
     pub cards: u64,
-    /// When the exam was created from a list of names, so that its candidates get slips. Absent for an exam with
-    /// applicants, seats and admit cards.
+    /// When the exam was created from a list of names, so that its candidates get sign-in slips. Absent for an exam
+    /// with applicants, seats and admit cards.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slips_since: Option<i64>,
     /// Whether the console's lists leave it out.
@@ -185,10 +156,10 @@ pub struct ExamRow {
     /// The first step of preparing the exam that is not done yet.
     pub step: ExamStep,
     /// The actions that the exam's state allows now, regardless of the caller's permissions. In the list of exams,
-    /// `draw` and `close` are judged only from the exam's counts and times.
+    /// `draw` and `close` are estimated from the exam's counts and times only.
     #[serde(default)]
     pub possible: BTreeSet<ExamAction>,
-    /// The furthest stage that it has published; null before its first publication.
+    /// The furthest stage that the exam's publications have reached. Null before its first publication.
     #[serde(default)]
     pub published: Option<Stage>,
     /// The stages that its next publication can have. Empty until it is closed.
@@ -203,7 +174,7 @@ impl ExamRow {
         originals.map(|row| row.with_reserves(&self.sittings)).collect()
     }
 
-    /// Whether its candidates get slips, and need neither seats nor admit cards.
+    /// Whether the exam's candidates get sign-in slips, and so need neither seats nor admit cards.
     pub fn has_slips(&self) -> bool {
         self.slips_since.is_some()
     }
@@ -235,20 +206,20 @@ pub enum ExamAction {
     Lock,
     /// Close the exam, or its resits.
     Close,
-    /// Mark, correct the key, give orders, admit exceptions and publish.
+    /// Mark answers, correct the key, issue orders on candidates' results, admit exceptions and publish.
     Results,
-    /// End a test with slips without waiting for its absentees.
+    /// End a class test without waiting for its absentees.
     EndEarly,
-    /// Give another paper to the sittings with slips that nobody has begun.
+    /// Replace the paper in those sittings of a class test that nobody has begun.
     ReplacePaper,
-    /// Plan a make-up in an exam with slips.
+    /// Plan a make-up (a resit) of a class test.
     MakeUp,
-    /// An action of a newer version.
+    /// An action that only a newer version knows.
     #[serde(other)]
     Unknown,
 }
 
-/// The stage that an exam has reached. During its preparation, this is the first step that is not done yet.
+/// How far an exam has come. During its preparation, this is the first step that is not done yet.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -256,17 +227,17 @@ pub enum ExamStep {
     /// Nobody is registered.
     #[default]
     Import,
-    /// It has no sitting that takes place.
+    /// The exam has no sitting, or none that will take place.
     Plan,
-    /// Somebody has no seat.
+    /// Somebody has no seat. An exam with sign-in slips skips this step.
     Allot,
-    /// Somebody has no admit card.
+    /// Somebody has no admit card. An exam with sign-in slips skips this step.
     Cards,
     /// A paper is neither released nor scheduled.
     Release,
     /// The exam is prepared, and no sitting has opened yet.
     Ready,
-    /// Its first sitting has opened, and its last has not ended.
+    /// A sitting has opened with its paper released or scheduled, and the last sitting has not ended.
     Running,
     /// All sittings have ended, so two officers can close it.
     Over,
@@ -274,7 +245,7 @@ pub enum ExamStep {
     Closing,
     /// Its answer sheets are signed, so its sittings can be marked and scored.
     Closed,
-    /// A step of a newer version.
+    /// A step that only a newer version knows.
     #[serde(other)]
     Unknown,
 }
@@ -286,7 +257,8 @@ pub struct ExamDetail {
     /// The exam, in the same form as in the list of exams.
     #[serde(flatten)]
     pub exam: ExamRow,
-    /// The only exam centres that its draws use, as `Pune/Modern College`. Empty if they use all.
+    /// The exam centres to which the exam's seat draws are restricted, such as `Pune/Modern College`. Empty if they use
+    /// all.
     #[serde(default)]
     pub own_venues: Vec<String>,
     /// Each venue and sitting in which somebody is seated.
@@ -299,14 +271,15 @@ pub struct ExamDetail {
     /// The first 50 electives that its candidates chose, in alphabetical order.
     #[serde(default)]
     pub chosen_electives: Electives,
-    /// The draws so far, the oldest first.
+    /// The seat draws so far, the oldest first.
     pub draws: Vec<DrawRow>,
     /// The names of the other exams on the same days in which seats are still to be drawn.
     #[serde(default)]
     pub draw_with: Vec<String>,
-    /// The problems that somebody should fix before the exam day.
+    /// Up to 50 problems that somebody should fix before the exam day. Empty once the exam is over.
     pub problems: Vec<ExamProblem>,
-    /// The first 50 electives and mediums that candidates chose and none of its papers has. Empty until it has a sitting, and once it has begun.
+    /// The first 50 electives and mediums that candidates chose but none of the exam's papers has. Empty before the
+    /// exam has a sitting, and after it has begun.
     #[serde(default)]
     pub unmatched: Vec<UnmatchedChoice>,
     /// The candidates who match a debarred or disqualified person, or who seem to have applied twice.
@@ -328,7 +301,8 @@ pub struct UnmatchedChoice {
     pub offered: Vec<String>,
     /// The offered elective with the most similar name, if there is one.
     pub suggestion: Option<String>,
-    /// Whether these candidates miss questions until it is matched. With an unmatched medium they get the paper's main language.
+    /// Whether these candidates miss questions until the value is replaced with an offered one. With an unmatched
+    /// medium they get the paper's main language.
     pub loses_questions: bool,
 }
 
@@ -345,7 +319,7 @@ pub struct ChoiceMatch {
     pub means: Option<String>,
 }
 
-/// What matching has changed.
+/// The result of replacing unmatched electives and mediums.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Matched {
@@ -361,7 +335,7 @@ pub struct ExamProblem {
     pub kind: ExamProblemKind,
     /// The candidates who have this problem.
     pub candidates: NamedCandidates,
-    /// What is wrong and what helps, in English. It follows the candidates' numbers and a colon.
+    /// What is wrong and how to fix it, in English. It is worded to follow the candidates' numbers and a colon.
     pub what: String,
 }
 
@@ -376,13 +350,13 @@ pub enum ExamProblemKind {
     Clash,
     /// Their papers of one day are at different venues.
     TwoVenues,
-    /// They have a disability or needs, and their hall is not accessible.
+    /// They have a disability or need accommodations, and their hall is not accessible.
     NotAccessible,
     /// They have a scribe, and somebody has the next seat.
     NoRoomForScribe,
     /// Their venue is not among the venues that were imported for its district.
     UnknownVenue,
-    /// Their other exam of the day has another name for them.
+    /// They are registered under a different name in another exam on the same day.
     TwoNames,
     /// Their paper lacks their medium.
     Medium,
@@ -390,7 +364,7 @@ pub enum ExamProblemKind {
     Elective,
     /// Their admit card is outdated.
     Card,
-    /// A kind of a newer version.
+    /// A kind of problem that only a newer version knows.
     #[serde(other)]
     Unknown,
 }
@@ -403,9 +377,10 @@ pub struct VenueFill {
     pub district: String,
     /// The venue's name.
     pub venue: String,
-    /// Null for seats in an exam without a sitting.
+    /// The sitting. Null for candidates who have a seat but no sitting yet.
     pub sitting: Option<SittingId>,
-    /// Its computers, spare ones included. 0 for a venue that only a list of candidates has named.
+    /// The number of the venue's computers, including spare ones. It is 0 for a venue that was never imported, but only
+    /// named in a list of candidates.
     pub seats: u32,
     /// The number of this exam's candidates who are seated at the venue.
     pub seated: u32,
@@ -413,56 +388,13 @@ pub struct VenueFill {
     pub halls: u32,
 }
 
-/// The parameters that an officer chooses for a draw of seats.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct Draw {
-    /// The random seed. The same seed, registrations, sittings and venues give the same seats.
-    pub seed: u64,
-    /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
-    pub spare_percent: Option<u8>,
-}
-
-/// The parameters of one draw of seats for several exams.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct JointDraw {
-    /// The exam centres that these exams use in this draw and later ones, or `all`. The default is the exam centres
-    /// that were named last, or else all.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub venues: Vec<String>,
-    /// The names of 1 to 16 exams that share a day, in any order.
-    pub exams: Vec<String>,
-    /// The random seed. The same seed, exams, registrations, sittings and venues give the same seats.
-    pub seed: u64,
-    /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
-    pub spare_percent: Option<u8>,
-}
-
-/// The parameters of a draw of seats for the candidates of a resit.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct ResitDraw {
-    /// The random seed. The same seed, registrations, sittings and venues give the same seats.
-    pub seed: u64,
-    /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
-    pub spare_percent: Option<u8>,
-    /// The exam centres at which the resit is held, such as `Pune/Modern College`. Candidates of other districts keep
-    /// their seats. If the list is empty, everybody gets a seat at their present exam centre.
-    #[serde(default)]
-    pub venues: Vec<String>,
-}
-
-/// A draw that was made.
+/// A random draw of seats that was made.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DrawRow {
     /// The random seed that the draw used.
     pub seed: u64,
-    /// The share of computers that it kept spare.
+    /// The percentage of computers that the draw kept spare.
     pub spare_percent: u8,
     /// When the draw was recorded, before its seats were written; milliseconds since 1970.
     pub at: i64,
@@ -471,67 +403,4 @@ pub struct DrawRow {
     /// The other exams of the same draw, by name.
     #[serde(default)]
     pub together_with: Vec<String>,
-}
-
-/// The result of a draw of seats in one exam.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Allotment {
-    /// The exam's name.
-    #[serde(default)]
-    pub exam: String,
-    /// The names of the other exams on the same days that still need seats and are not in this draw.
-    #[serde(default)]
-    pub left_out: Vec<String>,
-    /// The random seed of the draw.
-    pub seed: u64,
-    /// The share of computers that it keeps spare.
-    pub spare_percent: u8,
-    /// The number of candidates who keep the seat that they have.
-    pub kept: u64,
-    /// The number of candidates who get a seat from this draw.
-    pub seated: u64,
-    /// How many of `seated` get their seat outside the district of their first choice.
-    pub elsewhere: u64,
-    /// How full each venue of the sittings' districts is after the draw, including empty venues.
-    pub venues: Vec<VenueFill>,
-    /// The candidates who have no seat after the draw.
-    pub unseated: Vec<UnseatedGroup>,
-    /// How many of `seated` have an admit card that lacks their new seat.
-    pub outdated_cards: u64,
-}
-
-/// Candidates who have no seat, for one reason and in one place.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct UnseatedGroup {
-    /// Why they have no seat, for programs that must not parse `why`.
-    pub reason: Reason,
-    /// The reason in English, with its remedy.
-    pub why: String,
-    /// The name of the district of their first choice, or of the venue that they are bound to; empty for none.
-    pub district: String,
-    /// The candidates of this group, who all stay without a seat.
-    pub candidates: NamedCandidates,
-}
-
-/// Selects the seats to be cleared. Without `district` and `venue`, it selects all seats.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct Unseat {
-    /// Clears only the seats in this district, given by name or number.
-    pub district: Option<String>,
-    /// Clears only the seats in venues of this name.
-    pub venue: Option<String>,
-}
-
-/// The result of clearing seats.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Unseated {
-    /// The number of candidates whose seat was cleared.
-    pub unseated: u64,
-    /// The candidates whose admit card still shows the cleared seat.
-    pub outdated_cards: NamedCandidates,
 }

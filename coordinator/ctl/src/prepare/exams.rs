@@ -1,4 +1,4 @@
-//! `parikshactl exam`: create an exam, see where it stands, draw its seats and write its lists.
+//! `parikshactl exam`: create an exam, show its progress, allot its seats and export its lists.
 
 mod arguments;
 pub(crate) mod releases;
@@ -8,10 +8,14 @@ mod view;
 use std::path::Path;
 
 use export::workbook::Layout;
-use ops_api::prepare::exams::{
-    AllotJointly, AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExamStep, ExportExam, GetExam,
-    JointDraw, ListExams, ListSebFiles, NewExam, PreviewAllotment, PreviewJointAllotment, Unseat,
-    UnseatCandidates, UpdateExam,
+use ops_api::prepare::{
+    allotment::{
+        AllotJointly, AllotSeats, Allotment, Draw, JointDraw, PreviewAllotment, PreviewJointAllotment,
+        Unseat, UnseatCandidates,
+    },
+    exams::{
+        CreateExam, ExamChange, ExamStep, ExportExam, GetExam, ListExams, ListSebFiles, NewExam, UpdateExam,
+    },
 };
 use ops_api::publish::results::GetResultProgress;
 use papers::plural::counted;
@@ -95,7 +99,7 @@ async fn show(exam: String, client: &Client, output: &Output) -> Result<(), Fail
         .spin("counting", client.call(GetExam { exam: exam.clone() }))
         .await?;
     let mut blockers = Vec::new();
-    // Some roles may read an exam but not its result, so on a refusal just omit the blockers.
+    // Some roles may read an exam but not its result. On a refusal, just omit the list of what blocks publication.
     if detail.exam.step == ExamStep::Closed
         && !output.is_json()
         && let Ok(progress) = output
@@ -204,8 +208,8 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
     Ok(())
 }
 
-/// Draws the seats, or previews the draw. A single exam without `--venue` uses the older operation, which a centre of
-/// 0.5.0 also has.
+/// Allots the seats at random, or previews the allotment. A single exam without `--venue` uses the older operation,
+/// which a centre of 0.5.0 also has.
 async fn draw(options: &AllotOptions, seed: u64, client: &Client) -> Result<Vec<Allotment>, Failure> {
     let spare_percent = options.spare;
     let ([name], []) = (options.names.as_slice(), options.venue.as_slice()) else {

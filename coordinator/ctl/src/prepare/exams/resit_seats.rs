@@ -1,6 +1,6 @@
 //! `parikshactl exam allot --resit`: new seats for the candidates of a resit.
 
-use ops_api::prepare::exams::{AllotResitSeats, PreviewResitSeats, ResitDraw};
+use ops_api::prepare::allotment::{AllotResitSeats, PreviewResitSeats, ResitDraw};
 use protocol::ids::SittingId;
 
 use super::{arguments::AllotOptions, view};

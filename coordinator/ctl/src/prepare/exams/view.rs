@@ -1,6 +1,9 @@
 //! Formats exams and seat allotments as text.
 
-use ops_api::prepare::exams::{Allotment, ExamDetail, ExamRow, ExamStep, SebFile, VenueFill};
+use ops_api::prepare::{
+    allotment::Allotment,
+    exams::{ExamDetail, ExamRow, ExamStep, SebFile, VenueFill},
+};
 use papers::plural::counted;
 
 use crate::{
@@ -53,7 +56,6 @@ fn step(step: ExamStep) -> &'static str {
     }
 }
 
-/// Describes the exam's next step, with the command for it.
 pub(super) fn next_step(exam: &ExamRow) -> String {
     let name = &exam.name;
     let command = match exam.step {

@@ -11,10 +11,11 @@ use exams::{
     allot::{self, Applicant, Elsewhere, Reason, Request},
 };
 use ops_api::prepare::{
-    exams::{
-        AllotJointly, AllotSeats, Allotment, Draw, ExamAction, JointDraw, PreviewAllotment,
-        PreviewJointAllotment, UnseatCandidates, Unseated, UnseatedGroup,
+    allotment::{
+        AllotJointly, AllotSeats, Allotment, Draw, JointDraw, PreviewAllotment, PreviewJointAllotment,
+        UnseatCandidates, Unseated, UnseatedGroup,
     },
+    exams::ExamAction,
     registrations::CHUNK_MAX,
 };
 use protocol::{
@@ -35,9 +36,11 @@ use self::gathering::{Before, chosen_venues, gather, has_opened, no_sitting};
 use super::{command, district_name, lists, registrations::register, walk};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 
-/// The number of consecutive candidates whose seats are written as one block, sorted by district within it. Rows are
-/// stored by candidate number, so a block's rows fit into the caches. The feed's pages are by district, so each is sent
-/// about twice. Sorting by district alone would make every command go through the whole table.
+/// The number of consecutive candidates whose seats are written as one block, sorted by district within it.
+///
+/// This is a compromise. The state's rows are stored by candidate number, so a block's rows fit into the caches,
+/// whereas sorting all seats by district would make every command go through the whole table. The feed's pages are by
+/// district, and with this size each is sent only about twice.
 const SEATS_PER_BLOCK: usize = 4 * SEATS_PER_COMMAND_MAX;
 
 impl Handler for PreviewAllotment {

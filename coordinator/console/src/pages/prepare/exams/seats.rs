@@ -7,10 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use ops_api::{
     SittingRow,
     prepare::{
-        exams::{
-            AllotJointly, Allotment, ExamAction, ExamDetail, ExamRow, GetExam, JointDraw, ListExams,
-            PreviewJointAllotment, SPARE_PERCENT, Unseat, UnseatCandidates, VenueFill,
+        allotment::{
+            AllotJointly, Allotment, JointDraw, PreviewJointAllotment, SPARE_PERCENT, Unseat,
+            UnseatCandidates,
         },
+        exams::{ExamAction, ExamDetail, ExamRow, GetExam, ListExams, VenueFill},
         venues::ListVenues,
     },
 };
@@ -30,7 +31,7 @@ struct Seats<'a> {
     detail: &'a ExamDetail,
     fill: Fill<'a>,
     has_venues: bool,
-    /// The exams that can be drawn together with this one.
+    /// The other exams whose seats can be drawn together with this one's.
     others: Vec<ExamRow>,
     seed: u32,
 }

@@ -6,7 +6,7 @@ use exams::{
     Registration, Stay, Venue,
     allot::{Applicant, Elsewhere, HallIndex, Request, Taken},
 };
-use ops_api::prepare::exams::{JointDraw, SPARE_PERCENT};
+use ops_api::prepare::allotment::{JointDraw, SPARE_PERCENT};
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, DistrictId},
@@ -31,7 +31,6 @@ use crate::{
     prepare::venues::names,
 };
 
-/// A [`Request`] under construction.
 struct Gathering {
     exam: ExamId,
     timetable: Timetable,
@@ -51,8 +50,8 @@ pub(super) struct Before {
     pub(super) with_cards: BTreeSet<CandidateId>,
 }
 
-/// Reads one exam's inputs to a draw. `all` are the exams that are drawn together, and each gets the same venues and
-/// taken seats.
+/// Reads one exam's inputs to a seat draw. `all` lists the exams that are drawn together, which get the same venues and
+/// occupied seats.
 pub(super) fn gather(
     service: &Service,
     exam: &Exam,
@@ -97,7 +96,8 @@ pub(super) fn gather(
     ))
 }
 
-/// Returns whether the candidate may have begun their sitting, even in a district that is offline.
+/// Returns whether the candidate's sitting has opened, so that they may have begun it, even in a district that is
+/// offline.
 pub(super) fn has_opened(state: &State, one: &Registration, slot: Slot, now: Instant) -> bool {
     let opened = slot.shift().filter(|shift| shift.opens <= now);
     let paper = opened.and_then(|shift| {

@@ -1,6 +1,8 @@
 //! Draws new seats for the candidates of a resit. The seats are written as ordinary changes to the registrations, so
-//! cards, feeds and the closing's list of differences treat them like manual moves. Everybody stays in their district,
+//! admit cards, feeds and the exam's list of changes treat them like manual moves. Everybody stays in their district,
 //! because the resit is held only there.
+//!
+//! Known gap: an ordinary draw can give away a resit's seats, so the resit's seats must be drawn last.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -10,7 +12,7 @@ use exams::{
     fold,
 };
 use ops_api::prepare::{
-    exams::{AllotResitSeats, Allotment, PreviewResitSeats, ResitDraw},
+    allotment::{AllotResitSeats, Allotment, PreviewResitSeats, ResitDraw},
     registrations::CHUNK_MAX,
 };
 use protocol::{
@@ -41,7 +43,6 @@ use crate::{
     },
 };
 
-/// A resit's [`Request`] under construction.
 struct ResitGathering {
     exam: ExamId,
     timetable: Timetable,
@@ -280,8 +281,8 @@ impl ResitGathering {
         if !is_drawn {
             return false;
         }
-        // Another exam on the same day binds the candidate only to a venue of this draw, so that two resits can be
-        // moved out of a venue one after the other.
+        // A candidate's other exam on the same day ties them to its venue only if that venue is in this draw. This lets
+        // two resits be moved out of a venue one after the other.
         let others = state
             .exams_of(id)
             .iter()
@@ -313,8 +314,9 @@ impl ResitGathering {
         true
     }
 
-    /// Returns the changes that vacate seats, and those that assign the new ones. Candidates can swap seats only within
-    /// one command, so a seat that an earlier command assigns must be vacated first.
+    /// Returns two lists of changes: those that vacate seats, and those that assign the new seats. A swap works only
+    /// within one command, so a seat is vacated first if it is reassigned in an earlier command than the one that moves
+    /// its occupant.
     fn entries(&self, drawn: &allot::Allotment) -> [Vec<Entry>; 2] {
         let entry = |id, patch| Entry {
             id,

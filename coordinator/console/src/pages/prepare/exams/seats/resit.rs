@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use ops_api::{
     SittingRow,
     prepare::{
-        exams::{AllotResitSeats, Allotment, ExamRow, PreviewResitSeats, ResitDraw, SPARE_PERCENT},
+        allotment::{AllotResitSeats, Allotment, PreviewResitSeats, ResitDraw, SPARE_PERCENT},
+        exams::ExamRow,
         venues::ListVenues,
     },
 };

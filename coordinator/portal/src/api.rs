@@ -26,8 +26,8 @@
 //! `{challenge} {stamp}` begins with `bits` zero bits. The challenge depends on the number and the code, so each guess
 //! costs that work, while the right code still signs in.
 
+mod certificates;
 mod changes;
-
 mod particulars;
 
 use std::collections::BTreeMap;
@@ -52,8 +52,8 @@ use protocol::{
 use results::{OutOf, Points, Status, summary::Counts};
 use serde::{Deserialize, Serialize};
 
+pub use self::certificates::{CertificateCheck, CertificateQuery, CertificateStatus, MyCertificate};
 pub use self::changes::{Cause, Change, Changes, Revision};
-
 pub use self::particulars::{
     EarlierCertificate, ElectiveSubject, MyStatement, Particulars, SectionName, SignedList,
 };
@@ -74,12 +74,10 @@ pub struct BoardView {
     pub exams: Vec<ExamView>,
 }
 
-/// An exam in the public list.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ExamView {
     /// The exam's short name.
     pub exam: String,
-    /// The exam's title.
     pub title: String,
     /// The live publications, newest first.
     pub publications: Vec<Heading>,
@@ -109,7 +107,6 @@ pub struct PublicationView {
     /// The results by sitting, without small sittings. Empty for an exam with one sitting.
     #[serde(default)]
     pub shifts: Vec<results::summary::SittingResult>,
-    /// The exam's title.
     pub title: String,
     pub heading: Heading,
     /// The root of the publication's Merkle tree, which the board signed.
@@ -120,9 +117,9 @@ pub struct PublicationView {
     pub counts: Counts,
     /// The counts of each district, keyed by its name.
     pub districts: BTreeMap<String, Counts>,
-    /// The pass mark of each group of candidates.
     pub pass_marks: Vec<PassMark>,
-    /// The number of candidates who qualify only because of awarded marks. Null if no declared result has an award.
+    /// The number of candidates who qualify only because of marks awarded by an order. Null if no declared result
+    /// includes such marks.
     pub qualified_by_award: Option<u32>,
     /// The papers for which the publication has an answer key, such as `1v1`.
     pub papers: Vec<String>,
@@ -133,7 +130,6 @@ pub struct PublicationView {
 pub struct KeyView {
     /// The question's number in the paper.
     pub item: ItemNo,
-    /// Whether the question counts, is dropped, or is a bonus.
     pub status: ItemStatus,
     /// Present if a dropped question's marks are spread over its section, or a bonus is only for those who answered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -150,7 +146,6 @@ pub struct KeyView {
 pub struct MyExam {
     /// The exam's short name.
     pub exam: String,
-    /// The exam's title.
     pub title: String,
     /// The candidate's details, as recorded in this exam.
     pub person: Person,
@@ -167,23 +162,24 @@ pub struct MyExam {
     /// In a provisional key, the withholding or disqualification that is in force. The candidate's sheet then has no
     /// totals.
     pub hold: Option<OwnHold>,
-    /// The annulments and awards that name the candidate in the newest publication, oldest first.
+    /// The board's orders that annul the candidate's attempt or award them marks, as of the newest publication, oldest
+    /// first.
     #[serde(default)]
     pub orders: Vec<OwnOrder>,
     /// Whether the newest publication accepts objections now, and where. Objections to a provisional key concern
     /// questions; all others concern the result.
     pub objecting: Objecting,
-    /// The candidate's objections in all rounds, except withdrawn ones, newest round first. Only the portal that
-    /// accepts objections has them.
+    /// The candidate's objections to all publications, except withdrawn ones, newest publication first. Only the portal
+    /// that accepts objections has them.
     pub objections: Vec<MyObjection>,
-    /// The address of the portal that accepts objections, if that is another portal and any round of this exam has had
-    /// a closing time.
+    /// The address of the portal that accepts objections. It is set only if that is another portal, and some
+    /// publication of this exam has had a closing time for objections.
     pub objections_url: Option<String>,
-    /// Whether the board accepts the ground `not-my-answer` and, in a provisional key, an objection to item 0 from
-    /// candidates without a sheet.
+    /// Whether the board accepts objections about an answer sheet itself. These are the ground `not-my-answer`, and an
+    /// objection to item 0 of a provisional key from a candidate who has no sheet.
     #[serde(default)]
     pub takes_sheet_objections: bool,
-    /// A round of objections that a newer publication ended early. It is reported while that publication is the newest,
+    /// An objection period that a newer publication ended early. It is reported while that publication is the newest,
     /// or the announced closing time is still in the future.
     pub ended_early: Option<EndedRound>,
 }
@@ -222,7 +218,6 @@ pub struct Person {
 /// A candidate's result in one publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyResult {
-    /// The publication that declares the result.
     pub publication: Heading,
     /// The candidate's status, which is never `pending`.
     pub status: Status,
@@ -251,14 +246,13 @@ pub struct MyResult {
     pub is_rescored: bool,
 }
 
-/// The marks in a candidate's result.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyMarks {
     /// The marks by the answer key, out of the candidate's own maximum.
     pub raw: OutOf,
-    /// The marks on the base paper's scale, if the candidate's paper was equated.
+    /// The marks converted to the base paper's scale, if the candidate's paper was equated for difficulty.
     pub equated: Option<OutOf>,
-    /// The marks added by the board's awards. Neither `raw` nor `equated` includes them.
+    /// The extra marks awarded by the board's orders. Neither `raw` nor `equated` includes them.
     pub awarded: Option<Points>,
     /// The marks that decide passing and rank: the equated or else the raw marks, plus awards.
     #[serde(default)]
@@ -269,13 +263,12 @@ pub struct MyMarks {
     pub sections: Vec<MySection>,
     /// The rank, where 1 is the best.
     pub rank: u32,
-    /// The number of ranked candidates. Null for a file of 0.5.0 in which results are withheld.
+    /// The number of ranked candidates. Null if the publication file was written by 0.5.0 and has withheld results.
     pub ranked: Option<u32>,
     /// The percentile, with seven decimal places.
     pub percentile: String,
 }
 
-/// The candidate's marks in one section.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MySection {
     /// The section's name, as the paper's items refer to it.
@@ -317,19 +310,17 @@ pub struct MySheet {
     pub publication: u32,
     /// The paper, such as `1v1`.
     pub paper: String,
-    /// The order that the node sent the exam page at the start. From it, the page's `placesOf` reproduces the order and
-    /// numbering that the candidate saw.
+    /// The question order that the node sent to the exam page when the attempt started. From it, the page's `placesOf`
+    /// reproduces the order and numbering that the candidate saw.
     pub order: Vec<Place>,
     /// The questions that the candidate had, ordered by their number in the paper.
     pub questions: Vec<MyQuestion>,
-    /// The total by this key. Answers that await a person's marking count as zero. Null while there is a
-    /// [`MyExam::hold`].
+    /// The total by this key. Answers that await manual marking count as zero. Null while the candidate is withheld or
+    /// disqualified ([`MyExam::hold`]).
     pub marks: Option<OutOf>,
-    /// The marks by section.
     pub sections: Vec<MySection>,
 }
 
-/// One question of a sheet.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MyQuestion {
     /// The question's key for the candidate's medium.
@@ -337,7 +328,6 @@ pub struct MyQuestion {
     /// The candidate's answers: empty if they gave none, and several if devices disagree and nobody has decided. Null
     /// is a cleared answer.
     pub answers: Vec<Option<Response>>,
-    /// How the answer was judged.
     pub verdict: Verdict,
     /// The marks earned; negative for a penalty.
     pub marks: Points,
@@ -357,14 +347,12 @@ pub struct QuestionChange {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NewObjection {
-    /// The ground of the objection.
     pub ground: Ground,
     /// The answer that the candidate believes is right, in a form that the question accepts.
     #[serde(default)]
     pub proposed: Option<Response>,
     /// The explanation. It must not be empty, and has at most [`exams::portal::TEXT_CHARS_MAX`] characters.
     pub text: String,
-    /// Whether to attach, keep or remove an evidence file.
     pub evidence: NewEvidence,
     /// The [`MyObjection::at`] of the version that this replaces; null for a new objection. It stops a delayed request
     /// from undoing a later change.
@@ -386,10 +374,10 @@ pub enum NewEvidence {
     Promised(PromisedFile),
 }
 
-/// The length of every chunk of a promised file except the last. At 32 kbit/s, a chunk takes four seconds.
+/// The length of every upload chunk of an evidence file except the last. At 32 kbit/s, a chunk takes four seconds.
 pub const EVIDENCE_CHUNK_BYTES: usize = 16 * 1024;
 
-/// The progress of a promised file's upload. An empty chunk, or a chunk at the wrong offset, changes nothing and also
+/// The progress of an evidence file's upload. An empty chunk, or a chunk at the wrong offset, changes nothing and also
 /// gets this reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UploadProgress {
@@ -409,97 +397,18 @@ pub struct MyObjection {
     pub paper: Option<String>,
     /// The question's number in the paper, or 0 for the result.
     pub item: ItemNo,
-    /// The ground of the objection.
     pub ground: Ground,
     /// The answer that the candidate believes is right.
     pub proposed: Option<Response>,
-    /// The candidate's explanation.
     pub text: String,
-    /// The attached file.
     pub evidence: Option<Evidence>,
-    /// The promised file, until it has arrived.
+    /// The evidence file that the candidate has announced, until its upload is complete.
     pub awaited: Option<PromisedFile>,
     /// When the objection was last changed.
     pub at: Instant,
     /// The board's answer. It is shown once a later publication is live or, for an objection to a final result, as soon
     /// as it reaches the portal.
     pub answer: Option<ResultAnswer>,
-}
-
-/// Whether a certificate is valid, according to the newest live final result or correction.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum CertificateStatus {
-    /// The certificate is valid: its holder is declared qualified.
-    Stands,
-    /// The holder's result is withheld.
-    Suspended,
-    /// The holder has any status other than qualified or withheld.
-    Cancelled,
-}
-
-/// Everything that is printed on a certificate.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct MyCertificate {
-    /// The certificate number, such as `TET-1/0123456789`.
-    pub number: String,
-    /// The check code, such as `ABCD-EFGH-JKLM-NPQR`.
-    pub check_code: String,
-    /// This portal's address, without a path.
-    pub portal_url: String,
-    /// The QR code of `{portal_url}/#check/{number}/{check_code}`, as rows of `1` for dark and `0` for light, without a
-    /// margin.
-    pub qr: Vec<String>,
-    /// The data that a school also sees when it verifies the certificate.
-    pub check: CertificateCheck,
-    /// The certificate's holder.
-    pub person: Person,
-}
-
-/// A request to verify a certificate, as typed by a school.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct CertificateQuery {
-    /// The certificate number. Case and spaces are ignored.
-    pub number: String,
-    /// The check code. Case and dashes are ignored.
-    pub check_code: String,
-}
-
-/// The result of verifying a certificate, whose holder's leaf, sheet and name were checked against the signed root.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct CertificateCheck {
-    /// Whether the certificate is valid now.
-    pub status: CertificateStatus,
-    /// The holder's name, as the newest publication has it.
-    pub name: String,
-    /// Other names under which earlier final results issued the certificate, oldest first.
-    pub former_names: Vec<String>,
-    /// The mother's name. Empty if the registration list had none.
-    pub mothers_name: String,
-    /// The board's name.
-    pub board: String,
-    /// The exam's title.
-    pub title: String,
-    /// The marks that count. Null unless the certificate is valid.
-    pub marks: Option<OutOf>,
-    /// The publication that the certificate was checked against.
-    pub publication: Heading,
-    /// That publication's signed root.
-    pub root: Hash,
-    /// The details that a printed certificate must show. Null unless the certificate is valid.
-    pub particulars: Option<Particulars>,
-    /// The certificate's date: when the first final or revised result that qualified its holder went live.
-    pub declared_at: Option<Instant>,
-    /// When the certificate was suspended or cancelled. For a valid certificate, when its particulars last changed, if
-    /// they ever did.
-    pub changed_at: Option<Instant>,
-    /// The details on outdated printed versions, newest first.
-    pub earlier: Vec<EarlierCertificate>,
-    /// The publications that contain this certificate, newest first.
-    pub lists: Vec<SignedList>,
-    /// The portal's time at the check.
-    pub checked_at: Instant,
 }
 
 /// The body of every reply with a status of 400 or more under `/api`. The page has its own message for each.

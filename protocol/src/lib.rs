@@ -15,6 +15,8 @@
 //! In types that are stored or sent, variants are numbered (`protocol/numbered`) and fields are added only at the end.
 //! Tests use [`codec::golden`] to check that bytes which were once written are still read and written the same way.
 
+#![warn(missing_docs)]
+
 pub mod amendment;
 pub mod answers_file;
 pub mod audit;

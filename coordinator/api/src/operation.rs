@@ -30,19 +30,19 @@ pub enum BodyKind {
     Roster,
 }
 
-/// What an operation does with candidates' personal data. Entries of the audit log cannot be erased, so it records the
-/// text of an error only for `None`.
+/// What an operation does with candidates' personal data. Audit log entries cannot be erased, so unless this is `None`,
+/// the log replaces an error's text that might quote such data.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PersonalData {
     /// It names candidates by number at most.
     None,
-    /// It checks or makes a change, and its reply or error may quote the data of those concerned.
+    /// It checks or makes a change, and its reply or error may quote the affected candidates' data.
     Quotes,
     /// It looks personal data up or exports it. The audit log records each read, with this text as its description.
     Shows(&'static str),
 }
 
-/// The part of a declaration that is plain data.
+/// The constant metadata of an operation, as declared with `operations!`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Spec {
     /// The name of the request's type, and the `operationId` of the OpenAPI document.
@@ -53,7 +53,7 @@ pub struct Spec {
     pub path: &'static str,
     /// The permission that the caller needs. It is checked before the body is read.
     pub permission: Permission,
-    /// Decides what the audit log records of a reading or a refusal.
+    /// Decides what the audit log records about a read or a refused request.
     pub personal_data: PersonalData,
     /// `None` if the operation reads no body.
     pub body: Option<BodyKind>,
@@ -70,7 +70,7 @@ pub trait Operation: Sized + Send + 'static {
     /// Returns the parameters of the request's path and query.
     fn parameters(&self) -> Parameters;
 
-    /// Refuses a body with an instant outside [`protocol::time::Instant::PLAUSIBLE`].
+    /// Refuses a body with a timestamp outside [`protocol::time::Instant::PLAUSIBLE`].
     fn check_instants(&self) -> Result<(), BadRequest>;
 
     /// Splits the request into its parameters and its body.
@@ -80,8 +80,8 @@ pub trait Operation: Sized + Send + 'static {
     fn decode(parameters: &Parameters, body: Bytes) -> Result<Self, BadRequest>;
 }
 
-/// Carries out one operation: over HTTPS for `parikshactl`, and within the process for the console. Work that takes several operations is
-/// written once against this, and both adapters share it.
+/// Carries out one operation: over HTTPS for `parikshactl`, and in-process for the console. A workflow of several
+/// operations is written once against this trait, and both share it.
 pub trait Call<O: Operation, E> {
     /// Runs the operation, and returns its result or the adapter's own error.
     fn run(&self, request: O) -> impl Future<Output = Result<O::Output, E>> + Send;
@@ -129,7 +129,7 @@ pub enum Reply {
     Download(Download),
 }
 
-/// Provides a `check_instants` that accepts everything, for bodies without instants. A body with instants has an
+/// Provides a `check_instants` that accepts everything, for bodies without timestamps. A body with timestamps has an
 /// inherent method in `instants.rs`, which Rust prefers to this trait's.
 pub(crate) trait WithoutInstants {
     fn check_instants(&self) -> Result<(), BadRequest> {
@@ -233,7 +233,6 @@ macro_rules! operations {
         $(
             $(#[doc = $doc])+
             #[derive(Debug, Clone)]
-            #[allow(missing_docs, reason = "the path explains its parameters")]
             pub struct $name {
                 $($(#[doc = $field_doc])* pub $field: $type,)*
                 $(pub body: $body,)?

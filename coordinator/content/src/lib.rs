@@ -1,6 +1,8 @@
 //! A facade over papers, questions, answer keys and rosters, for programs outside this repository. It only re-exports
 //! the crates [`import`], [`papers`] and `qti`, which the project itself uses directly.
 
+#![warn(missing_docs)]
+
 pub use ::import;
 pub use import::spreadsheet;
 pub use papers::{

@@ -81,7 +81,6 @@ pub enum ErrorKind {
 
 /// What a person can do about an error. Each adapter presents it in its own way, for example as a command or a link.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[expect(missing_docs, reason = "most names are the whole instruction")]
 pub enum Remedy {
     GiveToken,
     SignIn,
@@ -367,7 +366,7 @@ impl From<Rejection> for ServiceError {
             Rejection::UnknownSitting(_) => Remedy::ListSittings,
             Rejection::SittingWindow => Remedy::CloseLater,
             Rejection::UnknownItem { sitting, .. } => Remedy::ListMarkedItems(sitting),
-            // The remaining rejections need no remedy, because their messages already say what to do.
+            // The remaining rejections have no remedy beyond what their messages say.
             _ => return error,
         };
         error.remedy(remedy)

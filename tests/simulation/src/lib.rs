@@ -6,11 +6,6 @@
 //! Called by `cargo run -p pariksha-tests --bin simulate` and by the tests. Nothing here reads a clock or the machine's randomness:
 //! the same seed gives the same history, byte for byte.
 
-#![allow(
-    missing_docs,
-    reason = "the fields of events and tallies are named after what they are"
-)]
-
 pub mod answering;
 pub mod candidate;
 pub mod centre;

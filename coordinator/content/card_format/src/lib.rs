@@ -9,6 +9,8 @@
 //! This crate depends on no other Pariksha crate, because the workspace of `pariksha-cards` builds it and its
 //! dependencies a second time.
 
+#![warn(missing_docs)]
+
 mod admit_card;
 mod contact;
 mod job;

@@ -19,6 +19,8 @@
 //! The sources are grouped by subject in private modules. Public modules are re-exported here, and that is their only
 //! public path.
 
+#![warn(missing_docs)]
+
 pub mod blueprint;
 #[cfg(test)]
 mod clerk_tests;

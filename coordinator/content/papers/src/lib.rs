@@ -2,9 +2,11 @@
 //! and nonces are passed in as arguments).
 //!
 //! An importer produces a [`protocol::paper::Paper`] and an [`AnswerKey`]; from then on, the two are never together
-//! outside a coordinator. The paper is sealed for the browser ([`seal`]). The answer key and the paper's encryption key
-//! are wrapped under the cluster key ([`wrap`]). After the sitting, each merged attempt is scored against the answer
-//! key ([`scoring`]).
+//! outside a coordinator. The paper is sealed (encrypted) for the browser ([`seal`]). The answer key and the paper's
+//! encryption key are encrypted under the cluster key ([`wrap`]). After the sitting, each merged attempt is scored
+//! against the answer key ([`scoring`]).
+
+#![warn(missing_docs)]
 
 pub mod analysis;
 pub mod answer_key;

@@ -11,6 +11,8 @@
 //! [`mod@xml`], the elements that a text may have ([`html`]), the meaning of its styles ([`markup`]), [`picture`]s,
 //! [`marks`], [`number`]s, and the comparison of typed texts ([`typed`]).
 
+#![warn(missing_docs)]
+
 pub mod archive;
 #[macro_use]
 mod as_text;

@@ -1,7 +1,8 @@
-//! Computes, stores and signs the answer sheets of an approved edition, outside the state machine's `apply`.
+//! Computes, stores and signs the answer sheets of an approved edition (a closing, or a later exception), outside the
+//! state machine's `apply`.
 //!
-//! The Raft leader does this. The sheets depend only on the frozen registrations and on the logs up to their heads, and
-//! the salts are derived. So a new leader computes the same sheets, and writes only the missing ones.
+//! The Raft leader does this. The sheets depend only on the frozen registrations and on the logs up to their frozen
+//! heads, and the salts are deterministic. So a new leader computes the same sheets, and writes only the missing ones.
 
 mod corrections;
 mod differences;
@@ -41,7 +42,6 @@ const BY: &str = "coordinator";
 
 /// The reasons why answer sheets cannot be computed, stored or signed.
 #[derive(Debug, thiserror::Error)]
-#[expect(missing_docs, reason = "the messages explain the variants")]
 pub enum SheetError {
     #[error(
         "the main server lacks records of log {0} that the answer sheets were made from; let its exam server deliver them, or import its export"
@@ -73,8 +73,8 @@ pub struct Sheets {
 }
 
 impl Sheets {
-    /// Until `stop` is cancelled, finishes the editions and adoptions that officers have approved. Does nothing while
-    /// this coordinator is not the leader.
+    /// Until `stop` is cancelled, finishes the work that officers have approved: editions of answer sheets, and
+    /// adoptions of sittings into an exam. Does nothing while this coordinator is not the leader.
     pub(crate) async fn run(self, stop: CancellationToken) {
         let work = async {
             loop {

@@ -19,7 +19,7 @@ use state::{Command, ScoreRecord, ScoreRow, ScoreSetKey, State, bounds::SCORES_B
 
 use crate::{mark::scoring::scripts::Scripts, query::CANDIDATES_AT_ONCE};
 
-/// The actor that proposes the parts of a set. Only the last part is audited, under the name of the person who
+/// The actor that proposes the score rows. Only the final command is audited, under the name of the person who
 /// requested the scoring.
 const BY: &str = "scorer";
 
@@ -30,17 +30,14 @@ const SCORED_AHEAD: usize = 2;
 /// encoded.
 const RECORDED_AT_ONCE: usize = 3;
 
-/// The number of attempts that are copied out of the state while holding its lock.
 const READ_AT_ONCE: usize = 64;
 
 /// The reasons why scoring a sitting can fail. Rows that were already recorded remain as an unfinished set, which does
 /// not count.
 #[derive(Debug, thiserror::Error)]
-#[expect(missing_docs, reason = "the messages explain the fields")]
 pub enum ScoreError {
     #[error("there is no sitting {0}")]
     UnknownSitting(SittingId),
-    /// The sitting's paper or its answer key is missing.
     #[error("the answer key of sitting {0} is not held")]
     NoKey(SittingId),
     /// The answer key is still sealed, because its exam is not closed or its drawn paper is not released.
@@ -70,12 +67,9 @@ pub enum ScoreError {
     Failed(String),
 }
 
-/// The counts of one run of scoring.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Tally {
-    /// The version of the answer key that was used.
     pub(crate) key_version: KeyVersion,
-    /// The number of attempts that got a score.
     pub(crate) scored: u64,
     /// The number of scored attempts with items that a person must still decide.
     pub(crate) under_review: u64,
@@ -91,8 +85,8 @@ pub(crate) async fn score_sitting(
     policy: LatePolicy,
     by: &str,
 ) -> Result<Tally, ScoreError> {
-    // Read the inputs first. Any later change then makes the record differ from the state, so that the set is compared
-    // row by row.
+    // Read the inputs before scoring. If they change meanwhile, the recorded inputs differ from the state's, and the
+    // staleness check then compares the set row by row.
     let inputs = centre.read(|state| state.score_inputs(sitting));
     let (key, key_version) = key_for_everybody(centre, cluster_key, sitting)?;
     let scorer = Arc::new(Scorer::new(
@@ -146,7 +140,6 @@ pub(crate) struct Scorer {
     attempts: Arc<LoadedSitting>,
 }
 
-/// The scores of one batch of candidates.
 #[derive(Debug, Default)]
 pub(crate) struct Batch {
     pub(crate) rows: Vec<ScoreRow>,
@@ -342,8 +335,8 @@ pub(super) fn key_for_everybody(
     })
 }
 
-/// Returns the common key of a sitting's key set, in `version` or else the latest. For any version that has scores,
-/// this is the whole key. For other versions it still shows which items are marked by hand.
+/// Returns the answer key common to all mediums, in `version` or else the latest. A version that has scores has no
+/// other rules. For any other version, the common key still shows which items are marked by hand.
 pub fn answer_key(
     centre: &Centre,
     cluster_key: &ClusterKey,
@@ -353,8 +346,8 @@ pub fn answer_key(
     key_set(centre, cluster_key, sitting, version).map(|(set, version)| (set.common, version))
 }
 
-/// Decrypts `version` of a sitting's answer key, or the latest if it is `None`. Fails while an exam or a draw keeps the
-/// key sealed.
+/// Decrypts `version` of a sitting's answer key, or the latest if it is `None`. Fails while the key is sealed: its exam
+/// is not closed, or its paper was drawn from a question bank and is not released.
 fn key_set(
     centre: &Centre,
     cluster_key: &ClusterKey,
@@ -372,7 +365,7 @@ fn key_set(
     if let Some(why) = centre.read(|state| state.sealed_by_exam(paper)) {
         return Err(ScoreError::Sealed(why));
     }
-    if centre.read(|state| state.is_hand_secret(paper)) {
+    if centre.read(|state| state.is_drawn_and_unreleased(paper)) {
         return Err(ScoreError::Sealed(format!(
             "paper {paper} was drawn from a bank, so its answer key stays sealed until its release"
         )));

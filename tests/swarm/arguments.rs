@@ -12,7 +12,7 @@ use clap::Parser;
 #[derive(Debug, Parser)]
 #[command(name = "swarm")]
 pub(crate) struct Arguments {
-    /// steady, start-rush, submit-rush, sign-in-rush, wan-cut-and-heal, reference, smallest (needs root, cgroups and FUSE), or a TOML file
+    /// steady, start-rush, submit-rush, sign-in-rush, wan-cut-and-heal, reference, one-lab, smallest (needs root, cgroups and FUSE), or a TOML file
     #[arg(default_value = "steady")]
     pub scenario: String,
     /// So many teachers instead of the scenario's, in the same proportions

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::operation::Operation;
 
 /// The scenarios that come with the program.
-pub(crate) const BUILT_IN: [(&str, &str); 7] = [
+pub(crate) const BUILT_IN: [(&str, &str); 8] = [
     ("steady", include_str!("scenarios/steady.toml")),
     ("start-rush", include_str!("scenarios/start-rush.toml")),
     ("submit-rush", include_str!("scenarios/submit-rush.toml")),
@@ -21,6 +21,7 @@ pub(crate) const BUILT_IN: [(&str, &str); 7] = [
     ),
     ("reference", include_str!("scenarios/reference.toml")),
     ("smallest", include_str!("scenarios/smallest.toml")),
+    ("one-lab", include_str!("scenarios/one-lab.toml")),
 ];
 
 /// Teachers at most: candidate numbers of a district leave room for this many.

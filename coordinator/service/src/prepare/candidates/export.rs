@@ -13,11 +13,10 @@ use crate::{Caller, ErrorKind, Handler, Service, ServiceError, access::audit, ca
 const ALWAYS_LEFT_OUT: [&str; 4] = [
     "The access code is kept only as a hash.",
     "A photo is kept only on the exam servers.",
-    "Files that were attached to objections are kept only on the portal.",
+    "Files that were attached to objections are kept separately, on the portal and on the main server.",
     "Answers that the candidate changed again are kept only in the exam servers' logs, of which the main server has copies.",
 ];
 
-/// The state of an export that is being assembled.
 struct CandidateExport {
     service: Service,
     caller: Caller,
@@ -41,7 +40,8 @@ impl Handler for ExportCandidate {
         };
         let (mut sittings, mut exams) = (Vec::new(), Vec::new());
         for listed in std::mem::take(&mut record.exams) {
-            // A later roster can give a number to somebody else. A closed exam's numbers stay with their people.
+            // A later roster can give a candidate number to somebody else, so skip a sitting that has another name for
+            // it. An exam's numbers are never reassigned.
             if listed.exam.is_none() && listed.name != record.candidate.name {
                 export.left_out.push(format!(
                     "In sitting {} this number has another name, and may have been somebody else's. It is left out with the audit log up to its end.", listed.sitting
@@ -69,7 +69,8 @@ impl Handler for ExportCandidate {
 }
 
 impl CandidateExport {
-    /// Runs another operation without an audit entry of its own. Its permission must not be narrower than the export's.
+    /// Runs another operation without a permission check or audit entry of its own. Everybody who may export must also
+    /// be permitted to run it.
     async fn ask<O: Handler>(&self, request: O) -> Result<O::Output, ServiceError> {
         request.run(self.service.clone(), self.caller.clone()).await
     }

@@ -86,7 +86,7 @@ pub struct Addresses {
     /// Plain HTTP on loopback.
     pub plain: Option<SocketAddr>,
     pub operator: SocketAddr,
-    /// The QUIC address to which the district's other nodes connect.
+    /// The QUIC address to which the site's other nodes connect.
     pub link: SocketAddr,
 }
 

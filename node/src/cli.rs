@@ -71,9 +71,9 @@ enum Command {
     Run(PathArgs),
     /// Without the package's service: join an installation, with the invitation from `parikshactl node invite`.
     Join(join::Join),
-    /// Say that this exam server is reached elsewhere from now on: its office moved, or its network got other numbers.
+    /// Give this exam server a new address, after its office moved or its network was renumbered.
     Move(moved::Move),
-    /// New certificates by a file that somebody carries, where there is no line to the main server.
+    /// Renew certificates with a hand-carried file, where there is no line to the main server.
     #[command(subcommand)]
     Renew(renew::RenewCommand),
     /// Look at the configuration, or change it.

@@ -115,7 +115,7 @@ impl DistrictTime {
         self.lock().core.is_one_pc
     }
 
-    /// Starts the task that periodically persists the current time as the [`Floor`].
+    /// Starts the task that periodically persists the current time as the [`Floor`], once that time is confirmed.
     pub fn start(&self, tasks: &Tasks) {
         let (time, shutdown) = (self.clone(), tasks.shutdown_token());
         tasks.spawn("time-floor", async move {
@@ -137,8 +137,8 @@ impl DistrictTime {
         });
     }
 
-    /// Returns when this node last ran before the current start, to within ten seconds. `None` if no [`Floor`] was
-    /// stored.
+    /// Returns when this node last ran with a confirmed time before the current start, to within ten seconds. `None` if
+    /// no [`Floor`] was stored.
     pub fn stopped_at(&self) -> Option<Instant> {
         self.shared.stopped_at
     }

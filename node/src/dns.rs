@@ -1,10 +1,10 @@
-//! A DNS server for the hall, so that its computers can find this district's nodes while the outside line is down. It
-//! is off unless `names.answer` is set.
+//! A DNS server for the hall, so that its computers can find this site's nodes while the outside line is down. It is
+//! off unless `names.answer` is set.
 //!
 //! Resolvers such as systemd-resolved abandon a server that refuses or fails a query, and stay with the next server,
-//! which does not know the nodes' names. So the hall never gets an error here: other names are forwarded, and get an
-//! empty answer if that fails. Clients outside the hall's networks can resolve only the nodes' names
-//! (`docs/decisions/0031`).
+//! which does not know the nodes' names. So the hall gets no error here unless `names.forward` is off: other names are
+//! forwarded, and get an empty answer if that fails. Clients outside the hall's networks can resolve only the nodes'
+//! names (`docs/decisions/0031`).
 
 mod forwarder;
 mod message;

@@ -1,6 +1,7 @@
 //! The HTTP server for candidates' devices: the API under `/api/v1` and the exam page. It serves HTTPS, and plain HTTP
 //! on loopback, where browsers trust it. It parses and rate-limits requests, calls [`crate::attempts`] and the feed's
-//! catalogue, and builds the responses. It decides nothing about an exam, and no exam request waits for the WAN.
+//! catalogue, and builds the responses. It decides nothing about an exam. Only a refused sign-in waits for the WAN, and
+//! only briefly.
 
 pub mod admission;
 pub mod api;

@@ -10,7 +10,7 @@
 //! | [`http`], [`dns`] | what candidates' devices talk to: the API, the exam page and the hall page, and a name server for the hall |
 //! | [`attempts`] | the rules and the state of each candidate's exam, and their tokens |
 //! | [`log`], [`storage`] | the answer log; retention, recovery and export of whole logs |
-//! | [`peers`] | replication, gossip and drills within the district |
+//! | [`peers`] | replication, gossip and drills within the site |
 //! | [`uplink`], [`ship`], [`feed`] | the connection to the centre, the frames that go up, the documents that come down |
 //! | [`clock`], [`identity`] | district time; joining, keys and certificates |
 //! | [`service`] | the invigilator's operations, independent of any transport |

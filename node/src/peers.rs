@@ -1,4 +1,4 @@
-//! Everything between the nodes of one district: replication of their logs, gossip, drills, and the requests that they send
+//! Everything between the nodes of one site: replication of their logs, gossip, drills, and the requests that they send
 //! each other. Started by [`crate::app`]. None of it needs the centre.
 
 pub mod acceptor;

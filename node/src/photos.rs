@@ -1,7 +1,7 @@
 //! Candidates' photos on this node's disk. They show the candidate and the invigilator at once whose exam it is.
-//! District IT imports them (`pariksha-node photos import`). They never cross the WAN, and the centre has none. The
-//! exam page fetches a candidate's own photo through [`crate::http`]. They are not encrypted, but only the node's user
-//! may read their directory.
+//! District IT imports them, on the hall page or with `pariksha-node photos import`. They never cross the WAN, and the
+//! centre has none. The exam page fetches a candidate's own photo through [`crate::http`]. They are not encrypted, but
+//! only the node's user may read their directory.
 
 use std::{
     fs::{self, DirBuilder, File},

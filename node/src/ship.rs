@@ -86,8 +86,8 @@ pub struct WanStatus {
     pub connected: bool,
     /// The watermark up to which the centre is known to have this node's current log.
     pub delivered: Watermark,
-    /// The age in milliseconds of the oldest record that the centre has not acknowledged, or 0 if everything is
-    /// delivered.
+    /// The age in milliseconds of the oldest record of this node's own logs that the centre has not acknowledged, or 0
+    /// if there is none.
     pub lag_ms: u64,
     /// When `connected` last changed, in district time.
     pub since: Instant,

@@ -1,4 +1,4 @@
-//! The board's changes to a sitting in one district. The [`Sitting`] itself always stays as it was planned.
+//! The board's changes to a sitting at one site. The [`Sitting`] itself always stays as it was planned.
 //!
 //! An [`Amendment`] only grows: [`Amendment::join`] is commutative, associative and idempotent. So changes may reach a
 //! node over the link, in a bundle or by telephone, in any order, and a centre that was restored from a backup cannot
@@ -29,7 +29,7 @@ pub const BOARD_TIME_MS_MAX: u32 = 12 * 3_600_000;
 /// The high bits of the id of a [`Notice::receipt`]. They are stored in logs, so never change them.
 const NOTICE_RECEIPTS: u64 = 0x4e4f << 48;
 
-/// The sum of all changes to one sitting in one district.
+/// The sum of all changes to one sitting at one site. A venue's amendment includes the changes for its whole district.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Amendment {
     /// When the sitting was last rescheduled, and by how many milliseconds that shifts the planned window.
@@ -81,7 +81,7 @@ pub struct Message {
     pub translations: BTreeMap<String, String>,
 }
 
-/// An amendment as it travels between the centre and a district.
+/// An amendment as it travels between the centre and a site's nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingAmendment {
     /// The amended sitting. It is never a reserve sitting, because a reserve shares the amendment of the sitting that
@@ -115,7 +115,7 @@ pub enum Replacement {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LostChange {
-    /// The amendment of a sitting in the node's district.
+    /// The amendment of a sitting at the node's site.
     Amendment(SittingAmendment) = 0,
     /// A reserve or a resit.
     Replacement(Sitting, Replacement) = 1,

@@ -40,7 +40,8 @@ pub const FILE_BYTES_MAX: usize = 1024 * 1024;
 /// The maximum size of the decompressed JSON.
 pub const PLAIN_BYTES_MAX: usize = 4 * 1024 * 1024;
 
-/// The maximum number of responses in one file, which is several times the number of items in the largest paper.
+/// The maximum number of responses in one file, local and remote together. It is twice the number of items in the
+/// largest paper.
 pub const RESPONSES_MAX: usize = 2_000;
 
 /// The maximum number of tokens in one file. There is one token for each epoch of the attempt.
@@ -61,7 +62,8 @@ pub struct AnswersFile {
     pub version: u8,
     /// The attempt's tokens, by epoch number.
     pub tokens: BTreeMap<u16, String>,
-    /// All responses given at this device, whether or not a node has confirmed them.
+    /// The latest response to each item that was answered at this device, whether or not a node has confirmed it. The
+    /// page may leave out those that a node refused.
     pub responses: Vec<LocalResponse>,
     /// The responses of the attempt's other epochs, which a node had sent to this device. Older pages omit this field,
     /// and older nodes ignore it.

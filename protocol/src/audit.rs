@@ -14,7 +14,8 @@ pub struct AuditEntry {
     pub number: u64,
     /// When it happened, by the centre's clock.
     pub at: Instant,
-    /// Who acted: `officer NAME`, `user NAME`, `token NAME`, `ops` for the operators' token, or a part of the system.
+    /// Who acted: `officer NAME`, `user NAME`, `token NAME`, `ops` for the operators' token, `unknown at ADDRESS` for
+    /// somebody who was not signed in, or a part of the system.
     pub by: String,
     /// The kind of thing that was done, such as `change sitting`.
     pub operation: String,

@@ -1,6 +1,6 @@
-//! Bundles: a district's whole feed in one file, for a district without a connection to the centre. The centre signs
-//! it, and only the nodes that the district had when it was made can decrypt it. Anyone with the cluster's public key
-//! can verify its integrity.
+//! Bundles: a site's whole feed in one file, for nodes without a connection to the centre. The centre signs it, and
+//! only the nodes that the site had when it was made can decrypt it. Anyone with the cluster's public key can verify
+//! its integrity.
 //!
 //! ```text
 //! head:    0  4  magic "PKB" and the format version
@@ -57,9 +57,9 @@ pub const FILE_BYTES_MAX: u64 = 1024 * 1024 * 1024;
 pub struct BundleHeader {
     /// The id of the cluster that signed the bundle ([`crate::cluster::ClusterKeys::id`]).
     pub cluster: Hash,
-    /// The district whose feed the bundle contains.
+    /// The district of the site whose feed the bundle contains.
     pub district: DistrictId,
-    /// The district's name, for display.
+    /// The site's name, for display, such as `Pune` or `Modern College (Pune)`.
     pub district_name: String,
     /// The centre's time when the feed was read.
     pub made: Instant,
@@ -80,9 +80,9 @@ pub struct BundleHeader {
 /// Counts by which people tell one bundle from another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Contents {
-    /// The number of distinct candidates in the district's roster and registrations.
+    /// The number of distinct candidates in the bundle's roster and registrations.
     pub candidates: u32,
-    /// The number of the district's sittings, including past sittings, reserves and resits.
+    /// The number of sittings in the bundle, including past sittings, reserves and resits.
     pub sittings: u32,
     /// The number of sealed papers in the bundle.
     pub papers: u32,
@@ -132,7 +132,7 @@ pub enum BundleError {
         "this bundle is from another main server than the one that this machine belongs to; ask your board for one"
     )]
     OtherCluster,
-    /// The bundle was made for the district with this name, which is not the node's.
+    /// The bundle was made for the site with this name, which is not in the node's district.
     #[error(
         "this bundle is for the district {0}, not for this one; ask the board for this district's bundle"
     )]
@@ -155,7 +155,7 @@ pub enum BundleError {
     /// Reading the file failed.
     #[error("the file cannot be read: {0}; copy it again")]
     Unreadable(io::Error),
-    /// The district has no node to encrypt the bundle to.
+    /// The site has no node to encrypt the bundle to.
     #[error(
         "no exam server of this district has joined yet, so nobody could read a bundle; set its exam servers up first"
     )]

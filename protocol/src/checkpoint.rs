@@ -1,5 +1,5 @@
-//! Checkpoints: a node's signed statement of where its log ends. A node creates one when it ships frames, and at least
-//! once a second under load.
+//! Checkpoints: a node's signed statement of where its log ends. A node puts one into each report to a coordinator, by
+//! default once a second.
 
 use ed25519_dalek::{Signature, Signer, SigningKey, VerifyingKey};
 use serde::{Deserialize, Serialize};
@@ -32,7 +32,7 @@ pub struct SignedCheckpoint {
 /// A node's public signing key.
 pub type PublicKey = [u8; 32];
 
-/// Signs `context` followed by `bytes`. All signatures of the protocol are made here.
+/// Signs `context` followed by `bytes`. All signatures in this crate are made here.
 pub fn sign(key: &SigningKey, context: &[u8], bytes: &[u8]) -> Vec<u8> {
     key.sign(&[context, bytes].concat()).to_bytes().to_vec()
 }

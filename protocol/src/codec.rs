@@ -1,5 +1,5 @@
-//! The single encoding for everything that is stored or sent: bincode 2 with varints and a size limit. Decoding must
-//! consume all bytes. Nothing else in the workspace configures bincode.
+//! The binary encoding of stored and sent values: bincode 2 with varints and a size limit. Decoding must consume all
+//! bytes, except in `decode_prefix`. Only the merge's packing of responses, and tests, call bincode directly.
 
 pub mod golden;
 

@@ -1,6 +1,6 @@
 //! Epochs, which record the device that may write an attempt. The period at one device is called a *stay*. An epoch's
 //! number grows by one with each move. Its random device tag distinguishes two moves that got the same number while the
-//! district's nodes could not reach each other.
+//! site's nodes could not reach each other.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

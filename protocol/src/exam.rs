@@ -1,5 +1,5 @@
-//! What nodes know of an exam: its sittings, and who is registered for it in their district. Category, date of birth
-//! and similar details are not included, and stay at the centre. See decision 43.
+//! What nodes know of an exam: its sittings, and who is registered for it at their site. Category, date of birth and
+//! similar details are not included, and stay at the centre. See decision 43.
 
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +23,7 @@ pub const ENTRANTS_PAGE_MAX: usize = 250;
 #[serde(transparent)]
 pub struct ExamId(pub u64);
 
-/// A candidate's registration for an exam, as the nodes of their district receive it.
+/// A candidate's registration for an exam, as the nodes of their site receive it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Entrant {
@@ -39,7 +39,7 @@ pub struct Entrant {
     pub needs: Needs,
 }
 
-/// One page of an exam's registrations in one district.
+/// One page of an exam's registrations at one site.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EntrantsPage {
@@ -64,7 +64,7 @@ pub struct SignedEdition {
     pub mac: Hash,
 }
 
-/// Tells a district that an exam was closed, or that its answer sheets were changed by an exception after the close.
+/// Tells nodes that an exam was closed, or that its answer sheets were changed by an exception after the close.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EditionNotice {
@@ -151,11 +151,11 @@ pub fn name_in(batch: &str) -> Option<&str> {
     batch.strip_prefix(BATCH_PREFIX)
 }
 
-/// Returns the sitting for registered candidates who were assigned none: the exam's only live sitting in their
-/// district. Returns `None` if several are live, and the sitting with the highest id if all are stopped.
+/// Returns the sitting for registered candidates who were assigned none: the exam's only live sitting at their site.
+/// Returns `None` if several are live, and the sitting with the highest id if all are stopped.
 ///
-/// `sittings` are the exam's sittings in that district, without reserves and resits. Each comes with whether it is
-/// stopped, that is, cancelled or with its paper withdrawn.
+/// `sittings` are the exam's sittings at that site, without reserves and resits. Each comes with whether it is stopped,
+/// that is, cancelled or with its paper withdrawn.
 pub fn default_sitting(sittings: impl IntoIterator<Item = (SittingId, bool)>) -> Option<SittingId> {
     let (mut live, mut latest) = (None, None);
     for (id, is_stopped) in sittings {

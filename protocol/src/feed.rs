@@ -1,6 +1,5 @@
-//! The feed: everything that a node learns from the centre, as documents with revisions. A document replaces the
-//! earlier document with the same [`Document::key`]. A node requests the documents that it lacks or has in an older
-//! revision.
+//! The feed: what the centre tells a site's nodes, as documents with revisions. A document replaces the earlier
+//! document with the same [`Document::key`]. A node requests the documents that it lacks or has in an older revision.
 
 mod retired;
 
@@ -107,15 +106,15 @@ impl HeldDocument {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Document {
-    /// The district's name and secrets.
+    /// The district's name and the site's secrets.
     District(District) = 0,
-    /// The cluster's nodes and coordinators.
+    /// The site's nodes and the cluster's coordinators.
     Directory(Directory) = 1,
     /// A page of the roster: at most [`crate::limits::ROSTER_PAGE_MAX`] candidates.
     Roster(RosterPage) = 2,
-    /// A sitting in this district.
+    /// A sitting at this site.
     Sitting(Sitting) = 3,
-    /// A sealed paper that this district will need.
+    /// A sealed paper that this site will need.
     Paper(PaperNotice) = 4,
     /// The key of a released paper.
     Release(Release) = 5,
@@ -131,19 +130,19 @@ pub enum Document {
     /// The CA certificates, in PEM, that members must trust after the cluster's CA was replaced. Sent since link
     /// version [`AUTHORITIES_SINCE`].
     Authorities(String) = 10,
-    /// The attempts in this district that the centre has ordered to be reopened.
+    /// The attempts at this site that the centre has ordered to be reopened.
     Reopenings(Vec<Reopening>) = 11,
     /// The accommodations of the candidates on one page of the roster.
     Needs(NeedsPage) = 12,
-    /// The browser-trusted certificate chain of each of the district's nodes, in PEM. Sent since link version
+    /// The browser-trusted certificate chain of each of the site's nodes that has one, in PEM. Sent since link version
     /// [`WEB_SINCE`].
     WebCertificates(Vec<(NodeId, String)>) = 13,
-    /// The board's changes to a sitting in this district. Sent since link version [`AMENDMENTS_SINCE`].
+    /// The board's changes to a sitting at this site. Sent since link version [`AMENDMENTS_SINCE`].
     Amendment(SittingAmendment) = 14,
     /// A reserve or a resit. It is not sent as a [`Document::Sitting`], because an older node would offer that to
     /// everybody.
     Replacement(Sitting, Replacement) = 15,
-    /// The secret with which this district checks [telephone codes](crate::telephone).
+    /// The secret with which this site checks [telephone codes](crate::telephone) and hall codes.
     TelephoneKey(Hash) = 16,
     /// The halls and seats of the candidates on one page of the roster. Sent since link version [`HALLS_SINCE`].
     Seats(SeatsPage) = 17,
@@ -152,7 +151,7 @@ pub enum Document {
     /// A sealed paper with electives. It is not sent as a [`Document::Paper`], because an older node would give every
     /// candidate all its items.
     ElectivePaper(PaperNotice, ElectiveItems) = 19,
-    /// A page of an exam's candidates in this district. Sent since link version [`EXAMS_SINCE`].
+    /// A page of an exam's candidates at this site. Sent since link version [`EXAMS_SINCE`].
     Entrants(EntrantsPage) = 20,
     /// An exam's title.
     ExamTitle(ExamId, String) = 21,
@@ -206,7 +205,7 @@ pub enum DocumentKey {
     WebCertificates = 13,
     /// The changes to one sitting.
     Amendment(SittingId) = 14,
-    /// The key for telephone codes.
+    /// The key for telephone codes and hall codes.
     TelephoneKey = 15,
     /// The halls and seats of the candidates on this page of the roster.
     Seats(u32) = 16,
@@ -218,7 +217,7 @@ pub enum DocumentKey {
     ExamTitle(ExamId) = 19,
     /// A signed edition of an exam's answer sheets.
     Edition(SignedEdition) = 20,
-    /// The replaced hall codes.
+    /// How often each hall's sign-in code was replaced.
     HallCodes = 21,
     /// The site's document.
     Site = 22,
@@ -295,8 +294,8 @@ impl Document {
     }
 }
 
-/// A district and the keys that its nodes share. The keys are secret, so a node stores this where only its own user can
-/// read it.
+/// A site's district, and the keys that the site's nodes share. The keys are secret, so a node stores this where only
+/// its own user can read it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct District {
     /// The id by which all other documents refer to the district.
@@ -305,7 +304,7 @@ pub struct District {
     pub name: String,
     /// The key under which candidates' tokens are sealed. Each [site](crate::site) has its own once the upgrade to 0.5 is finished.
     pub token_key: Hash,
-    /// The key under which access codes are hashed.
+    /// The key under which access codes are first hashed. It is the same in the whole cluster.
     pub code_key: Hash,
 }
 
@@ -347,7 +346,7 @@ pub struct NodeEntry {
     pub id: NodeId,
     /// The node's name, such as `mumbai-1`.
     pub name: String,
-    /// The district whose candidates the node serves.
+    /// The district of the node's site.
     pub district: DistrictId,
     /// The `host:port` at which peers reach the node over QUIC.
     pub link_address: String,
@@ -426,8 +425,8 @@ pub struct Withdrawal {
     pub reason: String,
 }
 
-/// The centre's order to reopen a submitted attempt. Every node of the district carries it out, but it takes effect
-/// only once, because all use the same `id`.
+/// The centre's order to reopen a submitted attempt. Every node of the site carries it out, but it takes effect only
+/// once, because all use the same `id`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reopening {
     /// The id of this reopening.

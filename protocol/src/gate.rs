@@ -1,5 +1,5 @@
 //! A sitting's gate: the data that a node must have, and the program versions that may serve the sitting. The centre
-//! computes it for each district, and a node compares it with what is on its disk. Both report why a node is not ready.
+//! computes it for each site, and a node compares it with what is on its disk. Both report why a node is not ready.
 //! This code is pure.
 
 use serde::{Deserialize, Serialize};
@@ -13,8 +13,7 @@ use crate::{
     sitting::Sitting,
 };
 
-/// What a node in one district needs before it may serve a sitting: data with these hashes, and an allowed program
-/// version.
+/// What a node at one site needs before it may serve a sitting: data with these hashes, and an allowed program version.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingGate {
     /// The sitting that these requirements apply to.
@@ -23,7 +22,7 @@ pub struct SittingGate {
     pub blob: Hash,
     /// The [`outline_hash`] of the paper's outline.
     pub outline: Hash,
-    /// The [`accommodations_hash`] of the sitting's candidates in the district.
+    /// The `extra_times_hash` of the sitting's candidates at the site.
     pub accommodations: Hash,
     /// The versions of the node's program that may serve the sitting.
     pub versions: VersionRange,

@@ -133,8 +133,8 @@ impl fmt::Display for Hall {
 }
 
 impl HallId {
-    /// Returns the hall's sign-in code for `day`: twelve digits, such as `4729-1806-3355`. Eight would be too few,
-    /// because one guess is tried against all halls of a district. `district_key` is the key for [telephone
+    /// Returns the hall's first sign-in code for `day`: twelve digits, such as `4729-1806-3355`. Eight would be too
+    /// few, because one guess is tried against all halls of a site. `district_key` is the site's key for [telephone
     /// codes](crate::telephone).
     pub fn code(self, district_key: &Hash, day: Day) -> String {
         self.code_of_generation(district_key, day, 0)

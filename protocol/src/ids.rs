@@ -100,9 +100,9 @@ id! {
 }
 
 impl GrantId {
-    /// The grant for the total time that staff gave at nodes to make up for lost time. The greatest value wins, so
-    /// nothing is added twice if a grant is retried, or if two nodes that cannot reach each other grant the same
-    /// minutes.
+    /// The grant for the total time given at nodes to make up for lost time, or with a reopening. The greatest value
+    /// wins, so nothing is added twice if a grant is retried, or if two nodes that cannot reach each other grant the
+    /// same minutes.
     pub const EXTRA_TIME: Self = Self(0);
     /// The grant for the total entitled time beyond what the attempt began with, for a disability that was registered
     /// or declared after the start. It is separate from [`GrantId::EXTRA_TIME`], so that the two add up. Here too the

@@ -15,8 +15,8 @@ pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
 /// The maximum total size of the frames in one Raft entry.
 pub const ENTRY_BYTES_MAX: usize = 256 * 1024;
 
-/// The size of a blob's chunk, on the wire and as one row at the centre. A row above 112 KiB could make sled write a
-/// file that it never fsyncs.
+/// The maximum size of a blob's chunk, on the wire and as one row at the centre. A row above 112 KiB could make sled
+/// write a file that it never fsyncs.
 pub const BLOB_CHUNK_BYTES: usize = 64 * 1024;
 
 /// The maximum size of a blob, such as a sealed paper or an image.

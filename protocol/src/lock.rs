@@ -16,7 +16,8 @@ use crate::{exam::ExamId, hash::Hash};
 pub struct ExamLock {
     /// The exam. The setting applies to all its sittings, reserves and resits.
     pub exam: ExamId,
-    /// Whether starting or moving an attempt requires a locked-down computer, unless the invigilator waives it.
+    /// Whether starting an attempt, or moving it to another device, requires a locked-down computer, unless the
+    /// invigilator waives it.
     pub is_required: bool,
     /// The secret that makes the [`seb::Settings`] of this exam and site unique.
     pub secret: Hash,

@@ -45,7 +45,7 @@ pub struct MergedAttempt {
     pub started: Option<Start>,
     /// The earliest sign-in.
     pub signed_in: Option<Instant>,
-    /// Every epoch that was seen.
+    /// Every epoch that was seen, except `Epoch::UNPROVED`.
     pub epochs: BTreeSet<Epoch>,
     /// The answers, by item.
     pub items: BTreeMap<ItemNo, ItemState>,
@@ -316,7 +316,7 @@ impl MergedAttempt {
             .map(|start| start.deadline.plus_ms(extended.saturating_add(paused)))
     }
 
-    /// Returns the time that staff granted at nodes for lost time.
+    /// Returns the time that staff granted for lost time, including any that came with a reopening.
     pub fn extra_time_ms(&self) -> u32 {
         self.granted_ms(GrantId::EXTRA_TIME)
     }

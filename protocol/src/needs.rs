@@ -76,7 +76,8 @@ pub fn listed(needs: &Needs) -> String {
         .join(", ")
 }
 
-/// Returns every accommodation that the roster listed at some time while the attempt was open.
+/// Returns the accommodations that nodes noted from the roster while the attempt was open, even if the roster no longer
+/// lists them.
 pub fn noted(attempt: &MergedAttempt) -> Needs {
     let is_noted = |need: &Need| attempt.incidents.contains_key(&need.id());
     Need::ALL.into_iter().filter(is_noted).collect()

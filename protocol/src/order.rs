@@ -12,11 +12,12 @@ use crate::{
 pub struct Place {
     /// The item's number in the paper, not its position.
     pub item: ItemNo,
-    /// The item's options in the candidate's order. Empty if it has none.
+    /// The item's options in the candidate's order. Empty if it has none, or if it is answered with pairs or in parts.
     pub options: Vec<OptionId>,
 }
 
-/// Returns a paper's items and their options in the order for `candidate`.
+/// Returns all of a paper's items and their options, shuffled for `candidate`. An outline does not say what the paper
+/// keeps in a fixed order, so that is applied afterwards.
 pub fn of_candidate(secret: &Hash, candidate: CandidateId, outline: &Outline) -> Vec<Place> {
     let rank = |item, option| rank(secret, candidate, item, option);
     let mut places: Vec<Place> = outline

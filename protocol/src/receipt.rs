@@ -24,7 +24,7 @@ pub struct Receipt {
     pub attempt: AttemptKey,
     /// The paper that was sat.
     pub paper: PaperRef,
-    /// The digest of the final responses ([`crate::digest`]).
+    /// The digest of the responses that were handed in, without late ones ([`crate::digest`]).
     pub digest: Hash,
     /// The number of items that have a response.
     pub answered: u16,

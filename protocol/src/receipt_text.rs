@@ -59,7 +59,7 @@ pub struct EndorsementText {
     pub cluster: Hash,
     /// The node whose signing key is endorsed.
     pub node: NodeId,
-    /// The district whose candidates the node serves.
+    /// The node's district.
     pub district: DistrictId,
     /// The node's Ed25519 public key.
     pub signing_key: Hash,

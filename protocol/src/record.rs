@@ -45,7 +45,7 @@ pub enum Event {
         epoch: Epoch,
         /// The paper that is sat.
         paper: PaperRef,
-        /// The initial deadline, computed from the sitting's window and the candidate's extra time.
+        /// The initial deadline, computed from the sitting's duration and window and the candidate's extra time.
         deadline: Instant,
     } = 1,
     /// A response was given, changed or cleared.
@@ -70,7 +70,7 @@ pub enum Event {
     Extended {
         /// Identifies the grant. Of several records with one id, the greatest `extra_ms` counts.
         id: GrantId,
-        /// The grant's total time.
+        /// The grant's total time, in milliseconds.
         extra_ms: u32,
     } = 4,
     /// The clock was stopped.
@@ -85,7 +85,8 @@ pub enum Event {
     } = 6,
     /// A submitted attempt was opened again.
     Reopened {
-        /// Identifies the reopening, so that a repeated record counts once.
+        /// Identifies the reopening, so that a repeated record counts once. If it equals a submission's
+        /// `Submitted::undoing`, it undoes that submission whatever their timestamps.
         id: GrantId,
     } = 7,
     /// The attempt moved to another device or node.
@@ -157,8 +158,8 @@ pub struct Submission {
     pub id: SubmissionId,
     /// Whether a person or the deadline ended the attempt.
     pub by: SubmittedBy,
-    /// The digest of the responses that were handed in ([`crate::digest`]).
+    /// The digest of the responses that were handed in, without late ones ([`crate::digest`]).
     pub digest: Hash,
-    /// The number of items that have a response.
+    /// The number of responses that `digest` covers.
     pub answered: u16,
 }

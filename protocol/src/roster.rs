@@ -1,4 +1,4 @@
-//! Candidates as a district's nodes know them, and the access codes with which they sign in.
+//! Candidates as a site's nodes know them, and the access codes with which they sign in.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +7,7 @@ use crate::{
     ids::{CandidateId, DistrictId},
 };
 
-/// One person on the roster, as their district's nodes know them.
+/// One person on the roster or registered for an exam, as their site's nodes know them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Candidate {
     /// The number on the admit card.
@@ -22,7 +22,8 @@ pub struct Candidate {
     pub batch: String,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
-    /// The access code, hashed ([`access_code_hash`]).
+    /// The access code, hashed ([`access_code_hash`]). In an exam's registrations it is hashed again under the site's
+    /// key (`site::rehash`).
     pub code_hash: Hash,
 }
 

@@ -1,6 +1,6 @@
-//! A paper's key split into shares, so that officers can release the paper in a district that the centre cannot reach.
-//! It is Shamir's scheme over GF(256), byte by byte. Any `need` shares from one dealing (one split of the key)
-//! reconstruct the key, and fewer reveal nothing about it.
+//! A paper's key split into shares, so that officers can release the paper at a site that has no link to the centre. It
+//! is Shamir's scheme over GF(256), byte by byte. Any `need` shares from one dealing (one split of the key) reconstruct
+//! the key, and fewer reveal nothing about it.
 //!
 //! A coordinator deals the shares, and a node combines them. The code is pure: the caller passes the random
 //! coefficients. It never logs a share's value or shows it in `Debug` output.

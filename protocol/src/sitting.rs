@@ -8,7 +8,7 @@ use crate::{
     time::Instant,
 };
 
-/// A sitting as the centre plans it and every node of its districts knows it.
+/// A sitting as the centre plans it and sends it to the nodes that serve it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sitting {
     /// The id that the centre assigned when the sitting was planned.
@@ -28,7 +28,7 @@ pub struct Sitting {
     /// The batch whose candidates may sit, or empty for any batch. An exam's sitting has a reserved batch that no
     /// candidate is in: see [`Self::exam`].
     pub batch: String,
-    /// The key for shuffling items and options ([`crate::order`]).
+    /// The key for shuffling items and options ([`crate::order`]). The MAC of a telephone code also covers it.
     pub order_secret: Hash,
 }
 

@@ -1,7 +1,7 @@
-//! Telephone codes: a change to a sitting as 16 digits, for a district without a connection. Digits can be read out in
-//! any language.
+//! Telephone codes: a change to a sitting as 16 digits, for a site without a connection. Digits can be read out in any
+//! language.
 //!
-//! One digit is the kind of change, five are its amount, and ten are a MAC under a key that only that district and the
+//! One digit is the kind of change, five are its amount, and ten are a MAC under a key that only that site and the
 //! centre have. The MAC also covers the sitting, so a node finds the sitting by trying each of its own. A code states a
 //! total, so entering it twice changes nothing.
 
@@ -36,7 +36,7 @@ pub enum Order {
     Reserve(SittingId),
 }
 
-/// A 16-digit code that authenticates an [`Order`] for one sitting in one district.
+/// A 16-digit code that authenticates an [`Order`] for one sitting at one site.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Code(u64);
 
@@ -97,7 +97,8 @@ impl fmt::Display for Order {
 }
 
 impl Code {
-    /// Creates the code for `order`. Returns `None` if the order's amount has more than five digits.
+    /// Creates the code for `order`. `district_key` is the site's telephone key. Returns `None` if the order's amount
+    /// has more than five digits.
     pub fn new(district_key: &Hash, sitting: &Sitting, order: Order) -> Option<Self> {
         let (kind, amount) = match order {
             Order::CloseLate(seconds) => (1, seconds),
@@ -117,7 +118,8 @@ impl Code {
         Some(Self(payload * MACS + u64::from_be_bytes(mac) % MACS))
     }
 
-    /// Returns the code's order, or `None` if the code was not made for this district and sitting.
+    /// Returns the code's order, or `None` if the code was not made for this sitting and for the site whose telephone
+    /// key is `district_key`.
     pub fn verify(self, district_key: &Hash, sitting: &Sitting) -> Option<Order> {
         let amount = (self.0 / MACS % AMOUNTS) as u32;
         let order = match self.0 / MACS / AMOUNTS {

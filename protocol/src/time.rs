@@ -22,8 +22,8 @@ impl From<std::time::SystemTime> for Instant {
 }
 
 impl Instant {
-    /// The years 2000 to 2199. Every time that staff enter must be in this range, which catches a current timestamp
-    /// given in seconds, microseconds or nanoseconds.
+    /// The years 2000 to 2199. The ops API refuses any other time except zero, which catches a current timestamp given
+    /// in seconds, microseconds or nanoseconds.
     pub const PLAUSIBLE: std::ops::Range<Self> = Self(946_684_800_000)..Self(7_258_118_400_000);
 
     /// Adds `ms` milliseconds, saturating on overflow.

@@ -16,8 +16,8 @@ pub const CLOCKS_APART_MAX_MS: u32 = 1_000;
 /// has since been corrected cannot form a majority with another clock that goes wrong later.
 pub const WORD_LASTS_MS: u64 = 60_000;
 
-/// The maximum number of readings kept, which is more than a cluster's coordinators and a district's nodes. At the
-/// limit, readings from further clocks are ignored.
+/// The maximum number of readings kept, which is more than a cluster's coordinators and a site's nodes. At the limit,
+/// stale readings are dropped, and if there are none, readings from further clocks are ignored.
 pub const WORDS_MAX: usize = 64;
 
 impl ClockEstimate {

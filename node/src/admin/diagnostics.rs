@@ -1,5 +1,5 @@
 //! `GET /care` and `POST /drill`: the routes that `doctor`, `upgrade` and `drill` call on the running node. Both
-//! contact the district's other nodes before they respond.
+//! contact the site's other nodes before they respond.
 
 use std::{
     net::{IpAddr, SocketAddr},
@@ -60,7 +60,7 @@ pub struct Diagnostics {
     pub now: Instant,
     /// This node's entry in the centre's list of nodes, or `None` if that list has not arrived yet.
     pub own: Option<NodeEntry>,
-    /// The district's other nodes, each with its view of this node or the reason why it did not answer.
+    /// The site's other nodes, each with its view of this node or the reason why it did not answer.
     pub others: Vec<(NodeEntry, Result<Seen, Unanswered>)>,
     /// The machine that answers at this node's registered address. `None` while this machine has that address, and in
     /// reports from earlier versions.

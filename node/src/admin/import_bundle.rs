@@ -27,7 +27,7 @@ pub struct ImportedBundle {
     /// What the import changed on this node.
     #[serde(flatten)]
     pub imported: Imported,
-    /// The progress of the bundle's delivery to each of the district's other nodes.
+    /// The progress of the bundle's delivery to each of the site's other nodes.
     pub peers: Vec<PeerDelivery>,
     /// Why this node still cannot serve candidates.
     pub not_ready: Vec<String>,

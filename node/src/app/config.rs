@@ -17,14 +17,14 @@ const FLAGS: [&str; 2] = ["PARIKSHA_NODE_DATA", "PARIKSHA_NODE_CONFIG"];
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct NodeSettings {
-    /// Set by `pariksha serve` when the coordinator runs on this machine. The node then always accepts the
-    /// coordinator's time, and a drill needs no second node.
+    /// Set by `pariksha serve` when the coordinator runs on this machine. While that is the only coordinator, the node
+    /// always accepts its time. While this is the only node, a drill needs no second one.
     pub one_pc: bool,
     /// Diagnostic logging (not the answer log).
     pub log: daemon::LogSettings,
     /// The candidates' listeners.
     pub http: crate::http::Settings,
-    /// The DNS server that resolves the district's host names in the hall.
+    /// The DNS server that resolves the host names of the site's nodes in the hall.
     pub names: crate::dns::Settings,
     pub operator: crate::admin::Settings,
     /// The links to the centre and to peers.
@@ -32,7 +32,7 @@ pub struct NodeSettings {
     pub feed: crate::feed::Settings,
     /// Shipping frames to the centre.
     pub ship: crate::ship::Settings,
-    /// Copying logs within the district.
+    /// Copying logs within the site.
     pub peers: crate::peers::replication::Settings,
     pub answer_log: crate::log::Settings,
     /// How long logs stay on this disk.

@@ -33,7 +33,7 @@ pub enum CodeRefusal {
     /// The feed has no telephone key, because it came from a centre that issued no codes.
     #[error("this exam server cannot check telephone codes yet; it needs the line once, or a new bundle")]
     NoKey,
-    /// The code has a wrong digit, or is for another district or for a sitting that this node lacks.
+    /// The code has a wrong digit, or is for another site or for a sitting that this node lacks.
     #[error(
         "this code fits no exam here; read it back to the board, and say which exam centre or district you are"
     )]

@@ -13,8 +13,9 @@ pub enum Completion {
     Since(Instant),
 }
 
-/// Returns whether the attempt is over, that is, submitted or expired. It counts as over from the later of its
-/// submission and its deadline. An attempt that was never started counts as over since the earliest possible time.
+/// Returns whether the attempt is over, that is, submitted, or expired and not paused. It counts as over from the later
+/// of its submission and its deadline. An attempt that was never started counts as over since the earliest possible
+/// time.
 pub(super) fn completion(state: &AttemptState, now: Instant) -> Completion {
     let deadline = state.merged.deadline();
     match (state.merged.submission(), deadline) {

@@ -1,7 +1,7 @@
 //! Decides which candidates may sit a sitting at this node. The roster or the exam's list decides, but **a candidate
 //! who has begun an exam keeps it**, with its answers and its receipt. That holds even if the roster later drops them
-//! or moves them to another batch or district, and even if the centre was restored from a backup that lacks the
-//! sitting. Only simulated candidates sit a drill, and they sit nothing else.
+//! or moves them to another batch or site, and even if the centre was restored from a backup that lacks the sitting.
+//! Only simulated candidates sit a drill, and they sit nothing else.
 
 use std::collections::BTreeSet;
 
@@ -36,8 +36,8 @@ pub fn candidate<'a>(
         .or_else(who_left)
 }
 
-/// Returns whether `candidate` has begun `sitting` or may begin it here. A candidate who left this district's roster
-/// cannot begin anything here, or they could sit the same exam in two districts.
+/// Returns whether `candidate` has begun `sitting` or may begin it here. A candidate who left this site's lists cannot
+/// begin anything here, or they could sit the same exam at two sites.
 pub fn is_theirs(
     catalogue: &Catalogue,
     table: &AttemptTable,

@@ -1,6 +1,6 @@
 //! Tracks when a candidate's page last made a request, and which devices are waiting for the invigilator. This state is
-//! kept in memory and shared with the district's other nodes ([`crate::peers::presence`]). Only a long silence is
-//! logged. No answer and no deadline depends on it. Pure.
+//! kept in memory and shared with the site's other nodes ([`crate::peers::presence`]). Only a long silence is logged.
+//! No answer and no deadline depends on it. Pure.
 
 use protocol::{
     hall::{Act, Entry, EntryId},

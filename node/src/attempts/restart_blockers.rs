@@ -1,4 +1,4 @@
-//! Finds the exams in this district that block a restart of this node, a drill, or the showing of marks.
+//! Finds the exams at this site that block a restart of this node, a drill, or the showing of marks.
 
 use protocol::{ids::AttemptKey, sitting::Sitting, time::Instant};
 use upkeep::RestartBlocker;

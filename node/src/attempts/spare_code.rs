@@ -1,5 +1,5 @@
 //! Spare codes: a code for a single sign-in, for a candidate who has lost the admit card. The log records only that a
-//! code was issued and used. Each node of the district derives the code from the id of the entry that issued it.
+//! code was issued and used. Each node of the site derives the code from the id of the entry that issued it.
 
 use protocol::{
     hall::{Act, EntryId},

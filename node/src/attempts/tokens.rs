@@ -38,9 +38,9 @@ pub fn seal(key: &Hash, claims: &Claims) -> Result<String, TokenError> {
     LocalToken::encrypt(&key, &text, None, Some(PURPOSE)).map_err(|_| TokenError::Invalid)
 }
 
-/// How long after its expiry an attempt's token can still deliver answers, for example from a USB drive that is found
-/// days later, or from a PC that is switched on after the weekend. Such answers are late, and the scoring policy
-/// decides whether they count. The expired token allows nothing else.
+/// How long after its expiry an attempt's token can still deliver answers and submit them, for example from a USB drive
+/// that is found days later, or from a PC that is switched on after the weekend. Such answers are late, and the scoring
+/// policy decides whether they count. The expired token authorises no other request.
 pub const WRITE_GRACE_MS: i64 = 7 * 24 * 3_600_000;
 
 /// Decrypts a token without checking its expiry. The claims identify the holder, but authorise nothing by themselves.

@@ -17,8 +17,9 @@ pub(super) enum AttemptCommand {
     Unlock(unlock::Unlock),
     /// Give candidates more time, for example after a power cut
     ///
-    /// --add adds again each time that you run it. --minutes names the total, so it is safe to repeat. The most is 240 minutes in all.
-    /// While the two exam servers are cut off from each other, give --minutes at each.
+    /// --add adds again each time that you run it. --minutes names the total, so it is safe to repeat. The most is 240
+    /// minutes for lost time, and 240 with --entitled. While the two exam servers are cut off from each other, give
+    /// --minutes at each.
     ///
     /// With exit code 4 some candidates were refused, and the others got the time.
     Extend(extend::Extend),

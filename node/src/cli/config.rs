@@ -23,7 +23,7 @@ pub(super) struct Set {
     place: PathArgs,
     /// The setting, as `config show` names it.
     key: String,
-    /// Its value; of a list, the parts with commas between them. '' gives it its default back.
+    /// Its value. Separate a list's entries with commas. '' restores the default.
     value: String,
 }
 

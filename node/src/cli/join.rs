@@ -30,11 +30,11 @@ pub(super) struct Join {
         required = true
     )]
     pub(super) coordinators: Vec<String>,
-    /// Where this exam server links (UDP). Peers are told the same address; for 0.0.0.0 (all of IPv4 and IPv6) that of --public-url if it
-    /// is this machine's, else that by which it reaches the main server.
+    /// The link's UDP address, which peers are told. For 0.0.0.0 (all of IPv4 and IPv6) they are told the address of
+    /// --public-url if it is this machine's, else the one that reaches the main server.
     #[arg(long, value_name = "HOST:PORT", default_value = "0.0.0.0:7411")]
     pub(super) link_address: String,
-    /// How peers reach the link, where that is another address than it is bound to (a NAT, a relay).
+    /// The address at which peers reach the link, if not --link-address (a NAT, a relay).
     #[arg(long, value_name = "HOST:PORT")]
     pub(super) advertise_link_address: Option<String>,
     /// Where HTTPS is served to candidates.

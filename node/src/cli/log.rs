@@ -57,7 +57,7 @@ pub(super) struct Verify {
     /// The signed list of the logs that there must be: `parikshactl log list --out FILE`.
     #[arg(long, value_name = "FILE", requires = "cluster_key")]
     logs: Option<PathBuf>,
-    /// Where the copies of directories go meanwhile, if not into the system's place for temporary files.
+    /// Where to put temporary copies of directories [default: the system's temporary folder].
     #[arg(long, value_name = "DIR")]
     scratch: Option<PathBuf>,
     /// Print the result as JSON.
@@ -69,7 +69,7 @@ pub(super) struct Verify {
 pub(super) struct Export {
     #[command(flatten)]
     place: PathArgs,
-    /// Only this log; all that are here when it is not said.
+    /// Only this log [default: all logs here].
     #[arg(long, value_name = "LOG")]
     log: Option<LogId>,
     /// From the frame that holds this sequence; with --log.
@@ -78,7 +78,7 @@ pub(super) struct Export {
     /// The file to write; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Where copies go meanwhile while the exam server is stopped.
+    /// Where temporary copies go if the exam server is stopped.
     #[arg(long, value_name = "DIR")]
     scratch: Option<PathBuf>,
     /// The operator port, if it is not the configured one.

@@ -21,8 +21,8 @@ pub(super) struct Move {
     /// How candidates reach this exam server now, e.g. https://10.2.0.5:8443.
     #[arg(long, value_name = "URL")]
     public_url: String,
-    /// How the other exam server reaches the link, if not as before. Where the machine has lost that address, its new one in the hall is
-    /// taken.
+    /// How the other exam server reaches the link, if that changed. If the old address is gone, the machine's new one
+    /// in the hall is used.
     #[arg(long, value_name = "HOST:PORT")]
     advertise_link_address: Option<String>,
     /// A further host name or address that the HTTPS certificate shall be for; may be given several times.

@@ -10,7 +10,7 @@ pub(super) const DNS_PORT: u16 = 53;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// Whether this node answers for the names of the district's nodes.
+    /// Whether this node answers for the names of the site's nodes.
     pub answer: bool,
     /// The UDP and TCP port. The server listens on the address at which peers reach this node.
     pub port: u16,

@@ -28,7 +28,7 @@ const UPSTREAMS_MAX: usize = 3;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct View {
     pub address: SocketAddr,
-    /// The host names of the district's nodes, in lower case, with their addresses.
+    /// The host names of the site's nodes, in lower case, with their addresses.
     pub names: Vec<(String, IpAddr)>,
     /// The client networks whose queries are forwarded if they are not for a name in `names`.
     pub hall: Vec<IpNet>,

@@ -75,8 +75,8 @@ impl Blobs {
         Some(blob)
     }
 
-    /// Returns whether the blob is complete. It is called every second for every paper that the district ever had, so
-    /// it does not reload evicted blobs.
+    /// Returns whether the blob is complete. It is called every second for every paper in the feed, so it does not
+    /// reload evicted blobs.
     pub(super) fn has(&self, hash: Hash) -> bool {
         let is_evicted = self.lock().evicted.contains(&hash);
         if is_evicted {

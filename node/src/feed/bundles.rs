@@ -1,10 +1,9 @@
-//! Bundles at the node: the district's feed in a file ([`protocol::bundle`]), brought by a person or by another node.
-//! The file is written to disk and verified completely before anything changes. The latest bundle is kept and offered
-//! to the district's other nodes. They verify the centre's signatures themselves, so no node trusts another for the
-//! feed.
+//! Bundles at the node: the site's feed in a file ([`protocol::bundle`]), brought by a person or by another node. The
+//! file is written to disk and verified completely before anything changes. The latest bundle is kept and offered to
+//! the site's other nodes. They verify the centre's signatures themselves, so no node trusts another for the feed.
 //!
-//! Known gap: the latest bundle is kept until the next one arrives, so a removed candidate's name stays in that file,
-//! encrypted.
+//! The kept bundle may name a removed candidate, encrypted. So when the node erases candidates or sittings, it also
+//! deletes that bundle if the feed is newer.
 
 mod exchange;
 mod intake;
@@ -54,7 +53,8 @@ pub struct Deps {
     pub signing_key: SigningKey,
     /// Receives a bundle's documents and papers.
     pub feed: Feed,
-    /// Receives a bundle's creation time as a lower bound on the current time.
+    /// Receives a bundle's creation time as a lower bound on the current time, which counts only on a machine that has
+    /// never known the time.
     pub time: DistrictTime,
     pub disk: Disk,
 }

@@ -37,9 +37,9 @@ pub struct Catalogue {
     pub has_left: bool,
     pub directory: Directory,
     /// The roster: the district's candidates for sittings that admit a whole batch rather than an exam's list. It is
-    /// shared between catalogues, because it is large and seldom changes.
+    /// empty at a venue's own nodes. It is shared between catalogues, because it is large and seldom changes.
     pub candidates: Arc<Paged<Candidate>>,
-    /// The district's candidates who are registered for each exam. [`Self::listing`] reads both this and `candidates`.
+    /// The site's candidates who are registered for each exam. [`Self::listing`] reads both this and `candidates`.
     pub entrants: BTreeMap<ExamId, Arc<Paged<Entrant>>>,
     /// Each exam's title as candidates see it.
     pub exam_titles: HashMap<ExamId, String>,
@@ -59,7 +59,7 @@ pub struct Catalogue {
     pub choices: Arc<Paged<Choices>>,
     /// The index of halls, which [`Self::halls`] builds on first use.
     pub hall_index: Arc<OnceLock<Halls>>,
-    /// The district's sittings, with the board's amendments applied to their windows.
+    /// The site's sittings, with the board's amendments applied to their windows.
     pub sittings: BTreeMap<SittingId, Sitting>,
     /// The board's amendments, for the sittings that have any. A reserve sitting has the amendment of the sitting that
     /// it replaces.
@@ -68,7 +68,8 @@ pub struct Catalogue {
     pub replacements: BTreeMap<SittingId, Replacement>,
     /// The key that verifies the board's telephone codes. Secret: never log it.
     pub telephone_key: Option<Hash>,
-    /// The halls' sign-in codes that the centre reports as replaced. The log may have later replacements.
+    /// How often each hall's sign-in code was replaced on each day, as far as the centre knows. The log may have later
+    /// replacements.
     pub hall_codes: HallCodes,
     /// The metadata (hash, size and outline) of the sealed papers that this node needs.
     pub papers: HashMap<PaperRef, PaperNotice>,
@@ -94,14 +95,15 @@ pub struct Catalogue {
     pub authorities: Option<String>,
     /// The centre's orders to reopen attempts.
     pub reopenings: Vec<Reopening>,
-    /// The publicly trusted HTTPS certificate chain of each of the district's nodes, in PEM.
+    /// The HTTPS certificate chain for browsers of each of the site's nodes, in PEM. It comes from a public CA or the
+    /// LAN CA.
     pub web: BTreeMap<NodeId, String>,
     /// The simulated candidates of a drill, while there is one.
     pub drilled: BTreeMap<CandidateId, Candidate>,
     /// The revision of the newest document.
     pub revision: Revision,
-    /// A value that changes when the catalogue changes without a new revision: after the centre was restored, or a
-    /// telephone code was entered.
+    /// A value that changes when the catalogue may have changed without a new revision: after a restore of the centre,
+    /// the import of a bundle, or a telephone code.
     pub world: u64,
     /// The sum of all documents' revisions. Unlike `revision`, it also changes when an older document arrives late, for
     /// example after an upgrade from a version that could not read it.
@@ -255,7 +257,7 @@ impl Catalogue {
         }
     }
 
-    /// Returns the name of the venue that this node belongs to, or `None` if it serves the district.
+    /// Returns the name of the venue that this node belongs to, or `None` if it serves the rest of the district.
     pub fn venue(&self) -> Option<&str> {
         let info = self.site.as_ref()?;
         info.site.venue.map(|_| info.venue.as_str())

@@ -1,6 +1,6 @@
-//! Stores the last known rows of candidates who have left this district's roster and exams. A candidate who is sitting
-//! an exam at that moment must stay known until it is over, even after a restart without the WAN. Used by
-//! [`super::Feed`]. [`crate::attempts::eligibility`] decides what they may still do.
+//! Stores the last known rows of candidates who have left this site's roster and exams. A candidate who is sitting an
+//! exam at that moment must stay known until it is over, even after a restart without the WAN. Used by [`super::Feed`].
+//! [`crate::attempts::eligibility`] decides what they may still do.
 
 use std::{
     collections::{BTreeSet, HashMap},

@@ -30,8 +30,8 @@ pub(super) struct Lapsed {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Stored {
-    /// A random value that changes whenever the feed is rewritten, as after a restore of the centre, when the same
-    /// revision can have different contents.
+    /// A random value that changes whenever a restored centre or a bundle replaces documents, because the same revision
+    /// can then have different contents.
     world: u64,
     documents: BTreeSet<DocumentKey>,
 }

@@ -163,7 +163,7 @@ pub fn document() -> String {
         bearer_schemes: vec![
             BearerScheme {
                 name: "sign_in_token",
-                description: "The token (PASETO v4.local) that `sign_in` gives, or an attempt's. Good at every node of the state.",
+                description: "The token (PASETO v4.local) that `sign_in` gives, or an attempt's. Valid at every node of the site that issued it.",
             },
             BearerScheme {
                 name: "attempt_token",

@@ -3,7 +3,7 @@
 //!
 //! A hall may open a node under a host name that is not in the feed's list of nodes. So paths that need a token are
 //! open to any origin: tokens are not cookies, and a foreign page has none. Paths that need no token are open only to
-//! the origins of the district's other nodes.
+//! the origins of the site's other nodes.
 
 use axum::{
     body::Body,

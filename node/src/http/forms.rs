@@ -54,16 +54,16 @@ pub struct SignInReply {
     pub candidate: CandidateForm,
     /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
-    /// The district's nodes, this one first.
+    /// The site's nodes, this one first.
     pub nodes: Vec<NodeForm>,
     /// The candidate's sittings.
     pub sittings: Vec<SittingForm>,
     /// The milliseconds until the page should list the sittings again. It is long while no sitting is near, and at most
-    /// 15 seconds from two minutes before a sitting opens.
+    /// 15 seconds in the two minutes before a sitting opens.
     pub look_again_ms: u32,
 }
 
-/// The candidate who signed in, as the roster has them.
+/// The candidate who signed in, as they are listed for their current or next sitting.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct CandidateForm {
     /// The number with which the candidate signs in.
@@ -72,14 +72,14 @@ pub struct CandidateForm {
     pub name: String,
     /// The roll number that the board gave the candidate.
     pub roll: String,
-    /// The district whose roster lists the candidate.
+    /// The district in which the candidate is listed.
     pub district: DistrictId,
     /// Whether `GET photo` has a photo.
     pub photo: bool,
-    /// The accessibility needs that the roster lists for the candidate. Left out if there are none.
+    /// The candidate's accessibility needs. Left out if there are none.
     #[serde(skip_serializing_if = "Needs::is_empty")]
     pub needs: Needs,
-    /// The code of the language that their questions open in; left out if the roster names none.
+    /// The code of the language that their questions open in; left out if they have no medium.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub medium: String,
     /// The subjects that they chose; left out if there are none.
@@ -99,7 +99,7 @@ pub struct NodeForm {
 /// The reply to `GET nodes`.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct NodesReply {
-    /// The district's nodes, this one first.
+    /// The site's nodes, this one first.
     pub nodes: Vec<NodeForm>,
 }
 
@@ -173,7 +173,7 @@ pub struct StartReply {
     /// if no answer has arrived, or if only the receipt is returned.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_answer: Option<Instant>,
-    /// What the examination board has changed; absent if nothing.
+    /// What the examination board has changed; absent if nothing, or if only the receipt is returned.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub board: Option<BoardForm>,
 }
@@ -190,7 +190,7 @@ pub struct HeldResponse {
     /// Whether the item is marked for review.
     pub marked: bool,
     /// The epoch in which the response was given. A page that resends this response to a node that lacks it uses this
-    /// epoch, not its own.
+    /// epoch, not its own. Absent if the response named an epoch that could not be verified.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub epoch: Option<Epoch>,
     /// Whether the centre has the response, as far as the node knows.
@@ -224,7 +224,8 @@ pub struct ResponseForm {
     #[serde(default)]
     pub marked: bool,
     /// The epoch in which the response was given, as a node reported it, if that is not the token's own. It must not be
-    /// a later epoch. With it, a device can resend a response to a node that lacks it, and the response keeps its rank.
+    /// a later epoch. With it, a device can resend a response to a node that lacks it. The response keeps its rank if
+    /// the node or the token knows that epoch, and otherwise ranks lowest.
     pub epoch: Option<Epoch>,
     /// When the response was given, in district time as the device knew it. If the response arrives late, the node
     /// records this time for the board.
@@ -245,7 +246,8 @@ pub struct ResponsesReply<'a> {
     pub deadline: Instant,
     /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
-    /// Whether this device still holds the attempt.
+    /// Whether the token's epoch is still the attempt's latest. False once the attempt has moved to another device or
+    /// node.
     pub epoch_current: bool,
     /// Why the paper was withdrawn or the sitting cancelled, if it was: what was saved stays, and the page tells the candidate.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -259,9 +261,10 @@ pub struct AcknowledgedForm<'a> {
     pub item: ItemNo,
     /// The `seq` with which the response was sent.
     pub seq: ResponseSeq,
-    /// The id of the log that stores the response. Empty for a superseded response.
+    /// The id of the log that stores the response. Empty for a superseded response, and for one that was already saved
+    /// at a position that the node cannot name.
     pub log: Cow<'a, str>,
-    /// The response's sequence number in that log. 0 for a superseded response.
+    /// The response's sequence number in that log. 0 if `log` is empty.
     pub sequence: Sequence,
     /// Whether the response arrived after the deadline. It is kept, and the scoring policy decides whether it counts.
     pub late: bool,

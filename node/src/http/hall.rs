@@ -1,7 +1,7 @@
 //! The hall page's adapter over [`crate::service`]. These routes are private to the page in `node/hall`, and are not an
 //! API for other programs.
 //!
-//! A request carries a bearer token and no cookie, so the page can call any node of the district. Its query has an `id`
+//! A request carries a bearer token and no cookie, so the page can call any node of the site. Its query has an `id`
 //! that stays the same when the page retries.
 
 mod assets;

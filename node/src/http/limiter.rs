@@ -37,8 +37,8 @@ const COUNTED_EVERY: u32 = 64;
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
     /// Sign-ins from one address. Wrong codes have a separate bucket of the same size, so that nobody can lock out a
-    /// hall whose address they share. All halls of a district may be behind one address, so the default lets the
-    /// largest district sign in within a minute, with one in four trying twice.
+    /// hall whose address they share. All halls of a site may be behind one address, so the default lets the largest
+    /// district sign in within a minute, with one in four trying twice.
     ///
     /// This limit is not against guessing, since an access code has 80 random bits. It keeps one address from using up
     /// a core, at about 0.1 ms for each sign-in.

@@ -1,5 +1,5 @@
-//! Redirects candidates when this node's disk is full or it is overloaded. A 507 or 503 lists the district's other
-//! nodes, the least loaded first, so that a client can fail over without another request.
+//! Redirects candidates when this node's disk is full or it is overloaded. A 507 or 503 lists the site's other nodes,
+//! the least loaded first, so that a client can fail over without another request.
 
 use std::cmp::Reverse;
 

@@ -1,6 +1,6 @@
 //! Serves the exam page: the document at `/` in the candidate's language, its immutable files under `/v/<version>/`,
 //! the service worker, and a font for devices that cannot show Devanagari. Its content security policy lets it connect
-//! only to the district's nodes.
+//! only to the site's nodes.
 //!
 //! `/v/<version>~<anything>/` serves the same files. The page uses it to bypass an intermediate cache that has a
 //! corrupt copy.
@@ -236,8 +236,7 @@ fn tag_of(bytes: &[u8]) -> HeaderValue {
     quoted(&Hash::blake3(bytes).to_string()[..TAG_DIGITS])
 }
 
-/// Builds the content security policy: the page may load only its own files, and connect only to the nodes of its
-/// district.
+/// Builds the content security policy: the page may load only its own files, and connect only to the nodes of its site.
 pub(super) fn policy(catalogue: &Catalogue) -> HeaderValue {
     let district = catalogue.district.as_ref().map(|district| district.id);
     let nodes = catalogue.directory.nodes.iter();

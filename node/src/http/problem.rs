@@ -136,7 +136,7 @@ impl Problem {
         )
     }
 
-    /// Returns the 503 for a node that has not received the feed yet.
+    /// Returns the 503 for a node that has not received the feed yet, or was removed.
     pub fn not_ready() -> Self {
         let detail = "this exam server has not heard from the main server yet and knows no candidates; use another exam server, or wait";
         Self::new(
@@ -211,7 +211,7 @@ impl Problem {
         )
     }
 
-    /// Returns the 404 for a paper that is not on this node.
+    /// Returns the 404 for a paper that is not on this node, or is not this candidate's.
     pub fn no_paper(paper: PaperRef) -> Self {
         let detail = format!(
             "paper {paper} is not at this exam server yet; try again in a moment or use another exam server"
@@ -232,7 +232,8 @@ impl Problem {
         .retry_after(RELEASE_RETRY)
     }
 
-    /// Returns the 404 for an attempt that this node does not know.
+    /// Returns the 404 for an attempt that this node does not know, or for a write by a device that may only see the
+    /// receipt.
     pub fn not_started() -> Self {
         let detail = "this exam server knows nothing of that attempt yet; start it here to go on";
         Self::new(

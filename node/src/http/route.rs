@@ -187,7 +187,7 @@ impl Route {
         self.problem(507, "`disk-full`: go to another node.")
     }
 
-    /// Documents that the route returns 403 to candidates of other districts.
+    /// Documents that the route returns 403 to candidates who are not registered here.
     pub(super) fn in_district(self) -> Self {
         self.problem(403, "`not-registered`: another district's candidate.")
     }

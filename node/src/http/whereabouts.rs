@@ -34,7 +34,8 @@ const QUESTIONS_MAX: usize = 4;
 pub(super) enum Seated {
     /// The code is right, and another site serves the candidate.
     Elsewhere(Whereabouts),
-    /// The code is wrong, or the candidate has no upcoming sitting.
+    /// The code is wrong, the candidate has no sitting that they can still begin, or this site serves the earliest such
+    /// sitting.
     Nowhere,
     /// The centre could not be asked, or did not answer in time.
     Unknown,

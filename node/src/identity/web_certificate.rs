@@ -99,9 +99,10 @@ impl WebCertificate {
                 time,
                 ..
             } = &*tended.deps;
-            // Do not change the certificate during an exam: a browser that does not trust the new CA would show a
-            // warning, which blocks every answer. The first certificate is an exception, and waits only for attempts at
-            // this node. Without it, a node that replaces another in mid-exam would be useless.
+            // Do not change the centre's certificate during an exam: a browser that does not trust the new CA would
+            // show a warning, which blocks every answer. The first certificate waits only for attempts at this node,
+            // because without it a node that replaces another in mid-exam would be useless. A configured file is served
+            // at once.
             let is_in_use = match tended.status().ends {
                 Some(_) => AttemptTable::is_any_open,
                 None => AttemptTable::is_any_open_here,

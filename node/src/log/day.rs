@@ -8,12 +8,12 @@ const MINUTE_MS: i64 = 60_000;
 const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
 
 /// The start of the nightly window, which ends at [`NIGHT_ENDS_MS`], in which a running node may restart to rotate its
-/// log. No sitting is held then.
+/// log. It does so only while no attempt is open.
 const NIGHT_BEGINS_MS: i64 = 2 * 60 * MINUTE_MS;
 const NIGHT_ENDS_MS: i64 = 5 * 60 * MINUTE_MS;
 
-/// The offset between the rotation times of a district's nodes, so that one of them is always up. A node's slot is its
-/// number modulo [`PLACES`].
+/// The offset between nodes' rotation times, so that a site's nodes do not restart together. A node's slot is its
+/// number modulo [`PLACES`], so two nodes can share one.
 const APART_MS: i64 = 10 * MINUTE_MS;
 const PLACES: i64 = 12;
 

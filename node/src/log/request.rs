@@ -31,7 +31,8 @@ pub(super) struct Append {
 /// Whether an append may wait to share its commit with others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pacing {
-    /// The append may wait up to `commit_interval_ms`. Used for candidates' own actions, each of which is one request.
+    /// The append may wait up to `commit_interval_ms`. Used for sign-ins, starts, answers and submissions, which many
+    /// candidates send independently.
     Paced,
     /// The append ends any pacing delay, because the caller may be working through a whole hall, one append after
     /// another.

@@ -1,5 +1,5 @@
-//! The acceptor: accepts and serves connections from the district's other nodes. It rejects everybody else, because the
-//! centre never dials a node and other districts' nodes need nothing here. As the one exception, a node that is missing
+//! The acceptor: accepts and serves connections from the site's other nodes. It rejects everybody else, because the
+//! centre never dials a node and other sites' nodes need nothing here. As the one exception, a node that is missing
 //! from this node's directory of nodes may offer an offline bundle of the feed, which may contain the newer directory.
 
 use std::{sync::Arc, time::Duration};

@@ -1,6 +1,6 @@
-//! Gossip within the district: which nodes are up, and their vitals, such as their load. It drives status displays and
-//! the list of nodes for failover, **never correctness**: no acknowledgement depends on it. Each district forms one
-//! SWIM cluster (the "ring"), whose datagrams travel over replication's connections.
+//! Gossip within the site: which nodes are up, and their vitals, such as their load. It feeds status displays, the list
+//! of nodes for failover, clock synchronisation and the choice of who ships a log. **No acknowledgement depends on
+//! it.** Each site forms one SWIM cluster (the "ring"), whose datagrams travel over replication's connections.
 
 mod core;
 mod driver;

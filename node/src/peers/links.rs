@@ -1,5 +1,5 @@
-//! The registry of connections to the district's other nodes, whichever side dialled. The dialler and the acceptor fill
-//! it. Gossip and presence send on it.
+//! The registry of connections to the site's other nodes, whichever side dialled. The dialler and the acceptor fill it.
+//! Gossip and presence send on it.
 
 use std::{
     collections::BTreeMap,

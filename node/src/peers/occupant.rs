@@ -26,13 +26,13 @@ pub enum Occupant {
     Itself,
     /// Another process with this node's certificate.
     Copy,
-    /// Another node of the district, with its name.
+    /// Another node of the site, with its name.
     Peer(String),
-    /// Nothing, or a device that is not a node of this district.
+    /// Nothing, or a device that is not a node of this site.
     Nobody,
 }
 
-/// Identifies the occupant of `address`, by dialling it once for each node of the district that could be there.
+/// Identifies the occupant of `address`, by dialling it once for each node of the site that could be there.
 pub async fn at(address: SocketAddr, endpoint: &Endpoint, own: NodeId, peers: &[&NodeEntry]) -> Occupant {
     let dial = |node: NodeId| endpoint.connect(address, Expect::Exactly(PeerName::Node(node.0)));
     // A node at once closes a connection that presents its own certificate, so the close may arrive during or after the

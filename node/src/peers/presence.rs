@@ -1,6 +1,6 @@
-//! Polls the district's other nodes every two seconds for the exam pages that they have heard from, so that the hall
-//! page shows the same at every node. After each round, it logs the periods of silence of pages that have since been
-//! heard from again.
+//! Polls the site's other nodes every two seconds for the exam pages that they have heard from, so that the hall page
+//! shows the same at every node. After each round, it logs the periods of silence of pages that have since been heard
+//! from again.
 
 use std::{
     cmp::Reverse,
@@ -98,7 +98,7 @@ impl PresenceSync {
         self.reports().get(&peer).map(|report| report.at)
     }
 
-    /// Returns how many of the district's records the centre is not known to have.
+    /// Returns how many of the site's records the centre is not known to have.
     pub fn undelivered(&self) -> u64 {
         let (mut logs, reports) = (BTreeMap::<LogId, (Sequence, Sequence)>::new(), self.reports());
         for (log, head, delivered) in self

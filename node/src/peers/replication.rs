@@ -1,6 +1,6 @@
-//! Replication within the district: every node streams its log to every other node, and stores copies of theirs.
-//! Through it, the acknowledger learns that a peer has a frame on disk, a dead peer's candidates are served from its
-//! copy, and the shipper can deliver a dead peer's log.
+//! Replication within the site: every node streams its log to every other node, and stores copies of theirs. Through
+//! it, the acknowledger learns that a peer has a frame on disk, a dead peer's candidates are served from its copy, and
+//! the shipper can deliver a dead peer's log.
 //!
 //! - [`crate::log::on_disk`] stores the copies.
 //! - `dialler` keeps one connection to each peer.

@@ -67,7 +67,7 @@ pub enum ImportError {
         "this exam server has not heard from the main server yet; import the file at another exam server, or wait"
     )]
     NotReady,
-    /// The file's sitting is unknown here: it is another district's, or has been retired.
+    /// The file's sitting is unknown here: it is another site's, or has been retired.
     #[error(
         "this exam server has no sitting {0}; import the file at an exam server that serves the candidate's exam centre"
     )]

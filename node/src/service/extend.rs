@@ -39,9 +39,10 @@ const AT_ONCE: usize = 64;
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExtendForm {
-    /// The candidates. If empty, the request is for everybody whose exam is open in `sitting`.
+    /// The candidates. If empty, which only the operator may ask, the request is for everybody whose exam is open in
+    /// `sitting`.
     pub candidates: Vec<CandidateId>,
-    /// The sitting. With `None`, each candidate's latest begun sitting is used.
+    /// The sitting, which an invigilator must name. With `None`, each candidate's latest begun sitting is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sitting: Option<SittingId>,
     /// The minutes to add if `add` is set. Otherwise, the new total for the kind of time that `entitled` selects.
@@ -85,7 +86,7 @@ pub struct ExtendedAttempt {
     pub deadline: Instant,
     /// The total minutes that staff have granted, for lost time and for a disability together.
     pub minutes: u32,
-    /// How many of those `minutes` compensate for lost time, as opposed to an entitlement.
+    /// How many of those `minutes` compensate for lost time or came with a reopening, as opposed to an entitlement.
     #[serde(default)]
     pub lost: u32,
     /// Whether the attempt already had this time before the request.

@@ -22,7 +22,8 @@ use crate::attempts::{
 #[serde(deny_unknown_fields)]
 pub struct ReopenForm {
     pub candidate: CandidateId,
-    /// The sitting. With `None`, the latest sitting that the candidate has begun is used.
+    /// The sitting, which an invigilator must name. With `None`, the latest sitting that the candidate has begun is
+    /// used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sitting: Option<SittingId>,
     /// The minimum number of minutes that the candidate gets from now. It has no effect if more of their own time is

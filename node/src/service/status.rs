@@ -17,7 +17,7 @@ pub struct Report {
     pub node: NodeReport,
     /// `None` until the first feed has arrived.
     pub district: Option<DistrictReport>,
-    /// The venue that this node belongs to. Absent if the node serves the district.
+    /// The venue that this node belongs to. Absent if the node serves the rest of the district.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub venue: Option<String>,
     pub candidates: Candidates,
@@ -25,7 +25,7 @@ pub struct Report {
     pub acknowledged: u64,
     /// How many of the `acknowledged` answers the centre is known to have.
     pub delivered: u64,
-    /// The age of the oldest record that the centre lacks.
+    /// The age of the oldest record of this node's own logs that the centre lacks.
     pub lag_seconds: f64,
     pub wan: Wan,
     /// `district` while a peer is confirming copies, and `node` while answers are acknowledged from this disk alone.
@@ -85,7 +85,7 @@ pub struct Wan {
     pub backlog: Option<Backlog>,
 }
 
-/// Another node of the district.
+/// Another node of the site.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Peer {
     pub id: NodeId,

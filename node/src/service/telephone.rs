@@ -40,7 +40,7 @@ pub struct CodeEntered {
 }
 
 impl Service {
-    /// Verifies, logs and applies a telephone code. The log carries it to the district's other nodes, and later to the
+    /// Verifies, logs and applies a telephone code. The log carries it to the site's other nodes, and later to the
     /// centre.
     pub async fn enter_code(&self, caller: &Caller, form: &CodeForm) -> Result<CodeEntered, Error> {
         self.admit(caller, Operation::EnterCode)?;

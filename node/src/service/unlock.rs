@@ -19,7 +19,7 @@ use crate::{
 #[serde(deny_unknown_fields)]
 pub struct UnlockForm {
     pub candidate: CandidateId,
-    /// The sitting. With `None`, all of the candidate's open attempts are unlocked.
+    /// The sitting, which an invigilator must name. With `None`, all of the candidate's open attempts are unlocked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sitting: Option<SittingId>,
     /// The waiting device to unlock for. It is required if several devices are waiting.

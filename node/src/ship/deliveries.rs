@@ -2,7 +2,7 @@
 //!
 //! This node's current log goes first. Other logs are sent only when it has nothing to send. A copy of a peer's log is
 //! sent only if the centre lacks frames of it and has received none for a while, because normally the peer delivers it.
-//! The nodes of a district share one line, so shipping a copy alongside its original would halve the rate of both.
+//! The nodes of a site share one line, so shipping a copy alongside its original would halve the rate of both.
 
 use std::collections::BTreeMap;
 
@@ -18,8 +18,9 @@ use super::cursor::Cursor;
 /// commits.
 pub const LINGER_MS: u64 = 100;
 
-/// The longest that the oldest unsent record waits for more records while the log keeps growing. Waiting pays, because
-/// each batch costs every coordinator a Raft entry and two fsyncs, and no candidate waits for shipping.
+/// How long the oldest unsent record waits for more records while the log keeps growing, not counting `HOLD_MAX_MS`.
+/// Waiting pays, because each batch costs every coordinator a Raft entry and two fsyncs, and no candidate waits for
+/// shipping.
 const LINGER_MAX_MS: u64 = 500;
 
 /// The maximum additional time for which new records wait for the previous batch's acknowledgement, in milliseconds.

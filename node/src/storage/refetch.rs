@@ -1,5 +1,5 @@
-//! Refetching: asks the centre which of the district's logs it has, and fetches the frames that this disk lacks. After
-//! a quarantine or a wiped or restored disk, candidates thus continue with every delivered answer, even if there is no
+//! Refetching: asks the centre which of the site's logs it has, and fetches the frames that this disk lacks. After a
+//! quarantine or a wiped or restored disk, candidates thus continue with every delivered answer, even if there is no
 //! peer to ask. No request waits for it, but start-up with an empty log waits briefly for its first round.
 
 use std::{collections::BTreeMap, time::Duration};

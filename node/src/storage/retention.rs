@@ -1,8 +1,8 @@
 //! Retention: decides when a log is removed from this disk. A task examines every log that is no longer written, and
-//! removes its whole directory when all of these hold:
-//! - the centre has it up to its head, and so does a peer if the district has one;
+//! removes its whole directory if it is empty, or when all of these hold:
+//! - the centre has it up to its head, and so does a peer if the site has one;
 //! - every attempt in it is over;
-//! - the retention period has passed.
+//! - the retention period has passed, or it is a copy that must make room for newer ones.
 //!
 //! Nothing is ever deleted inside a log. [`rule`] is the pure decision, and `sweeper` is the task that gathers the
 //! facts and has [`LogsOnDisk`] remove a log.
@@ -24,14 +24,15 @@ const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// The number of days for which a log is kept after its last record and the end of its last attempt. It is removed
-    /// only if the centre and a peer have all of it. With 0, it is removed as soon as they do and its attempts are
-    /// over.
+    /// The number of days for which a log is kept after its last record and the end of its last attempt, unless the
+    /// limit on copies is reached. It is removed only if the centre and a peer, if the site has one, have all of it.
+    /// With 0, it is removed as soon as they do and its attempts are over.
     pub days: u32,
     /// How often to check for logs, and for candidates who have left the lists, that can be removed, in milliseconds.
     pub look_every_ms: u64,
-    /// Whether a running node rotates its log at night, between 02:00 and 05:00 district time, by restarting itself for
-    /// a second or two. Otherwise the log is rotated only when the node is started on a later day.
+    /// Whether a running node rotates its log at night, between 02:00 and 05:00 district time and with no attempt open,
+    /// by restarting itself for a second or two. Otherwise the log is rotated only when the node is started on a later
+    /// day.
     pub new_log_at_night: bool,
 }
 

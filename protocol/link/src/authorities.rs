@@ -46,7 +46,7 @@ impl Authorities {
         Fingerprint::of(self.issuing())
     }
 
-    /// Returns only the issuing CA's certificate, in PEM. The browsers in the halls are given this certificate.
+    /// Returns only the issuing CA's certificate, in PEM.
     pub fn issuing_pem(&self) -> String {
         certificate::to_pem(self.issuing())
     }

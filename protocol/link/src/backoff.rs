@@ -50,7 +50,7 @@ impl Backoff {
 }
 
 impl Default for Backoff {
-    /// Returns delays from 50 ms to 15 s, the first at most 250 ms. So a node notices within 15 s that the WAN is back.
+    /// Returns delays from 50 ms to 15 s, the first at most 250 ms.
     fn default() -> Self {
         Self::new(
             Duration::from_millis(50),

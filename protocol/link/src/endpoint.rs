@@ -150,7 +150,7 @@ impl Endpoint {
             limits: &self.limits,
         };
         // Only coordinators are dialled over TCP too. A node's TCP port serves the exam page, and no office firewall
-        // separates the nodes of a district.
+        // separates the nodes of a site.
         let dialled = if matches!(
             expected,
             Expect::AnyCoordinator | Expect::Exactly(PeerName::Coordinator(_))

@@ -1,6 +1,6 @@
 //! The link between members of a cluster: QUIC under mutual TLS with the cluster's own CA.
 //!
-//! Nodes and coordinators build on this crate, and never use quinn or create a certificate themselves.
+//! Nodes and coordinators build on this crate, and never use quinn or create a member's certificate themselves.
 //!
 //! - **Identity**: a [`CertificateAuthority`] issues each member a certificate that contains its [`PeerName`]. A member
 //!   stores its [`Identity`] in a directory, and renews it after a third of its [`Validity`].

@@ -14,10 +14,10 @@ pub const MEMBER_DOMAIN: &str = "pariksha.internal";
 const NODE_DOMAIN: &str = "node.pariksha.internal";
 const COORDINATOR_DOMAIN: &str = "coordinator.pariksha.internal";
 
-/// A member of the cluster: a district node or a coordinator.
+/// A member of the cluster: a node or a coordinator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum PeerName {
-    /// A district node by its node id, `n12.node.pariksha.internal`.
+    /// A node by its node id, `n12.node.pariksha.internal`.
     Node(u32),
     /// A coordinator by its Raft id, `c1.coordinator.pariksha.internal`.
     Coordinator(u64),

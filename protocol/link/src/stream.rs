@@ -17,7 +17,8 @@ use crate::progress::Progress;
 /// The default maximum size of a message's payload.
 pub const MESSAGE_BYTES_MAX: usize = 1 << 20;
 
-/// Reads request at least this many bytes, so that a burst of short messages needs few wake-ups.
+/// Each read accepts up to this many bytes even if the current message needs fewer, so that a burst of short messages
+/// needs few wake-ups.
 const READ_AHEAD_BYTES: usize = 16 * 1024;
 
 /// The error code for stopping a stream whose bytes are not valid messages.

@@ -30,8 +30,8 @@ const GREETING_STREAMS_MAX: u8 = 1;
 /// retransmitted after three times this duration.
 const FIRST_RTT: Duration = Duration::from_millis(333);
 
-/// The initial round-trip time for dialling over a district's WAN line. At 16 kbit/s the first answer takes two
-/// seconds, and earlier retransmissions would clog the line.
+/// The initial round-trip time for dialling over a site's WAN line. At 16 kbit/s the first answer takes two seconds,
+/// and earlier retransmissions would clog the line.
 const WAN_FIRST_RTT: Duration = Duration::from_secs(1);
 
 /// Whether an endpoint accepts links from machines that present no certificate.

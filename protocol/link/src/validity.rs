@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime};
 const DAY: Duration = Duration::from_hours(24);
 
 /// The lifetime of a member's certificate. It is renewed after a third of its 400 days, so it does not expire even if a
-/// district has no WAN for a whole season of exams.
+/// site has no WAN for a whole season of exams.
 pub const LEAF_VALIDITY: Duration = Duration::from_secs(400 * DAY.as_secs());
 
 /// The lifetime of a CA certificate: ten years. Members pin the CA and ignore its expiry, but browsers do not.

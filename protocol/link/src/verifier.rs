@@ -75,7 +75,8 @@ impl Expect {
         }
     }
 
-    /// Returns the server name (SNI) to send in the handshake. It only appears in logs: the verifiers do the checking.
+    /// Returns the server name (SNI) to send in the handshake. Nothing checks it: the verifiers use the name in the
+    /// certificate.
     pub(crate) fn server_name(self) -> String {
         match self {
             Self::Exactly(name) => name.dns_name(),

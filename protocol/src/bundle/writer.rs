@@ -22,12 +22,12 @@ use crate::{
     time::Instant,
 };
 
-/// A district's feed at one instant.
+/// A site's feed at one instant.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
-    /// The district that the feed belongs to.
+    /// The site's district.
     pub district: DistrictId,
-    /// The district's name.
+    /// The site's name, for display.
     pub district_name: String,
     /// The centre's time when the feed was read.
     pub made: Instant,
@@ -36,7 +36,7 @@ pub struct Snapshot {
     /// All documents, in the order of their revisions. The [`Document::Directory`] among them lists the nodes, and so
     /// determines the bundle's recipients.
     pub entries: Vec<FeedEntry>,
-    /// The sealed papers that the documents announce.
+    /// The sealed papers that the documents announce. Empty in a bundle that a new node fetches for its peer.
     pub papers: Vec<Bytes>,
 }
 

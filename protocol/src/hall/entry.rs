@@ -66,7 +66,7 @@ pub enum Act {
         seat: String,
     },
     /// Allows the attempt to move once from the epoch `from`: to `device`, or to the first device that asks if that is
-    /// `None`.
+    /// `None`. Only the latest unlock counts, and only for a limited time.
     Unlocked {
         from: Epoch,
         device: Option<DeviceTag>,

@@ -87,7 +87,7 @@ pub enum Deed {
         /// The generation of the code that was used.
         generation: u32,
     },
-    /// The attempt was begun at this computer, or moved to it.
+    /// The attempt was begun at this computer, moved to it, or reloaded at it.
     ComputerUsed(Computer),
     /// This computer was refused, because the exam requires kiosk software and the computer reported none that is
     /// accepted.

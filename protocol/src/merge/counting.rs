@@ -19,10 +19,11 @@ pub struct Counting<'a> {
 /// these.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SetAside {
-    /// Items with an answer that was given before the hand-in but had not reached the node that accepted it, and that
-    /// differs from the answer which counts.
+    /// Items with an answer that differs from the one which counts, and that another node recorded before the hand-in.
+    /// It had not reached the node that accepted the hand-in.
     pub before: BTreeSet<ItemNo>,
-    /// Items with an answer that was given after the hand-in.
+    /// Items with an answer that differs from the one which counts, and that was first recorded after the hand-in. The
+    /// candidate may have given it earlier.
     pub after: BTreeSet<ItemNo>,
 }
 

@@ -51,7 +51,7 @@ pub enum Open {
         /// The first sequence that is wanted.
         from: Sequence,
     } = 3,
-    /// Asks which logs of the node's district the centre has, and how far. Answered by [`super::peer::Logs`].
+    /// Asks which logs of the node's site the centre has, and how far. Answered by [`super::peer::Logs`].
     Logs = 4,
     /// Subscribes to the feed, listing the documents that the node has. The coordinator sends what differs, and then
     /// every change indefinitely. Since link version 4 ([`HELD_SINCE`]).
@@ -256,16 +256,16 @@ pub struct Report {
     pub version: String,
 }
 
-/// A node's counts since its log began.
+/// A node's totals over the logs that it holds. Only `acknowledged` includes drills.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Counts {
     /// Candidates that signed in here.
     pub signed_in: u32,
-    /// Attempts that are open.
+    /// Open attempts that this node serves.
     pub open: u32,
-    /// Attempts that were submitted.
+    /// Submitted attempts that this node served last.
     pub submitted: u32,
-    /// Answers acknowledged from this log.
+    /// Answers acknowledged from this node's own logs.
     pub acknowledged: u64,
 }
 
@@ -275,7 +275,7 @@ pub struct Counts {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Down {
-    /// How far the centre has each of the requested logs. An unknown log is at sequence zero.
+    /// How far the centre has each of the requested logs. An unknown log, or one of another site, is at sequence zero.
     Watermarks(Vec<(LogId, Watermark)>) = 0,
     /// A majority of the coordinators has committed the log up to `watermark`.
     Delivered {
@@ -295,7 +295,7 @@ pub enum Down {
     Time {
         /// The [`Report::asked_ms`] of the report that this answers.
         asked_ms: u64,
-        /// The coordinator's time when it answered.
+        /// The coordinator's time when it answered, or -1 while the centre's time is unconfirmed. A node ignores -1.
         now: Instant,
     } = 3,
 }
@@ -306,7 +306,8 @@ pub enum Down {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
-    /// There is no leader, or it did not respond. The node should retry later.
+    /// The centre cannot take frames now: for example, it has no leader, its disks are full, or too many of the node's
+    /// batches are waiting. The node should retry later.
     #[error("the centre cannot take frames just now ({0}); send them again")]
     Busy(String) = 0,
     /// Earlier frames are missing. The node should resend from this sequence.
@@ -335,7 +336,7 @@ pub enum FeedMessage {
     /// A document. Entries arrive in the order of their revisions.
     Entry(Box<FeedEntry>) = 0,
     /// Everything up to this revision has been sent. It is sent as soon as the stream is idle, and then every two
-    /// seconds.
+    /// seconds by default. A coordinator that is cut off from the others does not send it.
     UpToDate(Revision) = 1,
     /// A document that replaces the node's copy, whatever the revisions are. Sent only on an [`Open::Follow`] stream.
     Instead(Box<FeedEntry>) = 2,
@@ -356,7 +357,7 @@ pub enum BlobAnswer {
     Chunk(Bytes) = 0,
     /// The blob is complete.
     End = 1,
-    /// There is no such blob.
+    /// There is no such blob, or the centre cannot make the requested bundle now.
     Unknown = 2,
 }
 
@@ -368,6 +369,7 @@ pub enum BlobAnswer {
 pub enum FramesAnswer {
     /// The next frames in order.
     Frames(Vec<Bytes>) = 0,
-    /// There are no more frames. The sender's copy of the log ends at this watermark.
+    /// There are no more frames. A peer gives the end of its copy of the log. A coordinator gives the end of the last
+    /// frame that it sent, or zero if it sent none.
     End(Watermark) = 1,
 }

@@ -71,7 +71,7 @@ pub enum PaperAnswer {
     Chunk(Bytes) = 0,
     /// The paper is complete.
     End = 1,
-    /// The node lacks the rest and is fetching it from the centre. The opener should ask again.
+    /// The node lacks the rest, and is fetching it from the centre or is due to. The opener should ask again.
     Coming = 2,
     /// The node lacks the rest, and leaves it to the opener to fetch it.
     Lacking = 3,
@@ -95,7 +95,8 @@ pub struct Sighting {
     pub heard: Option<Instant>,
     /// The number of answers that the page had not yet delivered, according to its last heartbeat.
     pub unsent: Option<u16>,
-    /// Other devices that have asked to take the attempt over, each with the time of its last request.
+    /// Devices that wait for the invigilator, each with the time of its last request. They were refused because another
+    /// device holds the attempt, or because they are not locked down.
     pub waiting: Vec<(DeviceTag, Instant)>,
 }
 

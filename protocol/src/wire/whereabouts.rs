@@ -4,7 +4,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The venue and seat of a candidate's nearest sitting. A field is empty if it is not known.
+/// The venue and seat of the earliest sitting that a candidate can still begin. A field is empty if it is not known.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Whereabouts {

@@ -116,7 +116,7 @@ impl FrameLog {
 
     /// Opens the log in `dir`, verifies the whole chain, and calls `visit` for every frame in order. If `expected` is
     /// given, the directory must contain that log. Blocks while it reads, and calls `progress` about every hundred
-    /// frames.
+    /// frames, unless the log is a complete one in a plain file.
     ///
     /// Returns `Err` if the log is missing or in use, or on an I/O error. None of these is a reason for a quarantine.
     pub fn open(

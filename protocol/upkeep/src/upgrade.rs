@@ -30,10 +30,10 @@ pub struct Flags {
     /// Go back to the version that ran before
     #[arg(long)]
     back: bool,
-    /// Also within three days of a sitting
+    /// Even within three days of a sitting
     #[arg(long)]
     exam_days: bool,
-    /// Also within the hour before a sitting, or while another machine is down. Never while somebody sits
+    /// Even within the hour before a sitting, or while another machine is down. Never while somebody sits
     #[arg(long)]
     force: bool,
     /// What the timer gives: switch if nothing speaks against it, else say nothing

@@ -30,7 +30,8 @@ pub struct Author {
 }
 
 impl Author {
-    /// Returns an anonymous author with a random request id, for commands, which are never retried.
+    /// Returns an anonymous author with a random request id, for commands and the node itself. A repeat therefore
+    /// counts as a new request.
     pub fn command() -> Self {
         Self {
             name: String::new(),

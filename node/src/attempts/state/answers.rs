@@ -21,7 +21,8 @@ pub struct Answer {
     /// The greatest sequence number that was seen within `epoch`.
     pub seq: ResponseSeq,
     pub late: bool,
-    /// The position of the first record in which this node saw the response.
+    /// The position of the first record in which this node saw the response. A record that arrived in time replaces a
+    /// late one.
     pub place: RecordPosition,
 }
 

@@ -9,7 +9,7 @@ use protocol::ids::{CandidateId, SittingId};
 use super::{super::NOT_SOUND, Failure, NodeArgs, clock};
 use crate::service::{CANDIDATES_MAX, ExtendForm, ExtendReply, ExtendedAttempt, MINUTES_MAX};
 
-/// The request timeout. It allows for a whole district, and is longer than the node's own timeout for the route.
+/// The request timeout. It allows for a whole site, and is longer than the node's own timeout for the route.
 const ANSWER_MAX: Duration = Duration::from_secs(70);
 
 /// The flags of `attempt extend`.
@@ -20,7 +20,7 @@ pub(in crate::cli) struct Extend {
     /// The candidates' numbers.
     #[arg(required_unless_present = "everybody", num_args = 1..=CANDIDATES_MAX, value_name = "CANDIDATE")]
     candidates: Vec<u32>,
-    /// Everybody in the district whose exam is open in the sitting, or was ended by its time.
+    /// Everybody at either exam server whose exam is open in the sitting, or was ended by its time.
     #[arg(long, conflicts_with = "candidates", requires = "sitting")]
     everybody: bool,
     /// In which sitting, if not in the one that the candidate began last.
@@ -29,7 +29,7 @@ pub(in crate::cli) struct Extend {
     /// How many minutes to add to what each candidate has.
     #[arg(long, value_name = "N", value_parser = minutes(), required_unless_present = "minutes", conflicts_with = "minutes")]
     add: Option<u16>,
-    /// How many extra minutes each shall have in all. Whoever has as many gets nothing.
+    /// The total of extra minutes for each. Those who already have that many get none.
     #[arg(long, value_name = "N", value_parser = minutes())]
     minutes: Option<u16>,
     /// The time is for a disability, and adds to any for lost time. --minutes then includes the minutes in their registration.

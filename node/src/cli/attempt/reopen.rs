@@ -20,7 +20,7 @@ pub(in crate::cli) struct Reopen {
     /// In which sitting, if not in the one that they began last.
     #[arg(long, value_name = "N")]
     sitting: Option<u32>,
-    /// How many minutes the candidate has from now on, if less of their own time is left; 240 at most.
+    /// The least time that the candidate gets from now on, in minutes; 240 at most.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u16).range(0..=i64::from(MINUTES_MAX)))]
     minutes: u16,
     /// The reason, for the record: it is kept in the exam server's log and shown at the main server.

@@ -1,4 +1,4 @@
-//! Checks whether the hall can open the exam page, for a node that has no peer to probe the page from outside.
+//! Checks whether the hall can open the exam page, when no peer answers that could probe the page from outside.
 
 use std::{net::SocketAddr, time::Duration};
 

@@ -9,7 +9,7 @@ use upkeep::{Finding, centre::look_up};
 
 use crate::dns::Settings;
 
-/// Warns if one of `nodes` has a public address and another a private one. Every node of the district reports the same
+/// Warns if one of `nodes` has a public address and another a private one. Every node of the site reports the same
 /// warning, because changing either address fixes it.
 pub(super) async fn finding(names: &Settings, nodes: &[&NodeEntry]) -> Option<Finding> {
     let addresses = join_all(nodes.iter().map(|node| addresses_in_the_hall(names, node))).await;

@@ -1,6 +1,6 @@
-//! Forwards the latest imported bundle to the district's other nodes, and accepts theirs. The node that has a bundle
-//! dials, because the other may have no feed yet and so know no peers. It keeps offering until each peer has the
-//! bundle, also after a restart.
+//! Forwards the latest imported bundle to the site's other nodes, and accepts theirs. The node that has a bundle dials,
+//! because the other may have no feed yet and so know no peers. It keeps offering until each peer has the bundle, also
+//! after a restart.
 
 use std::{collections::BTreeSet, io, path::Path, sync::Arc, time::Duration};
 

@@ -23,7 +23,8 @@ pub struct BoardForm {
     pub more_ms: u32,
     /// The board's reason as plain text; may be empty.
     pub reason: String,
-    /// The board's notices, the oldest first. Empty unless the device may see the questions.
+    /// The board's notices, the oldest first. Empty in a list of sittings, and for a device that may not see the
+    /// questions.
     pub notices: Vec<NoticeForm>,
 }
 

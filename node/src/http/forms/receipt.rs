@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 /// A submission with its receipt.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct SubmittedForm {
-    /// The signed receipt, which the candidate keeps and any node can check.
+    /// The signed receipt, which the candidate keeps and any node of the site can check.
     pub receipt: ReceiptForm,
     /// A short reference for the receipt, which can be read aloud.
     pub reference: String,
@@ -34,7 +34,8 @@ pub struct CheckForm {
 /// The reply to `POST receipts/check`.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct CheckReply {
-    /// Whether one of the installation's nodes signed the receipt.
+    /// Whether the receipt was signed by the node that it names. A node knows the keys of its own site's nodes, so a
+    /// genuine receipt from another site can be reported as invalid.
     pub signature: SignatureState,
     /// Whether this node has the receipt's submission.
     pub held: bool,
@@ -48,8 +49,8 @@ pub struct CheckReply {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SignatureState {
-    /// The signature matches the receipt and the key of a node.
+    /// The signature matches the receipt and the key of the node that it names.
     Valid,
-    /// The signature could not be verified with the key of any node.
+    /// The signature does not match, or this node does not know the node that the receipt names.
     Invalid,
 }

@@ -18,9 +18,9 @@ pub struct SittingsReply {
     /// The error bound of `server_time`, in milliseconds.
     pub clock_error_ms: u32,
     /// The milliseconds until the page should list the sittings again. It is long while no sitting is near, and at most
-    /// 15 seconds from two minutes before a sitting opens.
+    /// 15 seconds in the two minutes before a sitting opens.
     pub look_again_ms: u32,
-    /// The candidate's current data in the roster.
+    /// The candidate's current data.
     pub candidate: CandidateForm,
     /// The candidate's sittings.
     pub sittings: Vec<SittingForm>,
@@ -44,7 +44,7 @@ pub struct SittingForm {
     pub closes: Instant,
     /// The sitting's duration in milliseconds, before extra time.
     pub duration_ms: u32,
-    /// The extra time that the roster and the board give the candidate. An attempt started at time t ends at the
+    /// The candidate's own extra time plus the time that the board has added. An attempt started at time t ends at the
     /// earlier of t + `duration_ms` and `closes`, plus this.
     pub extra_ms: i64,
     /// What the candidate can do.
@@ -67,9 +67,9 @@ pub struct SittingForm {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SittingState {
-    /// The candidate must wait before they can start.
+    /// The sitting has not opened yet.
     Waiting,
-    /// The candidate can start now.
+    /// The sitting is open and the candidate has not started. A start also needs the paper and its key at this node.
     Open,
     /// The candidate has an open attempt and can continue it.
     Started,

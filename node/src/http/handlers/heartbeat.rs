@@ -26,7 +26,7 @@ pub struct Heartbeat {
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct HeartbeatReply {}
 
-/// Records a heartbeat. Any node of the district accepts it, even if the attempt was not started there.
+/// Records a heartbeat. Any node of the site accepts it, even if the attempt was not started there.
 pub async fn heartbeat(
     State(backend): State<Backend>,
     token: OnAttempt,

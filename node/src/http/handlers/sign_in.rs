@@ -166,7 +166,7 @@ pub async fn district_nodes(State(backend): State<Backend>, _: Anyone) -> Json<N
     })
 }
 
-/// Returns the nodes that the page may use: this node, and then the others of the district.
+/// Returns the nodes that the page may use: this node, and then the others of the site.
 fn nodes(backend: &Backend, catalogue: &Catalogue) -> Vec<NodeForm> {
     let own = backend.attempts().table().own();
     let peers = catalogue.peers_of(own);

@@ -150,8 +150,8 @@ fn lock_check(
     })
 }
 
-/// Returns the attempt's electives, preferring the token's to the roster's. The attempt may have begun at another node
-/// whose log has not arrived, and the roster may have changed since.
+/// Returns the attempt's electives, preferring the token's to `chosen`. The attempt may have begun at another node
+/// whose log has not arrived, and the candidate's choices may have changed since.
 fn electives(offered: &ElectiveItems, chosen: &Electives, stay: Option<AttemptClaim>) -> Electives {
     let rostered = offered.mask(chosen);
     offered.unmask(stay.and_then(|stay| stay.electives).unwrap_or(rostered))
@@ -209,8 +209,8 @@ fn time_is_known(backend: &Backend, key: AttemptKey) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Refuses a new attempt while this node is new and has not caught up with a peer. The candidate may have answers at
-/// that peer, and would get an empty paper here.
+/// Refuses a new attempt while this node is new and has not caught up with a peer, unless that peer is silent. The
+/// candidate may have answers at that peer, and would get an empty paper here.
 fn peers_are_known(backend: &Backend, catalogue: &Catalogue, key: AttemptKey) -> Result<(), Problem> {
     match backend.contacts().awaited(catalogue) {
         Some(peer) if !backend.attempts().table().has_begun(key) => Err(Problem::peer_awaited(&peer.name)),
@@ -277,7 +277,7 @@ fn device(keys: Keys<'_>, key: AttemptKey, claims: &Claims, form: &StartForm) ->
     Device::of(keys, key, shown)
 }
 
-/// Removes the keys, the item order, the responses and the board's notices from a reply.
+/// Removes the keys, the item order, the responses and the board's changes and notices from a reply.
 fn receipt_only(answer: StartReply) -> StartReply {
     StartReply {
         key: String::new(),

@@ -34,8 +34,8 @@ pub(in crate::http) struct ProblemBody<'a> {
 /// The members that only some problems have.
 #[derive(Default, Serialize, JsonSchema)]
 pub(in crate::http) struct Extensions {
-    /// With 507 and 503: the URLs of the district's other nodes, the least loaded first. The client should continue at
-    /// one of them.
+    /// With 507 and 503: the URLs of the site's other nodes, the least loaded first. The client should continue at one
+    /// of them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) nodes: Option<Vec<String>>,
     /// With `unlock-needed` and `lock-needed`: the four digits by which the invigilator identifies this device among

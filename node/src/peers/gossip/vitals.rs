@@ -1,4 +1,4 @@
-//! The vitals that a node gossips about itself, for status pages and for ordering the nodes for failover.
+//! The vitals that a node gossips about itself, for status pages, failover, clock synchronisation and shipping.
 
 use protocol::{
     ids::{Incarnation, NodeId, Revision, Sequence},

@@ -29,7 +29,7 @@ use crate::{
     uplink::dial,
 };
 
-/// The maximum number of peers that a node dials. A district has only a handful of nodes.
+/// The maximum number of peers that a node dials. A site has only a handful of nodes.
 const PEERS_MAX: usize = 16;
 
 /// How often a peer's liveness is re-evaluated.

@@ -1,4 +1,4 @@
-//! The replication state of the district's other nodes, for status pages. The dialler updates it.
+//! The replication state of the site's other nodes, for status pages. The dialler updates it.
 
 use std::{
     collections::BTreeMap,

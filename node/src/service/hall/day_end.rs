@@ -1,5 +1,5 @@
-//! Decides whether the nodes may be switched off at the end of the day. It considers every hall of the district, and
-//! what each node has delivered.
+//! Decides whether the nodes may be switched off at the end of the day. It considers every hall of the site, and what
+//! each node has delivered.
 
 use std::{collections::BTreeMap, sync::PoisonError};
 
@@ -15,7 +15,7 @@ use crate::{
     service::{Invigilator, Service},
 };
 
-/// How long the list of the district's unfinished halls is cached. All halls poll at the same time, so they share one
+/// How long the list of the site's unfinished halls is cached. All halls poll at the same time, so they share one
 /// computation.
 const CACHED_MS: u64 = 1_000;
 

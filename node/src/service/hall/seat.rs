@@ -74,8 +74,8 @@ pub(super) struct SeatView {
     pub(super) done: bool,
     pub(super) deadline: Option<Instant>,
     time: TimeParts,
-    /// The total time for which the candidate's page was silent. `given_ms` is the extra time granted as compensation
-    /// for lost time.
+    /// The total time for which the candidate's page was silent. `given_ms` is the extra time granted for lost time or
+    /// with a reopening.
     silent_ms: i64,
     given_ms: u32,
     /// Whether the attempt can get more time: it has begun, neither the candidate nor an invigilator has submitted it,

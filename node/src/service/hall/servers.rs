@@ -66,8 +66,8 @@ impl Service {
         Ok(disk_work(move || photos.get(candidate)).await)
     }
 
-    /// Stores a candidate's photo. Any hall may import a missing photo for the district, but only the candidate's own
-    /// hall may replace one.
+    /// Stores a candidate's photo. Any hall may import a missing photo of anybody whom this node knows, but only the
+    /// candidate's own hall may replace one.
     pub async fn import_photo(
         &self,
         who: &Invigilator,
@@ -124,7 +124,7 @@ impl Service {
         Ok(())
     }
 
-    /// Imports an offline bundle of the feed, which this node then offers to the district's other nodes.
+    /// Imports an offline bundle of the feed, which this node then offers to the site's other nodes.
     pub async fn import_bundle(
         &self,
         who: &Invigilator,

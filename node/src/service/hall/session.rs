@@ -1,5 +1,5 @@
-//! Signing in with the hall's code of the day. The token is self-contained and valid at every node of the district, so
-//! no node stores sessions.
+//! Signing in with the hall's code of the day. The token is self-contained and valid at every node of the site, so no
+//! node stores sessions.
 //!
 //! The board replaces a code by raising its generation. A node learns of that from the feed, or from a sign-in with the
 //! new code.
@@ -22,8 +22,8 @@ use crate::{
 /// The maximum number of wrong codes per minute from one address. Beyond it the right code is refused too, because
 /// otherwise guessing could continue.
 const WRONG_CODES_MAX: usize = 10;
-/// While the time is unconfirmed, a typed code is compared with the codes of each sitting's days, up to this many days
-/// per sitting.
+/// While the time is unconfirmed after the machine was off, a typed code is also compared with the codes of each
+/// sitting's days, up to this many days per sitting.
 const DAYS_MAX: usize = 31;
 
 #[derive(Deserialize)]
@@ -102,7 +102,8 @@ impl Service {
         .await
     }
 
-    /// Validates a hall page's token. It fails while the time is unconfirmed, because the current day is then unknown.
+    /// Validates a hall page's token. It fails while the time is unconfirmed after the machine was off, because the
+    /// current day is then unknown.
     pub fn invigilator(&self, token: &str, request: EntryId) -> Result<Invigilator, Error> {
         let who = self.clock_witness(token, request)?;
         if self.deps.time.is_in_question() {
@@ -201,8 +202,7 @@ impl Service {
     }
 }
 
-/// Returns the key from which hall codes and sessions are derived. Unlike the key of candidates' tokens, no other
-/// district has it.
+/// Returns the key from which hall codes and sessions are derived. No other site has it.
 pub(super) fn district_key(catalogue: &Catalogue) -> Result<Hash, Error> {
     catalogue
         .telephone_key

@@ -34,7 +34,7 @@ pub struct HallView {
     now: Instant,
     /// The hall's name, or the district's if the roster names no halls.
     hall: String,
-    /// The district's nodes, this one first.
+    /// The site's nodes, this one first.
     servers: Vec<Server>,
     /// Whether a peer is currently confirming copies of this node's answers.
     replicated: bool,

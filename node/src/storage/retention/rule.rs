@@ -10,7 +10,7 @@ use crate::{attempts::Completion, log::on_disk::HighWatermark};
 pub enum Others {
     /// The node directory has not arrived in the feed yet, so the peers are unknown.
     Unknown,
-    /// The district has no other node.
+    /// The site has no other node.
     None,
     /// The watermark that each peer has reported.
     Reported(Vec<HighWatermark>),

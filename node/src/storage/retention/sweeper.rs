@@ -247,7 +247,7 @@ impl Sweeper {
     }
 
     /// Returns whether `log` is no longer written: it is an earlier incarnation of this node's log, its node has
-    /// reported writing another log, or its node has left the district.
+    /// reported writing another log, or its node has left the site.
     fn is_closed(&self, log: LogId, catalogue: &Catalogue) -> bool {
         if log.node == self.deps.node {
             return true;

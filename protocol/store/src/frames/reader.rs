@@ -40,7 +40,8 @@ pub(super) enum Source {
     Packed(Arc<Packed>),
 }
 
-/// Reads a log up to its durable head. It is cheap to clone, and the log's files stay open while any clone lives.
+/// Reads a log up to its durable head. It is cheap to clone, and the log's database, if it has one, stays open while
+/// any clone lives.
 #[derive(Debug, Clone)]
 pub struct FrameReader {
     pub(super) source: Source,

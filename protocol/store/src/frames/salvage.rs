@@ -2,7 +2,8 @@
 //! their hash.
 //!
 //! sled overwrites what it cannot read when it opens a database. So the raw files are copied aside before each opening,
-//! and the copy is removed once the log has been verified. This module never modifies the original files.
+//! if their size and the free space allow. The copy is removed once the log has been verified. This module never
+//! modifies the original files.
 
 use std::{
     collections::HashSet,

@@ -26,16 +26,15 @@ const PLAN: Plan = Plan {
 /// The mock test is a page of its own, so a visit to a result loads none of it.
 const MOCK_PLAN: Plan = Plan {
     start: "portal/js/mock/page.js",
-    // The exam page loads this for any paper that has more than plain choices.
+    // The mock test loads this bundle, like the exam page, for any paper that has more than plain choices.
     parts: "js/question/kinds/question.js",
     later: Later::AfterParts,
     standalone: &[],
     own_prefix: "portal/js/mock/",
 };
 
-/// The path from this folder to the exam page.
 const EXAM_PAGE: &str = "../../../node/web/";
-/// The file with the wording that replaces a board's terms for a class test on one PC.
+/// The file with replacement wording for a class test on one PC, where a board's vocabulary does not fit.
 const CLASS_WORDS: &str = "class_words.json";
 /// The exam page's styles that the portal builds on.
 const STYLES: [&str; 3] = ["css/1_base.css", "css/2_exam.css", "css/6_direction.css"];

@@ -20,7 +20,6 @@ pub(crate) struct Pem {
     key: String,
 }
 
-/// A certificate chain with its matching key, ready for TLS.
 pub(crate) struct Certificate {
     pub(crate) config: Arc<ServerConfig>,
     pub(crate) not_after: Instant,
@@ -68,7 +67,6 @@ impl Pem {
         Hash::blake3(format!("{}\n{}", self.chain, self.key).as_bytes())
     }
 
-    /// Parses the chain and the key. Fails if the key belongs to another certificate.
     pub(crate) fn parse(&self) -> Result<Certificate, CertificateError> {
         Ok(Certificate {
             config: server_config(&self.chain, &self.key).map_err(|error| match error {
@@ -89,7 +87,6 @@ impl Certificate {
     }
 }
 
-/// Extracts the host from a URL such as `https://results.example.org:8443`.
 pub(crate) fn host_of(url: &str) -> &str {
     let authority = url.split_once("://").map_or(url, |(_, rest)| rest);
     let host = match authority.strip_prefix('[') {

@@ -8,7 +8,7 @@ use protocol::hash::Hash;
 
 use crate::{api::Refusal, settings::GuessingSettings};
 
-/// The maximum difficulty of a stamp. A phone would need minutes for more bits.
+/// The maximum difficulty of a proof-of-work stamp. A phone would need minutes for more bits.
 const STAMP_BITS_MAX: u8 = 20;
 const CHALLENGE_DIGITS: usize = 32;
 
@@ -22,7 +22,7 @@ pub(crate) struct Guessing {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) struct Network(IpAddr);
 
-/// The sender of a request: their network, and the stamp that they supplied.
+/// The sender of a request: their network, and any proof-of-work stamp that they supplied.
 #[derive(Debug, Clone)]
 pub(crate) struct Visitor {
     pub(crate) network: Network,
@@ -56,8 +56,8 @@ impl Guessing {
         }
     }
 
-    /// Requires a valid stamp if the guess's number or address has too many recent failures. Call it before checking
-    /// the code, so that a refusal does not reveal whether the code is right.
+    /// Requires a valid proof-of-work stamp if the guess's number or address has too many recent failures. Call it
+    /// before checking the code, so that a refusal does not reveal whether the code is right.
     pub(crate) fn admit(&self, guess: &Guess<'_>, now_ms: u64) -> Result<(), Refusal> {
         let Guess {
             visitor,

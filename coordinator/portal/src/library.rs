@@ -79,7 +79,7 @@ impl Library {
         let mut has_changed = held.len() != before;
         for (name, version) in versions {
             let known = held.get(&name).filter(|one| one.version == version);
-            // An I/O error may have been a lack of file descriptors, so such a file is opened again.
+            // Retry a file that failed with an I/O error, which may have been a lack of file descriptors.
             if known.is_some_and(|one| !matches!(one.opened, Err(portal_format::Error::Io(_)))) {
                 continue;
             }

@@ -50,7 +50,8 @@ pub(crate) struct Objections {
     changes: Changes,
 }
 
-/// Identifies the owner of a list, with their key. `exam` comes from a signed file's name, so it is safe in a path.
+/// The owner of an objection list, with their encryption key. `exam` comes from a signed file's name, so it is safe in
+/// a path.
 #[derive(Clone, Copy)]
 pub(crate) struct Owner<'a> {
     pub(crate) exam: &'a str,
@@ -97,8 +98,8 @@ impl Objections {
         self.change_locked(owner, file, rule)
     }
 
-    /// Stores a chunk of the promised file with the hash `blake3`, and returns how many of its bytes have been
-    /// received. The last chunk attaches the file to its objections.
+    /// Stores a chunk of the evidence file that an objection has announced with the hash `blake3`. Returns how many of
+    /// its bytes have been received. The last chunk attaches the file to its objections.
     pub(crate) fn receive(
         &self,
         owner: Owner<'_>,
@@ -259,8 +260,8 @@ impl Objections {
         Ok(next)
     }
 
-    /// Saves a list that cannot be decrypted under another name for diagnosis, so that the candidate can object again.
-    /// The centre keeps what it has already collected.
+    /// Saves an undecryptable list under another name for diagnosis, so that the candidate can object again. The centre
+    /// keeps what it has already collected.
     fn set_aside(&self, owner: Owner<'_>, damaged: &[u8]) -> io::Result<()> {
         let name = format!(
             "{}{DAMAGED}{}",
@@ -293,8 +294,8 @@ impl Objections {
         Ok(())
     }
 
-    /// Removes the evidence and unfinished uploads that the `discarded` version of a list refers to, but the `stored`
-    /// version does not.
+    /// Removes the evidence and unfinished uploads that only the `discarded` version of a list refers to, and the
+    /// `stored` version does not.
     fn remove_unused(&self, owner: Owner<'_>, discarded: &[ListEntry], stored: &[ListEntry]) {
         let paths = |list: &[ListEntry]| -> BTreeSet<PathBuf> {
             let whole = evidence_of(list)

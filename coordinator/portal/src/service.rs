@@ -76,8 +76,8 @@ impl Portal {
         }
     }
 
-    /// Signs a candidate in, and returns their exams, newest first. A damaged file of one exam does not keep them from
-    /// their other exams.
+    /// Signs a candidate in, and returns their exams, newest first. An exam with a damaged file is left out, so that
+    /// the others can still be shown.
     pub(crate) fn my_exams(&self, credentials: &Credentials) -> Result<Vec<MyExam>, Error> {
         let snapshot = self.snapshot();
         let look = || {
@@ -102,7 +102,7 @@ impl Portal {
         Ok(all)
     }
 
-    /// Calls `then` if `credentials` open the candidate's record in `exam`.
+    /// Signs the candidate in to `exam`, and then calls `then`.
     pub(crate) fn in_exam<T>(
         &self,
         credentials: &Credentials,
@@ -136,7 +136,6 @@ impl Portal {
         Ok(check)
     }
 
-    /// Returns the status that the portal reports to the centre.
     pub(crate) fn status(&self) -> Status {
         Status {
             version: env!("CARGO_PKG_VERSION").into(),

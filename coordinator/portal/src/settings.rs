@@ -37,7 +37,8 @@ pub(crate) struct HttpSettings {
     pub(crate) key_file: PathBuf,
     /// The address at which `/metrics` is served, in plain HTTP.
     pub(crate) metrics_address: SocketAddr,
-    /// The maximum number of connections. Further connections are told when to retry.
+    /// The maximum number of connections. A limited number of further connections are told when to retry; the rest are
+    /// closed.
     pub(crate) connections_max: NonZeroUsize,
     /// The maximum number of connections from one IPv4 address or IPv6 /64, which a whole town may share. It does not
     /// apply behind a proxy.

@@ -21,15 +21,15 @@ pub struct AdmitCard {
     pub number: u32,
     /// The candidate's display name.
     pub name: String,
-    /// The access code in its printed form. The centre leaves it empty.
+    /// The access code in its printed form. The centre leaves it empty; the client fills it in from a codes file.
     pub access_code: String,
     /// The person's exams, earliest first. Exams without times come last.
     pub exams: Vec<CardExam>,
-    /// Whether the card's number and access code also sign in to the portal. A sitting by batch has no results on the
-    /// portal.
+    /// Whether the card's number and access code also sign in to the portal. False for a sitting by batch (a standalone
+    /// sitting outside any exam), which has no results on the portal.
     pub opens_portal: bool,
-    /// The board's contact details. The centre omits them from each card, and sends them once with the plan of the
-    /// cards.
+    /// The board's contact details. The centre omits them from each card, and sends them once, in the plan that lists
+    /// who gets a card.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact: Option<CardContact>,
     /// The file name of the person's photo in the typesetter's photo folder. The centre omits it.
@@ -37,7 +37,7 @@ pub struct AdmitCard {
     pub photo: Option<String>,
 }
 
-/// One exam on a card, or a sitting by batch.
+/// One exam on a card, or a sitting by batch (a standalone sitting outside any exam).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
@@ -60,7 +60,7 @@ pub struct CardExam {
     pub hall: String,
     /// The candidate's seat in the hall.
     pub seat: String,
-    /// The candidate's batch. Set only for a sitting by batch.
+    /// The candidate's batch in the roster. Set only for a sitting by batch (a standalone sitting outside any exam).
     pub batch: String,
     /// The part of the day. Only a roster file provides it.
     pub slot: String,
@@ -78,7 +78,8 @@ pub struct CardExam {
 #[serde(default)]
 #[non_exhaustive]
 pub struct CardTimes {
-    /// The time by which the candidate must be at the venue. Null for a sitting by batch.
+    /// The time by which the candidate must be at the venue. Null for a sitting by batch (a standalone sitting outside
+    /// any exam).
     pub report_ms: Option<i64>,
     /// The earliest time at which the candidate may begin.
     pub opens_ms: i64,
@@ -104,8 +105,8 @@ impl AdmitCard {
             .all(|exam| exam.times.is_none() || !exam.seat.is_empty())
     }
 
-    /// Converts a card of a [`super::Job`]. That format does not record how many of a card's minutes are extra time, so
-    /// the end time is not extended by it.
+    /// Converts a card in the older [`super::Job`] format. That format does not record how much of the duration is
+    /// extra time, so the end time is extended only if the duration would not fit otherwise.
     pub fn of_sheet(sheet: &Sheet, card: Card) -> Self {
         let times = CardTimes {
             opens_ms: sheet.opens_ms,

@@ -35,8 +35,8 @@ impl CardContact {
         ]
     }
 
-    /// Returns the privacy notice as one paragraph, in `language` if the board wrote it in that language. Otherwise the
-    /// alphabetically first language code is used, which favours English.
+    /// Returns the privacy notice as one paragraph, in `language` if the board wrote it in that language. Otherwise
+    /// uses the alphabetically first language code, which favours English.
     pub(crate) fn privacy_in(&self, language: Language) -> Option<String> {
         let text = self
             .privacy

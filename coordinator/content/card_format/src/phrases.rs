@@ -28,7 +28,7 @@ pub(crate) struct Phrases {
     pub(crate) email: &'static str,
     pub(crate) privacy: &'static str,
     pub(crate) paste_photo: &'static str,
-    /// The names of the days of the week, from Monday on.
+    /// The days of the week, Monday first.
     pub(crate) weekdays: [&'static str; 7],
 }
 

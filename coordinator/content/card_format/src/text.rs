@@ -46,7 +46,8 @@ pub struct CardText {
     pub exams: Vec<ExamText>,
     /// The sentence that states the time zone of all times on the card.
     pub zone: &'static str,
-    /// The reminder that the card is the only key to the certificate. Empty for a sitting by batch.
+    /// The reminder to keep the card, because it is the only key to the certificate. Empty if the card does not sign in
+    /// to the portal.
     pub keep: &'static str,
     /// The portal, its mock test, and the board's telephone and e-mail.
     pub contact: Vec<Fact>,
@@ -121,7 +122,7 @@ impl CardText {
         })
     }
 
-    /// Applies `change` to every string that may contain text from outside this crate.
+    /// Applies `change` to every string that may contain externally supplied text, such as names and titles.
     pub fn edit(&mut self, mut change: impl FnMut(&mut String)) {
         change(&mut self.board);
         let mut facts = vec![&mut self.name, &mut self.number, &mut self.access_code];

@@ -3,7 +3,6 @@
 use crate::Language;
 use serde::Serialize;
 
-/// The number of default instructions, which a card has unless the job supplies its own.
 const INSTRUCTIONS: usize = 6;
 
 /// The fixed texts of a card in one language.

@@ -18,7 +18,7 @@ use protocol::{choices, ids::CandidateId, needs, roster::access_code};
 
 use crate::{Error, sheet::Sheet};
 
-/// The columns of the codes file of an import into exams.
+/// The columns of the codes file that is written when applicants are imported into exams.
 const APPLICANTS: [&str; 4] = ["number", "application", "name", "access_code"];
 
 /// Generates a code for each row that has none and for which `needs` is true. Returns the candidate numbers that got a
@@ -52,12 +52,12 @@ pub fn workbook(rows: &[RosterRow], districts: &[DistrictRow]) -> Result<Vec<u8>
     sheet.finish()
 }
 
-/// Returns the codes file of an import into exams, as CSV. `plan` must already be prepared.
+/// Returns the codes file for an import of applicants, as CSV. `plan` must already be prepared.
 pub fn applicants_csv(plan: &Plan) -> Result<Vec<u8>, Error> {
     applicants_csv_of(plan.codes())
 }
 
-/// Returns the codes file of an import into exams, as a workbook. `plan` must already be prepared.
+/// Returns the codes file for an import of applicants, as a workbook. `plan` must already be prepared.
 pub fn applicants_workbook(plan: &Plan) -> Result<Vec<u8>, Error> {
     applicants_workbook_of(plan.codes())
 }

@@ -10,7 +10,6 @@ const GIVEN_WRITTEN: usize = 100;
 
 const GIVEN: &str = "given (candidates, their mean total)";
 
-/// The column names for the cells of a [`row`].
 pub const HEADER: [&str; 10] = [
     "item",
     "max",

@@ -22,21 +22,19 @@ pub use self::{
     run::{CardRun, LeftOut, NAMED_MAX, ReadyCard, Tally},
 };
 
-/// The number of characters between dashes in a printed access code.
 const CODE_GROUP: usize = 4;
 
-/// Why cards cannot be made.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CardsError {
-    /// The named district has no sign-in address, because none of its nodes has joined.
+    /// The field is the district's name.
     #[error("no exam server of {0} has joined yet, so that there is no address to sign in at")]
     NoAddress(String),
-    /// The named venue has its own nodes, but none of them has joined yet.
+    /// The field names a venue that has its own nodes.
     #[error(
         "no exam server of {0} has joined yet, and the district's exam servers do not serve its candidates; let one join, or make the cards of other exam centres first"
     )]
     NoVenueAddress(String),
-    /// The sign-in address is not HTTPS, so candidates would send their codes unencrypted.
+    /// Without HTTPS, candidates would send their access codes unencrypted.
     #[error("an address where candidates sign in begins with https://")]
     NotHttps,
 }

@@ -10,13 +10,12 @@ use rust_xlsxwriter::{Format, Workbook, Worksheet, XlsxError};
 
 use crate::Error;
 
-/// The columns before the marks.
 const PERSON: [&str; 2] = ["Roll number", "Name"];
 
 /// Returns one workbook with a column for each of `exams`, which are (title, results) pairs in column order.
 ///
-/// People are matched by candidate number. Separate lists assign separate numbers, so entries with the same name and
-/// roll number also count as one person.
+/// People are matched by candidate number. Separately imported class lists give the same person different numbers, so
+/// entries with the same name and roll number are merged too.
 pub fn term(exams: &[(String, Vec<ExamResult>)]) -> Result<Vec<u8>, Error> {
     let mut people: Vec<(&ExamResult, BTreeMap<u16, &ExamResult>)> = Vec::new();
     let (mut by_number, mut by_name) = (BTreeMap::new(), BTreeMap::new());
@@ -104,7 +103,8 @@ pub(crate) fn add_questions(workbook: &mut Workbook, marked: &[Explanation]) -> 
     Ok(())
 }
 
-/// Returns the median of the maximum marks, because a make-up's paper may have a different maximum from the test's.
+/// Returns the median of the candidates' maximum marks. They may differ, because a make-up sitting may use another
+/// paper.
 fn usual_maximum(results: &[ExamResult]) -> Option<Points> {
     let mut all: Vec<_> = results.iter().filter_map(|one| Some(one.marks?.max)).collect();
     all.sort_unstable();

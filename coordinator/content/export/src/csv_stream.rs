@@ -5,7 +5,7 @@ use crate::Error;
 /// The maximum length of a row: enough for one response with its escapes. A longer row cannot come from the centre.
 const ROW_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// A word with the lowest bit of each byte set. Multiplying by it adds each byte to all higher bytes.
+/// A word with the lowest bit of each byte set. Multiplying by it computes prefix sums of the bytes.
 const ONES: u64 = u64::from_le_bytes([1; 8]);
 
 /// Buffers the incomplete last row of a CSV stream.
@@ -50,7 +50,7 @@ impl CsvStream {
         let count = words.len() + 1;
         for index in 0..count {
             let word = u64::from_le_bytes(*words.get(index).unwrap_or(&padded));
-            // A byte is quoted after an odd number of quotes, so two within a cell change nothing.
+            // A byte is quoted if an odd number of quotes precedes it, so an escaped quote (`""`) changes nothing.
             let quoted = (flags(word, b'"') ^ u64::from(is_quoted)).wrapping_mul(ONES) & ONES;
             is_quoted = quoted >> 56 == 1;
             let (mut commas, mut row_ends) = (flags(word, b',') & !quoted, flags(word, b'\n') & !quoted);
@@ -68,7 +68,6 @@ impl CsvStream {
         end
     }
 
-    /// Returns whether no incomplete row is buffered.
     pub(crate) fn is_empty(&self) -> bool {
         self.rest.is_empty()
     }

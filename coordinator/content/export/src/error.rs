@@ -2,13 +2,11 @@
 
 use rust_xlsxwriter::XlsxError;
 
-/// Why an export file cannot be made.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The library that writes workbooks failed, for example because temporary disk space ran out.
     #[error("the workbook cannot be made: {0}")]
     Workbook(#[from] XlsxError),
-    /// The scripts do not fit into a marker's workbook.
+    /// The scripts (candidates' written answers) do not fit into a marker's workbook.
     #[error("the workbook cannot be made ({0}); write a .csv file")]
     MarkerWorkbook(XlsxError),
     /// The row with this number (counted from 1) exceeds the limits of a worksheet.
@@ -17,7 +15,6 @@ pub enum Error {
     /// There are more codes than this limit, so the workbook could not be read back to make admit cards.
     #[error("a workbook holds at most {0} access codes; write a .csv file")]
     TooManyCodes(usize),
-    /// A CSV row exceeds the maximum length.
     #[error("a row is longer than any should be")]
     RowTooLong,
     /// The CSV ends before its header line or within a row.
@@ -31,10 +28,9 @@ pub enum Error {
         "the main server's table {0} has other columns than this program knows; use the main server's version of it"
     )]
     UnknownColumns(&'static str),
-    /// The requested district is not in the list. Contains the names of the exam's districts.
+    /// Contains the names of the exam's districts.
     #[error("the list has no such district; write one of: {0}")]
     UnknownDistrict(String),
-    /// The contained cell is in a numeric column, but is not a valid number.
     #[error("`{0}` is not a number")]
     NotANumber(String),
     #[error(transparent)]

@@ -1,4 +1,5 @@
-//! The sheets from which invigilators sign in: one printed page for each hall and day.
+//! Hall sheets: one printed page for each hall and day, with the code and addresses that its invigilator needs to sign
+//! in.
 
 use ops_api::exam_day::halls::HallSheet;
 use papers::cards::{Language, qr, when, words};

@@ -1,4 +1,5 @@
-//! The table of node invitations that a district works through, with a row for each node of its venues.
+//! The table of invitations with which nodes join the cluster. A district's staff work through it, one row for each
+//! node of their venues.
 
 use import::spreadsheet;
 use ops_api::NodeInvitation;

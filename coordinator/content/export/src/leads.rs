@@ -1,5 +1,5 @@
-//! The leads of a screening as a table for the committee. A pair of candidates takes two adjacent rows, so that their
-//! seats and answers line up.
+//! The leads (suspected cases) from a screening for malpractice, as a table for the committee. A pair of candidates
+//! takes two adjacent rows, so that their seats and answers line up.
 
 use import::spreadsheet;
 use ops_api::close::screening::{Finding, Lead, LeadCase, Screening, SeatedPerson};

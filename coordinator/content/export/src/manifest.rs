@@ -6,8 +6,8 @@ use aws_lc_rs::digest::{Context, SHA256};
 use ops_api::ScoreWarning;
 use serde::{Deserialize, Serialize};
 
-/// The size of the blocks that are hashed. BLAKE3 hashes several of its chunks in parallel only if the input begins at
-/// a multiple of their combined length.
+/// The size of the blocks passed to the hashers. BLAKE3 hashes a group of chunks in parallel only if the input is
+/// aligned to the group's length.
 const BLOCK_BYTES: usize = 128 * 1024;
 
 /// Describes an export: which scores it contains, and the expected size and hashes of each file.
@@ -38,7 +38,6 @@ pub struct Manifest {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileEntry {
-    /// The file's name within the export, with its extension.
     pub name: String,
     /// The number of rows, excluding the header line.
     pub rows: u64,
@@ -55,7 +54,7 @@ pub(crate) struct HashingWriter<W> {
     /// Buffered bytes that are not yet hashed or written.
     block: Vec<u8>,
     blake3: blake3::Hasher,
-    /// Unlike the `sha2` crate, this implementation uses vector instructions on a processor without SHA instructions.
+    /// Not from the `sha2` crate, which lacks a SIMD fallback for processors without SHA instructions.
     sha256: Context,
 }
 

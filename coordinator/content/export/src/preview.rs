@@ -10,8 +10,8 @@ const FRAME: [(&str, &str); 2] = [
     ("", include_str!("preview/frame.html")),
     ("preview.js", include_str!("preview/preview.js")),
 ];
-/// The `Content-Security-Policy` to serve the files with. It is a node's policy, without access to the district's other
-/// nodes.
+/// The `Content-Security-Policy` to serve the files with. It is the same as a node's, except that it allows no
+/// connections to other nodes.
 pub const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self' blob:; \
                       img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -25,7 +25,6 @@ pub struct PaperPreview {
 }
 
 impl PaperPreview {
-    /// Encodes `paper` as the JSON that the preview page loads.
     pub fn new(paper: &Paper, page: PageFiles) -> serde_json::Result<Self> {
         serde_json::to_vec(paper).map(|paper_json| Self { page, paper_json })
     }

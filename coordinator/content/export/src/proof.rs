@@ -17,7 +17,7 @@ use protocol::{
 
 use self::html::{Writer, escaped};
 
-/// The prefix of every proof.
+/// The text that every proof begins with.
 pub const BEGINNING: &str = "<!doctype html>";
 
 const STYLE: &str = include_str!("proof/proof.css");
@@ -102,7 +102,7 @@ pub fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) -> Stri
     page + "</body></html>\n"
 }
 
-/// Joins the proofs of a bank's parts into one HTML document.
+/// Joins several proofs, such as those of a question bank's parts, into one HTML document.
 pub fn joined(pages: impl Iterator<Item = String>) -> String {
     let join = |mut all: String, next: String| {
         all.truncate(all.rfind("</body>").unwrap_or(all.len()));
@@ -154,13 +154,13 @@ fn question(item: &Item, key: Option<&AnswerKey>, writer: &Writer<'_>) -> String
 /// One row of a question, rendered in one language.
 #[non_exhaustive]
 pub struct ShownLine {
-    /// The option's letter. Empty for the passage and the stem.
+    /// The row's label, such as an option's letter. Empty for the passage and the stem.
     pub letter: String,
     /// A `<td>` with its language and direction. All text in it is escaped.
     pub cell: String,
 }
 
-/// Renders one question for embedding in another page. Returns its rows for each language of the paper.
+/// Renders one question for embedding in another page. Returns one list of rows for each language of the paper.
 pub fn shown(paper: &Paper, item: &Item) -> Vec<Vec<ShownLine>> {
     let (writer, lines) = (Writer { paper }, lines(paper, item, None));
     let in_language = |language: &String| {
@@ -306,7 +306,6 @@ fn listed<'a, P>(kind: &'a KindOf<P>, before: &str) -> Vec<Line<'a>> {
     }
 }
 
-/// Renders the answer key, on separate pages.
 fn solutions(paper: &Paper, key: &AnswerKey) -> String {
     let mut html = "<section class=\"key\"><h2>Answer key</h2><table>".to_owned();
     let mut row = |place: &str, letters: &str, right: &str| {

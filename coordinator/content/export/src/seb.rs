@@ -3,7 +3,6 @@
 use protocol::lock::seb::Settings;
 use serde_json::Value;
 
-/// For the `Content-Type` header.
 pub const MEDIA_TYPE: &str = "application/seb";
 
 const HEAD: &str = r#"<?xml version="1.0" encoding="UTF-8"?>

@@ -19,7 +19,7 @@ use crate::{
 pub enum Format {
     /// The centre's CSV, byte for byte.
     Csv,
-    /// A workbook in which names and roll numbers stay text.
+    /// A workbook in which names and roll numbers are stored as text, not converted to numbers.
     Xlsx,
     /// Typed columns, compressed.
     Parquet,

@@ -9,16 +9,16 @@ use ops_api::{MarkedQuestion, tables::Column};
 use self::marker::MarkerWorkbook;
 use crate::{Error, csv_stream::CsvStream, sheet::Sheet};
 
-/// How the rows are laid out.
 #[derive(Debug)]
 pub enum Layout {
     /// A plain table with the same cells as the CSV.
     Table,
-    /// Scripts for a marker to read and mark, beside their question if there is one.
+    /// Scripts (candidates' written answers) for a marker to read and mark. The question, if given, is shown beside
+    /// each.
     Marker(Option<MarkedQuestion>),
 }
 
-/// Fills a workbook while a table of the centre arrives as CSV.
+/// Converts CSV from the centre into a workbook, chunk by chunk.
 pub struct Converter {
     layout: Layout,
     stream: CsvStream,
@@ -32,7 +32,6 @@ enum Sink {
 }
 
 impl Converter {
-    /// Creates a converter. The first line of the CSV will define the columns.
     pub fn new(layout: Layout) -> Self {
         Self {
             layout,

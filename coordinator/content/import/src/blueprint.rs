@@ -1,5 +1,5 @@
-//! Reads the rows of a blueprint from a CSV file or a workbook. An unknown column is refused, because its author may
-//! have meant it as a filter for the row.
+//! Reads a blueprint from a CSV file or a workbook. Each row says how many questions to draw from a bank, and with
+//! which tags. An unknown column is refused, because its author may have meant it as a filter.
 
 use exams::blueprint::{BlueprintRow, ROWS_MAX};
 

@@ -23,7 +23,7 @@ pub struct RowError {
     pub column: String,
     /// What is wrong and what to do.
     pub problem: String,
-    /// The location as the author's program shows it, such as `Sheet "Final", D7`. Empty if `line` says it all, as in a
+    /// The location as the author's program shows it, such as `Sheet "Final", D7`. Empty if `line` is enough, as in a
     /// CSV file.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub place: String,
@@ -456,8 +456,8 @@ impl Problem {
     }
 }
 
-/// Merges errors that affect the whole file into one, on the first affected line. These are a wrong encoding, and the
-/// same fault in most rows. `good_rows` is the number of rows without an error.
+/// Merges the repeats of a file-wide fault into one error, on the first affected line. A fault is file-wide if it is a
+/// wrong encoding, or if most rows have it. `good_rows` is the number of rows without an error.
 pub fn condensed(errors: Vec<RowError>, good_rows: usize) -> Vec<RowError> {
     let encoding = [Problem::NotUtf8, Problem::WrongLetters].map(|problem| problem.to_string());
     let rows = good_rows
@@ -466,7 +466,8 @@ pub fn condensed(errors: Vec<RowError>, good_rows: usize) -> Vec<RowError> {
             .map(|error| error.line)
             .collect::<BTreeSet<_>>()
             .len();
-    // The threshold is capped, because a long file's errors are truncated and would never reach half of its rows.
+    // The threshold is capped, because errors beyond `ERRORS_MAX` are dropped, so in a long file they would never cover
+    // half of the rows.
     let most = (rows / 2).clamp(2, ERRORS_MAX / 10);
     let key = |error: &RowError| (error.column.clone(), error.problem.clone());
     let mut lines: BTreeMap<_, Vec<u64>> = BTreeMap::new();

@@ -12,18 +12,16 @@ use super::{
     },
 };
 
-/// The maximum number of rows in one file.
 const ROWS_MAX: usize = 500_000;
 
 const NAMES: &str = "sitting, item, script, marks";
 
-/// The advice for a row that has marks but no script name.
 const WHOSE: &str = "write the script's name as it stood in the file that was exported, or delete the row";
 
 /// The required columns.
 const USUAL: [Usual; 4] = [("sitting", &[]), ("item", &[]), ("script", &[]), ("marks", &[])];
 
-/// One script's row, with its cells as unvalidated text.
+/// The row of one script (a candidate's anonymised response), with its cells as unvalidated text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MarkedScript {
     /// The line in the file, from 1.
@@ -32,7 +30,7 @@ pub struct MarkedScript {
     pub sitting: String,
     /// The item's number.
     pub item: String,
-    /// The script's name.
+    /// The script's anonymous name, as it was exported.
     pub script: String,
     /// The marks that the marker gave. Empty if the script is not marked yet.
     pub marks: String,

@@ -65,7 +65,7 @@ pub struct RosterRow {
     pub batch: String,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
-    /// The candidate's needs other than extra time.
+    /// The candidate's accessibility needs other than extra time, such as a scribe.
     pub needs: Needs,
     /// The normalised access code, if the file gives one.
     pub access_code: Option<String>,
@@ -108,8 +108,8 @@ impl Place {
         .to_string()
     }
 
-    /// Returns the registered place, as the default for columns that the file lacks. It is empty if the candidate moves
-    /// to another district.
+    /// Returns the registered slot, venue, hall and seat, as defaults for columns that the file lacks. They are empty
+    /// if the candidate is new or moves to another district.
     fn kept(held: Option<&RosterRow>, district: Option<DistrictId>) -> Self {
         held.filter(|held| Some(held.district) == district)
             .map(|held| held.place.clone())
@@ -130,7 +130,6 @@ impl fmt::Debug for RosterRow {
 /// Looks up a candidate's current registration. The result has no slot and no access code.
 pub type Registered<'a> = dyn Fn(CandidateId) -> Option<RosterRow> + 'a;
 
-/// The state of a roster import in progress.
 struct Reading<'a> {
     districts: Districts<'a>,
     registered: &'a Registered<'a>,
@@ -194,7 +193,8 @@ pub struct Roster {
     pub passed_over: Vec<String>,
     /// The columns that are hidden in the workbook, but were read.
     pub hidden: Vec<String>,
-    /// The first few values in the column `medium` that are not a known language. Their candidates get no medium.
+    /// The first few values in the column `medium` (the candidate's exam language) that are not a known language. Their
+    /// candidates get no medium.
     pub unknown_mediums: BTreeSet<String>,
 }
 
@@ -234,7 +234,7 @@ pub fn read(
     read_mapped(bytes, districts, registered, today, &ColumnMapping::default())
 }
 
-/// Like [`read`], but with the user's column mapping.
+/// Like [`read`], but `mapping` lets the user say what each column means.
 pub fn read_mapped(
     bytes: &[u8],
     districts: &BTreeMap<String, DistrictId>,

@@ -1,4 +1,4 @@
-//! Imports an application site's export as registrations. The console and `parikshactl` both follow these steps, and
+//! Imports an application website's export as registrations. The console and `parikshactl` both follow these steps, and
 //! only present the results:
 //!
 //! 1. [`Known::fetch`], then [`ApplicationFile::read`]. Reading a long file takes seconds of CPU time.
@@ -9,7 +9,7 @@
 //!    now.**
 //! 5. [`Plan::import`].
 //!
-//! To finish an interrupted import, import the same file again. The codes files of both runs are then needed.
+//! To finish an interrupted import, import the same file again. The access code files of both runs are then needed.
 
 mod answers;
 mod check;
@@ -86,11 +86,10 @@ pub struct Known {
     /// The centre's exams, including those that this import does not target.
     pub exams: Vec<ExamRow>,
     pub districts: Vec<DistrictRow>,
-    /// The answers to earlier imports' questions.
+    /// What users said unrecognised values mean in earlier imports, such as which district `Poona` is.
     pub meanings: Vec<Meaning>,
 }
 
-/// The user's choices on how to read and import a file.
 #[derive(Debug, Clone, Default)]
 pub struct Options {
     /// The names of the exams to import into.
@@ -104,7 +103,8 @@ pub struct Options {
     pub conditions: Vec<ColumnMapping>,
     /// The name of the default district, for rows that have none.
     pub district: Option<String>,
-    /// The user's answers about the file's values. If two concern the same value, the later one wins.
+    /// The user's answers on what the file's unrecognised values mean. If two concern the same value, the later one
+    /// wins.
     pub answers: Vec<Answer>,
     /// Whether people who already have an access code get a new one.
     pub replace_codes: bool,
@@ -120,8 +120,8 @@ pub struct ApplicationFile {
     /// Questions about unrecognised values, with those about exams first. The affected rows count as errors until the
     /// questions are answered.
     pub questions: Vec<Question>,
-    /// Optional questions, which do not block the import. Without an answer, a suspected second spelling is imported
-    /// unchanged, and rows with any other doubtful value are errors.
+    /// Optional questions, which do not block the import. Without an answer, a suspected variant spelling of a category
+    /// or gender is imported unchanged. Any other doubtful value makes its rows errors.
     pub doubts: Vec<Question>,
     /// Warnings in English about data that is accepted although the file seems to contradict it.
     pub warnings: Vec<String>,
@@ -142,8 +142,8 @@ pub struct ApplicationFile {
 }
 
 impl Known {
-    /// Fetches the centre's districts, remembered meanings and recent exams. All exams are fetched only if `wanted`
-    /// names one that is not recent.
+    /// Fetches the centre's districts, its recent exams and the remembered meanings of values. All exams are fetched
+    /// only if `wanted` names one that is not recent.
     pub async fn fetch<E, C>(centre: &C, wanted: &[String]) -> Result<Self, E>
     where
         C: Call<ListExams, E> + Call<ListDistricts, E> + Call<ListMeanings, E>,
@@ -287,8 +287,8 @@ impl ApplicationFile {
     }
 }
 
-/// Builds the patch for one person from (column name, cell) pairs, by the same rules as for a file. Electives are
-/// validated later, by the centre. With `exam`, a sitting may be named by its title.
+/// Builds the changes to one registration from (column name, cell) pairs, by the same rules as for a file. Electives
+/// are validated later, by the centre. With `exam`, a sitting may be named by its title.
 pub fn patch_of(
     fields: &[(&str, &str)],
     known: &Known,

@@ -30,7 +30,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<NewDetails>, Vec<InputError>> {
 
 /// Like [`read`], with the user's column mapping.
 ///
-/// Known gap: a change of details has no `--means`, so nobody can say what an unknown spelling stands for.
+/// Known gap: a change of details has no `--means` option, so the user cannot say what an unknown spelling stands for.
 pub fn read_mapped(bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<NewDetails>, Vec<InputError>> {
     let list = applications::read(bytes, mapping, &ColumnMapping::default());
     let mut errors: Vec<InputError> = import::condensed(list.errors.clone(), list.rows.len())

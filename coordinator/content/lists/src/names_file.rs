@@ -103,8 +103,8 @@ impl NamesFile {
         if errors.is_empty() { Ok(file) } else { Err(errors) }
     }
 
-    /// Removes one person for each slip with the same name and roll number, and returns the slips that matched.
-    /// Importing a list again thus adds only its new lines.
+    /// Removes from `people` one person for each existing sign-in slip with the same name and roll number, and returns
+    /// the slips that matched. Importing a list again thus adds only its new lines.
     pub fn remove_registered<'a>(&mut self, slips: &'a [Slip]) -> Vec<&'a Slip> {
         let is_same =
             |own: &Option<String>, theirs: &str| fold(own.as_deref().unwrap_or_default()) == fold(theirs);
@@ -182,7 +182,7 @@ fn name(cells: &names::Cells) -> String {
 }
 
 /// Returns the names that may really be headings. If most rows have a roll number, these are the rows without one.
-/// Otherwise they are words such as `Girls`, and lines between blank lines if there are few of those.
+/// Otherwise they are words such as `Girls`, and single lines between blank lines unless those are the majority.
 fn doubted(rows: &[(u64, names::Cells)]) -> Vec<String> {
     if rows.iter().filter(|(_, cells)| has_roll(cells)).count() * 2 > rows.len() {
         return without_roll(rows);

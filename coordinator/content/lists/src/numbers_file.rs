@@ -1,4 +1,5 @@
-//! Reads the file that lists the candidates of an order, for both the console and the command line.
+//! Reads the file that lists the candidates affected by an order, such as a court's, for both the console and the
+//! command line.
 
 use std::collections::BTreeMap;
 
@@ -18,10 +19,10 @@ use ops_api::{
 };
 use protocol::wording::and_more;
 
-/// The maximum number of doubtful rows that are reported individually.
+/// The maximum number of rows that [`OrderFile::doubts`] reports individually.
 const DOUBTS_MAX: usize = 50;
 
-/// The file of an order, without errors.
+/// The list of candidates affected by an order, such as a court's. It has no errors.
 #[derive(Debug, Default)]
 pub struct OrderFile {
     /// The people listed. Each has a candidate number, or else an application number. Either all rows have marks, or
@@ -36,7 +37,7 @@ impl OrderFile {
         Ok(Self { rows })
     }
 
-    /// Parses the file of an award, which may have a `marks` column.
+    /// Parses the list for an order that awards marks. It may have a `marks` column.
     pub fn with_marks(bytes: &[u8], mapping: &ColumnMapping) -> Result<Self, Vec<InputError>> {
         let rows = people::awarded(bytes, mapping).map_err(refused)?;
         let mut firsts = BTreeMap::new();
@@ -57,12 +58,11 @@ impl OrderFile {
         Ok(Self { rows })
     }
 
-    /// Returns the candidate and application numbers that the order names.
     pub fn numbers(&self) -> Numbers {
         Numbers::of(&self.rows)
     }
 
-    /// Adds the rows to an award, each with its own marks if the file has that column.
+    /// Adds the rows' candidates to an award of marks, each with their own marks if the file has that column.
     pub fn add_to(&self, award: &mut NewAward) {
         for row in &self.rows {
             let marks = row.marks.map(|marks| Points::of(marks.decimal()));

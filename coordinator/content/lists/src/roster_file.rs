@@ -36,7 +36,6 @@ pub struct RosterFile {
     pub unknown_mediums: Vec<String>,
     /// A warning in English if the access codes in the file are easy to guess.
     pub weak_codes: Option<String>,
-    /// The districts that the file may name.
     pub districts: Vec<DistrictRow>,
     /// The centre's current records of the file's candidates.
     pub known: Registrations,
@@ -52,7 +51,8 @@ pub struct Registrations {
     pub keeps_seats: bool,
     /// The number of registered candidates who were not fetched, because the file does not name them.
     others: u64,
-    /// The numbers that are not in the roster but already have an access code from an exam, as found by the check.
+    /// The candidate numbers that are not in the centre's roster, but already have an access code from an exam.
+    /// [`RosterFile::check`] fills this in.
     have_codes: BTreeSet<u32>,
 }
 
@@ -141,7 +141,6 @@ pub fn name_corrections(rows: &[RosterRow], known: &Candidates) -> Vec<NameCorre
     renamed.collect()
 }
 
-/// Converts a registered candidate into a roster row.
 fn row_of(entry: RosterEntry) -> RosterRow {
     let district = DistrictId(entry.district.unwrap_or_default());
     RosterRow {
@@ -169,8 +168,8 @@ fn row_of(entry: RosterEntry) -> RosterRow {
 }
 
 impl Registrations {
-    /// Fetches the registrations that a file needs, skipping those of other years. `numbers` yields the file's
-    /// [`roster::numbers`], and is awaited only if the centre's list has several pages.
+    /// Fetches the registrations that a file needs, skipping pages of candidates that it does not name. `numbers`
+    /// yields the file's [`roster::numbers`], and is awaited only if the centre's list has several pages.
     pub async fn fetch<E, Page: Future<Output = Result<Registered, E>>>(
         list: impl Fn(ListCandidates) -> Page,
         numbers: impl Future<Output = Result<BTreeSet<u32>, E>>,

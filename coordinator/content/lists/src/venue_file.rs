@@ -20,7 +20,6 @@ use protocol::ids::DistrictId;
 
 use crate::application_file::{Answer, Glossary, InvalidOptions, Known, Question};
 
-/// A parsed table of halls.
 #[derive(Debug, Default)]
 pub struct VenueFile {
     /// The venues in file order, without the rows that have an error or an open question.

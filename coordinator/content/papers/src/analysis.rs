@@ -2,8 +2,8 @@
 //! answers were chosen, and how often it was skipped. The ops API adds candidates one at a time; only sums are kept,
 //! never individual candidates.
 //!
-//! The formulas (`docs/reference/scoring.md` says how to read them) cover the candidates whose item is decided, that
-//! is, not under review, unmarked or dropped:
+//! `docs/reference/scoring.md` says how to read the statistics. They leave out responses that are under review or
+//! unmarked, and dropped items:
 //! - facility: mean marks ÷ the item's maximum; negative where penalties prevail;
 //! - item-rest: Pearson's correlation of the item's marks with the total without the item;
 //! - upper-lower: the facility in the best 27 % minus that in the weakest 27 %, ranked by total, with ties broken by
@@ -39,7 +39,7 @@ use crate::{
 };
 use item::Sums;
 
-/// The size of the upper group and of the lower group, as a percentage of the candidates.
+/// The size of the best-scoring (upper) and of the weakest (lower) group, as a percentage of the candidates.
 pub const GROUP_PERCENT: usize = 27;
 
 /// The number of decimal places in reported statistics.
@@ -62,7 +62,7 @@ pub struct Taken<'a> {
     pub order: &'a [ItemNo],
 }
 
-/// The cut-offs that assign candidates to the upper and the lower group.
+/// The cut-offs that assign candidates to the best-scoring (upper) and the weakest (lower) group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Groups {
     /// The highest rank in the lower group and the lowest rank in the upper group. `None` with fewer than two
@@ -99,18 +99,19 @@ pub struct ItemReport {
     pub candidates: u32,
     /// The number of candidates whose response still awaits marking or review.
     pub undecided: u32,
-    /// Mean marks ÷ maximum. Null for a dropped item.
+    /// Mean marks ÷ maximum. Null if the item is dropped, its maximum is 0, or nobody's marks are decided.
     pub facility: Option<String>,
     /// The correlation of the item's marks with the total of the other items. Null if either is the same for all
     /// candidates.
     pub item_rest: Option<String>,
-    /// The facility in the upper group of candidates minus that in the lower group.
+    /// The facility among the best 27 % of candidates minus that among the weakest 27 %. Null if the item is dropped,
+    /// or either group has no facility.
     pub upper_lower: Option<String>,
-    /// The number of candidates who skipped the item but answered a later one. If their order of items is unknown, all
-    /// who skipped it.
+    /// The number of candidates who skipped the item but answered a later one. If the order in which they saw the items
+    /// is unknown, it counts all who skipped it.
     pub omitted: u32,
-    /// The number of candidates who answered neither this item nor any later one. Null if their order of items is
-    /// unknown.
+    /// The number of candidates who answered neither this item nor any later one. Null if the order in which they saw
+    /// the items is unknown.
     pub not_reached: Option<u32>,
     /// How often each response was given, most frequent first. Text responses are not listed.
     pub given: Vec<GivenReport>,

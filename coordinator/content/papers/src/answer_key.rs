@@ -1,6 +1,6 @@
 //! The answer key: the correct response to each item, and its marks. Importers create it, and [`crate::scoring`] reads
-//! it. It never leaves the coordinators, and is stored there only wrapped ([`crate::wrap`]). It must never be put into
-//! a paper, a log line or a feed document.
+//! it. It never leaves the coordinators, and is stored there only encrypted ([`crate::wrap`]). It must never be put
+//! into a paper, a log line or a feed document.
 
 mod key;
 mod layout;
@@ -71,7 +71,7 @@ pub struct AnswerKey {
     /// record this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layout: Option<FileLayout>,
-    /// The items that only some candidates get.
+    /// The items that candidates get only if they chose a particular elective.
     #[serde(default, skip_serializing_if = "ElectiveItems::is_empty")]
     pub electives: ElectiveItems,
 }
@@ -96,7 +96,7 @@ pub struct ItemKey {
 /// Why an answer key cannot be encoded or decoded.
 #[derive(Debug, thiserror::Error)]
 pub enum AnswerKeyError {
-    /// The bytes name a format that this program does not know.
+    /// The bytes are of an unknown format, or decompress to more than the size limit.
     #[error(
         "these bytes are not an answer key of a known format; a newer coordinator wrote them or they are damaged"
     )]
@@ -157,7 +157,7 @@ pub fn stored_json(bytes: &[u8]) -> Result<Vec<u8>, AnswerKeyError> {
 }
 
 impl AnswerKey {
-    /// Encodes the key in its stored form, which is then wrapped and written to disk.
+    /// Encodes the key in its stored form, which is then encrypted and written to disk.
     pub fn to_bytes(&self) -> Result<Vec<u8>, AnswerKeyError> {
         let json = serde_json::to_vec(self)?;
         if json.len() >= PACKED_FROM_BYTES {

@@ -1,7 +1,9 @@
-//! Two further ways to cancel a question: its marks are spread over its section, or go only to those who attempted it.
+//! Two ways to cancel a question besides dropping it or making it a bonus for all: its marks are spread over its
+//! section, or go only to those who attempted it.
 //!
-//! [`ItemStatus`] is released and cannot gain variants, so these refine its `Dropped` and `Bonus`, and are stored beside the key. Only an
-//! exam's results follow them. Code that compares, describes or scores an exam's questions must use [`ItemRule`] instead of [`ItemKey`].
+//! [`ItemStatus`] is in a released format and cannot gain variants, so these refine its `Dropped` and `Bonus`, and are
+//! stored beside the key. They apply to an exam's results, not to a sitting's stored scores. Code that compares,
+//! describes or scores an exam's questions must use [`ItemRule`] instead of [`ItemKey`].
 
 use std::collections::BTreeSet;
 
@@ -27,16 +29,17 @@ pub enum Cancellation {
 /// The questions of one paper that have a [`Cancellation`]. The lists are the same for all mediums.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Cancellations {
-    /// These questions are spread in each medium in which they are dropped.
+    /// The questions with [`Cancellation::Spread`]. It applies only in the mediums whose key drops the question.
     pub spread: BTreeSet<ItemNo>,
-    /// These questions are a bonus only for candidates who answered them, in each medium in which they are a bonus.
+    /// The questions with [`Cancellation::Attempted`]. It applies only in the mediums whose key makes the question a
+    /// bonus.
     pub attempted: BTreeSet<ItemNo>,
 }
 
 /// The key of one medium together with its paper's cancellations.
 #[derive(Debug, Clone, Copy)]
 pub struct KeyRules<'a> {
-    /// The medium's key, or the common one.
+    /// The medium's own answer key, or else the one common to all mediums.
     pub key: &'a AnswerKey,
     /// The cancellations that refine the key's dropped and bonus questions.
     pub cancellations: &'a Cancellations,
@@ -52,7 +55,8 @@ pub struct ItemRule<'a> {
 }
 
 impl Cancellations {
-    /// Returns whether there are no cancellations, as is required for format 1 and for a sitting's stored scores.
+    /// Returns whether there are no cancellations. A publication in format 1 and a sitting's stored scores cannot have
+    /// any.
     pub fn is_empty(&self) -> bool {
         self.spread.is_empty() && self.attempted.is_empty()
     }
@@ -88,8 +92,8 @@ impl<'a> KeyRules<'a> {
         Some(self.cancellations.rule(no, self.key.items.get(&no)?))
     }
 
-    /// Returns the maximum marks of a candidate's `items` in one section, including those of spread questions. If no
-    /// other question in the section counts, a spread question is simply dropped.
+    /// Returns the maximum marks of a candidate's `items` in one section, including questions with
+    /// [`Cancellation::Spread`]. If no other question in the section counts, those are simply dropped.
     pub fn section_max<'n>(self, items: impl Iterator<Item = &'n ItemNo> + Clone) -> Decimal {
         let counted = self.key.max_of(items.clone());
         let all = items.filter_map(|no| self.item(*no));

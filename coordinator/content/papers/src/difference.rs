@@ -1,5 +1,5 @@
-//! Compares a sealed paper with the file that a second setter read. Paper numbers, titles and generated fields are
-//! ignored.
+//! Compares a sealed paper with the file that a second paper setter proofread. Paper numbers, titles and generated
+//! fields are ignored.
 
 use protocol::paper::{Flow, Item, Paper};
 

@@ -1,5 +1,5 @@
-//! One version of a paper's answer key, with the corrections that apply to some mediums only. A translation can spoil a
-//! question that is sound in the other languages.
+//! One version of a paper's answer key, with the corrections that apply to some mediums (exam languages) only. A
+//! translation can spoil a question that is sound in the other languages.
 //!
 //! It is stored as an [`AnswerKey`] with the additional fields `mediums`, `spread` and `attempted`, so
 //! [`AnswerKey::from_bytes`] can read its common key.
@@ -107,7 +107,7 @@ impl KeySet {
         differing.map(|(medium, _)| medium.as_str())
     }
 
-    /// Encodes the set in its stored form. A plain set is encoded exactly like its common key.
+    /// Encodes the set in its stored form. If [`Self::is_plain`], it is encoded exactly like its common key.
     pub fn to_bytes(&self) -> Result<Vec<u8>, AnswerKeyError> {
         if self.is_plain() {
             return self.common.to_bytes();

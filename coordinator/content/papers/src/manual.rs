@@ -1,5 +1,5 @@
-//! Combines the marks of two markers and a moderator into one mark, or the reason why there is none yet. The scorer and
-//! the ops API call it with the stored marks; nothing here knows whose script it is.
+//! Combines the marks that two markers and a moderator gave to one answer (a "script") into one mark, or the reason why
+//! there is none yet. The scorer and the ops API call it with the stored marks; nothing here knows whose script it is.
 //!
 //! A moderator's mark takes precedence. Two markers who differ by no more than the tolerance agree, and the mark is
 //! their exact mean. Every other case waits for a person. Marks and tolerance are fractions of the item's maximum
@@ -14,11 +14,11 @@ use qti::{
 };
 use rust_decimal::Decimal;
 
-/// The number of decimal places of a scaled mark in a score. It matches that of a share, so that thirds add up and the
-/// total is rounded only once.
+/// The number of decimal places of a scaled mark in a score. It equals `SHARE_PLACES_MAX`, so that thirds add up and
+/// the total is rounded only once.
 const SCALED_PLACES: u32 = 14;
 
-/// The marking status of a script.
+/// The marking status of a script, which is one candidate's answer to an item that is marked by hand.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Marking {
     /// Nobody has marked the script.

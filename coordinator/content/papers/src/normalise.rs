@@ -1,6 +1,6 @@
-//! Percentile normalisation across slots, which puts candidates who sat papers of different difficulty on one merit
-//! list. The ops API calls it with the totals of several sittings. It uses exact integer arithmetic, so that anybody
-//! can reproduce the result from the export.
+//! Percentile normalisation across slots (sittings), which puts candidates who sat papers of different difficulty on
+//! one merit list. The ops API calls it with the totals of several sittings. It uses exact integer arithmetic, so that
+//! anybody can reproduce the result from the export.
 //!
 //! For a candidate in a slot with `n` scored candidates, `m` of whom have a total of at most the candidate's own:
 //! percentile = 100 × m ÷ n, to seven decimal places, with halves rounded up. Equal totals have equal percentiles, and

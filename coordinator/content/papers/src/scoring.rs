@@ -90,7 +90,6 @@ pub enum Verdict {
 }
 
 impl ItemScore {
-    /// Returns a score of zero marks with `verdict`.
     fn none(verdict: Verdict) -> Self {
         Self {
             marks: Decimal::ZERO,
@@ -133,8 +132,8 @@ pub fn score(key: &AnswerKey, attempt: &MergedAttempt, policy: LatePolicy) -> Sc
     score_with(key, attempt, policy, &ManualMarks::new())
 }
 
-/// Scores an attempt. A manual mark is used only for an item that the rules leave to a person. A mark below zero or
-/// above the item's maximum leaves the item under review.
+/// Scores an attempt. A mark in `manual` is used only for an item that is marked by hand or needs review. A mark below
+/// zero or above the item's maximum leaves the item under review.
 pub fn score_with(
     key: &AnswerKey,
     attempt: &MergedAttempt,
@@ -235,7 +234,6 @@ fn score_given<'a>(
     }
 }
 
-/// Applies the `manual` mark, but only if the rules left the item to a person.
 fn with_mark(item: &ItemKey, score: ItemScore, manual: Option<Decimal>) -> ItemScore {
     match (score.verdict, manual) {
         (Verdict::Review | Verdict::Unmarked, Some(marks)) => marked(item, marks),

@@ -65,7 +65,7 @@ fn cipher(key: &[u8; 32]) -> LessSafeKey {
     LessSafeKey::new(key)
 }
 
-/// Seals a paper. `key` must not be used for anything else.
+/// Compresses and encrypts a paper. `key` must not be used for anything else.
 pub fn seal(paper: &Paper, key: &[u8; 32]) -> Result<Vec<u8>, SealError> {
     seal_padded(paper, key, 0)
 }
@@ -123,7 +123,7 @@ fn gzipped(paper: &Paper) -> Result<Vec<u8>, SealError> {
     Ok(gzip.finish()?)
 }
 
-/// Opens a sealed paper.
+/// Decrypts and parses a paper that [`seal`] produced.
 pub fn open(sealed: &[u8], key: &[u8; 32]) -> Result<Paper, SealError> {
     let (header, plain) = open_chunks(sealed, key)?;
     let mut json = Vec::new();

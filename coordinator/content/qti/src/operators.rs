@@ -84,7 +84,6 @@ impl<'a> Reading<'a> {
     }
 }
 
-/// Returns the `match` operator.
 pub(crate) fn matches() -> Operator {
     Operator::Comparison(comparison::Comparison::Match)
 }
@@ -97,12 +96,10 @@ pub(crate) fn pattern(case_sensitive: bool) -> Operator {
     })
 }
 
-/// Returns the `isNull` operator.
 pub(crate) fn is_null() -> Operator {
     Operator::Logic(logic::Logic::IsNull)
 }
 
-/// Returns an operator that builds a record with the fields `names`.
 pub(crate) fn record(names: Vec<String>) -> Operator {
     Operator::Container(containers::Containing::Record(names))
 }
@@ -145,12 +142,10 @@ impl Operator {
         }
     }
 
-    /// Returns whether this is the `sum` operator.
     pub(crate) fn is_sum(&self) -> bool {
         matches!(self, Self::Numeric(numeric::Numeric::Sum))
     }
 
-    /// Applies the operator to the operands `values`.
     pub(crate) fn apply(&self, values: &[Value], generator: &mut Generator) -> Value {
         match self {
             Self::Numeric(operator) => operator.apply(values),

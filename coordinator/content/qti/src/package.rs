@@ -1,4 +1,4 @@
-//! Converts a QTI package (a zip, a zipped folder, or a single item) into a paper. The import calls [`assemble`].
+//! Converts a QTI package (a zip, a zipped folder, or a single item) into a paper. The entry point is [`assemble`].
 
 mod assemble;
 mod manifest;

@@ -7,7 +7,7 @@ use protocol::{hash::Hash, paper::Picture};
 /// The maximum size of one picture.
 pub const PICTURE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-/// The number of hexadecimal hash digits in a picture's name.
+/// The number of hexadecimal digits of a picture's hash that are used in its name.
 const NAME_DIGITS: usize = 16;
 
 /// Why a file cannot be used as a picture in a paper.

@@ -130,8 +130,8 @@ pub enum Expression {
     MapResponsePoint(VariableId),
     /// An operator applied to its operands.
     Apply(Operator, Vec<Expression>),
-    /// Evaluates the list of expressions as many times as the first expression says, and collects all values in one
-    /// ordered container.
+    /// Repeatedly evaluates the list of expressions, and collects all values in one ordered container. The first field
+    /// gives the number of repetitions.
     Repeat(Box<Expression>, Vec<Expression>),
     /// A query on a test's items.
     Test(TestQuery),

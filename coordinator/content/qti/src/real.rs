@@ -41,8 +41,7 @@ impl Real {
     /// Returns the nearest double.
     pub fn to_f64(self) -> f64 {
         match self {
-            // Parsing the text yields the nearest double, which dividing the mantissa by a power of ten does not
-            // always.
+            // Parsing the text always yields the nearest double. Dividing the mantissa by a power of ten may not.
             Self::Decimal(value) => value.to_string().parse().unwrap_or_default(),
             Self::Double(Double(value)) => value,
         }

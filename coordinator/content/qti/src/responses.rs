@@ -56,7 +56,6 @@ fn read(variable: &Variable, json: &Json) -> Value {
     match variable.cardinality {
         Cardinality::Record => record(json),
         Cardinality::Single => match json {
-            // An array with one element counts as that element.
             Json::Array(members) if members.len() == 1 => scalar(variable.base, &members[0]),
             other => scalar(variable.base, other),
         }
@@ -88,7 +87,8 @@ fn scalar(base: Option<BaseType>, json: &Json) -> Option<Scalar> {
     }
 }
 
-/// Builds a record from a JSON object's fields, or from the fields that QTI derives from a typed number.
+/// Builds a record from a JSON object's fields. A string or number is treated as a number that the candidate typed; see
+/// [`typed_number`].
 fn record(json: &Json) -> Value {
     match json {
         Json::Object(given) => {
@@ -112,7 +112,8 @@ fn record(json: &Json) -> Value {
     }
 }
 
-/// Builds QTI's record for a typed number: its value, digits, decimal places, significant figures and exponent.
+/// Builds QTI's record for a number that the candidate typed: its value, digits, decimal places, significant figures
+/// and exponent.
 fn typed_number(text: &str) -> Value {
     let text = text.trim();
     if text.is_empty() || text.len() > literal::TEXT_CHARS_MAX {

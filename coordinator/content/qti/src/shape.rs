@@ -9,7 +9,6 @@ use crate::{
     value::{Scalar, Value},
 };
 
-/// The maximum number of corners of a polygon.
 const CORNERS_MAX: usize = 500;
 
 /// A region of an image, in the image's coordinates.

@@ -7,7 +7,6 @@ use crate::{
     xml::Element,
 };
 
-/// A wrapper around an [`Element`] that parses its attributes.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Tag<'a>(pub(crate) &'a Element);
 

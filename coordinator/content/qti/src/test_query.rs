@@ -38,9 +38,9 @@ pub struct ItemResult {
     pub maxima: BTreeMap<String, Real>,
     /// The `normalMinimum` of each outcome that declares one.
     pub minima: BTreeMap<String, Real>,
-    /// Whether the item was answered correctly, as in [`Outcomes`].
+    /// Whether the item was answered correctly, as in `Outcomes`.
     pub is_correct: bool,
-    /// Whether the item was answered at all, as in [`Outcomes`].
+    /// Whether the item was answered at all, as in `Outcomes`.
     pub responded: bool,
     /// Whether the item was shown to the candidate.
     pub presented: bool,

@@ -11,7 +11,7 @@ const EYELASH_RA: char = 'ऱ';
 const VIRAMA: char = '\u{94d}';
 const JOINER: char = '\u{200d}';
 
-/// The code point of the digit zero in each script. The other nine digits follow it.
+/// The code point of the digit zero in each supported script. The other nine digits follow it.
 const ZEROS: [u32; 35] = [
     0x660, 0x6f0, 0x7c0, 0x966, 0x9e6, 0xa66, 0xae6, 0xb66, 0xbe6, 0xc66, 0xce6, 0xd66, 0xde6, 0xe50, 0xed0,
     0xf20, 0x1040, 0x1090, 0x17e0, 0x1810, 0x1946, 0x19d0, 0x1a80, 0x1a90, 0x1b50, 0x1bb0, 0x1c40, 0x1c50,
@@ -103,7 +103,8 @@ fn is_raised_or_fraction(character: char) -> bool {
     matches!(character, '²' | '³' | '¹' | '¼'..='¾' | '\u{2070}'..='\u{207f}' | '\u{2150}'..='\u{215f}' | '\u{2189}')
 }
 
-/// Converts a digit of any script to its ASCII digit. Returns `None` for other characters.
+/// Converts a digit of a supported script, such as Devanagari or Arabic, to its ASCII digit. Returns `None` for other
+/// characters.
 pub fn digit(character: char) -> Option<char> {
     if character.is_ascii() {
         return character.is_ascii_digit().then_some(character);
@@ -113,7 +114,8 @@ pub fn digit(character: char) -> Option<char> {
     char::from_digit(code - zero, 10)
 }
 
-/// Composes vowels and vowel signs that were typed in pieces. These are the sequences that Unicode says not to use.
+/// Composes vowels and vowel signs that were typed in pieces, such as अ + ा for आ. Unicode advises against these
+/// sequences.
 fn whole_letters(text: &str) -> String {
     let mut whole = String::with_capacity(text.len());
     text.chars().for_each(|character| add(&mut whole, character));

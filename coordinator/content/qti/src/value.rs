@@ -156,8 +156,8 @@ impl Value {
         self.one()?.as_text()
     }
 
-    /// Returns the value as a condition, or `None` for NULL. QTI requires a Boolean, but authors also use numbers (true
-    /// unless zero) and other values (always true), which the engines that they write for accept.
+    /// Returns the value as a condition, or `None` for NULL. QTI requires a Boolean, but other engines also accept
+    /// numbers (true unless zero) and other values (always true), and authors rely on that.
     pub fn truth(&self) -> Option<bool> {
         match self {
             Self::Null => None,

@@ -24,21 +24,20 @@ pub struct Board {
     pub notices: Vec<Notice>,
     /// The address of the only portal that accepts objections. The other portals send candidates there.
     pub objections_url: Option<String>,
-    /// Whether the centre can process personal objections during a provisional key's round. A centre of 0.5.0 cannot,
-    /// and omits this field.
+    /// Whether the centre can process objections about a candidate's own answer sheet while a provisional key is open
+    /// to objections. A centre of 0.5.0 cannot, and omits this field.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub takes_sheet_objections: bool,
 }
 
 impl Board {
-    /// Writes the whole file, signed with `key`.
     pub fn write(&self, out: impl Write, revision: Revision, key: &BoardKey) -> Result<(), Error> {
         let mut writer = Writer::new(out);
         writer.json(SECTION, self)?;
         writer.finish(FileName::Board, revision, key)
     }
 
-    /// Reads the board's data from `file`. Fails for a file of another kind.
+    /// Fails for a file of another kind.
     pub fn read(file: &SignedFile) -> Result<Self, Error> {
         file.json(SECTION)
     }

@@ -18,7 +18,6 @@ use crate::{
 
 const TABLE: &str = "codes";
 
-/// An open codes file.
 #[derive(Debug)]
 pub struct Codes {
     file: SignedFile,
@@ -44,13 +43,12 @@ pub fn write(
 }
 
 impl Codes {
-    /// Opens `file` as a codes file. Fails for a file of another kind.
+    /// Fails for a file of another kind.
     pub fn open(file: SignedFile) -> Result<Self, Error> {
         let table = Table::open(&file, TABLE)?;
         Ok(Self { file, table })
     }
 
-    /// Returns the underlying signed file.
     pub fn file(&self) -> &SignedFile {
         &self.file
     }

@@ -12,7 +12,6 @@ use crate::PortalKeys;
 const PREFIX: &str = "pariksha-portal-1.";
 const CHECK_DIGITS: usize = 8;
 
-/// A portal's identity and keys.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Invitation {
     /// The URL at which candidates and the centre reach the portal, such as `https://results.example.org`. It has no

@@ -14,7 +14,8 @@ use crate::Error;
 /// result or a name.
 const PADDING_BYTES: usize = 256;
 
-/// The centre's root secret, from which all other portal keys are derived. It never leaves the coordinators.
+/// The centre's root secret, from which it derives record keys, bearer tokens and the portals' secret. It never leaves
+/// the coordinators.
 #[derive(Clone)]
 pub struct CentreKey([u8; 32]);
 
@@ -41,7 +42,7 @@ pub(crate) fn derive(key: &[u8; 32], parts: &[&[u8]]) -> [u8; 32] {
 }
 
 impl CentreKey {
-    /// Wraps `secret`, which must be the same after the centre is restored from a backup.
+    /// `secret` must be the same after the centre is restored from a backup.
     pub fn new(secret: [u8; 32]) -> Self {
         Self(secret)
     }

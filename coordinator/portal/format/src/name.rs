@@ -20,7 +20,6 @@ pub enum FileName {
     Exam(String, ExamFile),
 }
 
-/// The kind of an exam's file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ExamFile {
     /// `tet-1.codes.portal`

@@ -30,11 +30,12 @@ pub struct ListEntry {
     /// The objection, which refers to its evidence only once that file is on the portal's disk.
     #[serde(flatten)]
     pub objection: Objection,
-    /// The evidence file that the candidate announced with the objection. It stays set after the file has arrived.
+    /// The evidence file that the candidate announced with the objection, to be uploaded afterwards. It stays set after
+    /// the file has arrived.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub promised: Option<PromisedFile>,
-    /// The time on the candidate's acknowledgement slip, if the arrival of the file has since advanced the objection's
-    /// `at`.
+    /// The time on the candidate's acknowledgement slip. It is set only if the later arrival of the evidence file has
+    /// advanced `objection.at`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sent_at: Option<Instant>,
     /// A keyed hash of the access code with which this version of the objection was sent. Releases up to 0.6.0 do not
@@ -58,7 +59,7 @@ pub struct PromisedFile {
 }
 
 impl ListEntry {
-    /// Returns the promised file if it has not arrived yet.
+    /// Returns the announced evidence file if it has not been uploaded yet.
     pub fn awaited(&self) -> Option<PromisedFile> {
         self.promised.filter(|_| self.objection.evidence.is_none())
     }
@@ -114,12 +115,13 @@ impl RecordKey {
             .ok_or_else(|| Error::damaged("the objections do not open"))
     }
 
-    /// Encrypts a list with its promised files. [`Self::open_objections`] can read it too.
+    /// Like [`Self::seal_objections`], but keeps the extra fields of [`ListEntry`]. [`Self::open_objections`] can read
+    /// the result too.
     pub fn seal_entries(&self, all: &[ListEntry]) -> Result<Vec<u8>, Error> {
         self.seal_json(LIST, &all)
     }
 
-    /// Decrypts a list with its promised files.
+    /// Like [`Self::open_objections`], but also returns the extra fields of [`ListEntry`].
     pub fn open_entries(&self, sealed: &[u8]) -> Result<Vec<ListEntry>, Error> {
         // The list is parsed twice, because `serde(flatten)` cannot read the numeric keys of a response with parts.
         #[derive(Deserialize)]
@@ -142,7 +144,7 @@ impl RecordKey {
         Ok(objections.into_iter().zip(added).map(entry).collect())
     }
 
-    /// Encrypts one chunk of an unfinished upload. Every chunk grows by the same number of bytes.
+    /// Encrypts one chunk of an unfinished upload. Encryption adds the same number of bytes to every chunk.
     pub fn seal_chunk(&self, chunk: &[u8]) -> Result<Vec<u8>, Error> {
         self.seal(CHUNK, chunk)
     }

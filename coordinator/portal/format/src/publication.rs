@@ -54,20 +54,21 @@ pub struct Head {
     /// in a file of 0.5.0.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub papers: Vec<PaperGroup>,
-    /// The number of candidates who qualify only because of awarded marks. `None` if no declared result has an award.
+    /// The number of candidates who qualify only because of marks awarded by an order. `None` if no declared result
+    /// includes such marks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub qualified_by_award: Option<u32>,
     /// The results by sitting, if there are several sittings. Groups so small that they would identify people are
     /// omitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub shifts: Vec<results::summary::SittingResult>,
-    /// The number of the earlier publication that fixed the equating scale, if any.
+    /// The number of the earlier publication, if any, that fixed the scale for equating papers of different difficulty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scale_fixed_by: Option<u32>,
 }
 
-/// The pass mark of one group for one maximum total. The number who reached it is omitted, because that would show
-/// whether candidates with withheld results passed.
+/// The pass mark of one group of candidates for one maximum total. The number who reached it is omitted, because that
+/// would show whether candidates with withheld results passed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PassMark {
     /// The candidates that the rule applies to, in English.
@@ -100,13 +101,13 @@ pub struct Record {
     pub sheet: String,
     /// The candidate's [`exams::sheet::Identity`], as a line of JSON.
     pub name: String,
-    /// The sitting of the attempt that the candidate may read. In a result, it is `None` for withheld and disqualified
-    /// candidates.
+    /// The sitting of the attempt that the candidate may read. In a publication with results, it is `None` unless the
+    /// candidate's result is declared, so also if it is withheld.
     pub sitting: Option<SittingId>,
     /// The manual marks given in that attempt.
     pub marks: Vec<Mark>,
-    /// The attempt's total under a provisional key, unless there is a `hold`. In a result, the marks are in the leaf
-    /// instead.
+    /// The attempt's total under a provisional key, unless the candidate is withheld or disqualified (`hold`). In a
+    /// publication with results, the marks are in `leaf` instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub total: Option<OutOf>,
     /// The board's reason why the result is withheld, the candidate is disqualified, or their sitting was cancelled.
@@ -114,7 +115,7 @@ pub struct Record {
     /// In a provisional key, the withholding or disqualification that is in force.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<OwnHold>,
-    /// The annulments and awards that name the candidate, oldest first, including revoked ones.
+    /// The board's orders that annul the candidate's attempt or award them marks, oldest first, including revoked ones.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub orders: Vec<OwnOrder>,
     /// Whether the candidate's last answers may not have reached the centre.
@@ -127,10 +128,9 @@ pub struct Record {
     pub certificate: Option<CertificateId>,
 }
 
-/// An open publication file, whose manifest is proved to be under a root that the board has signed.
+/// An open publication file. Its manifest has been verified against a Merkle root that the board signed.
 #[derive(Debug)]
 pub struct PublicationFile {
-    /// The publication's public data.
     pub head: Head,
     /// The manifest, which is leaf 0 of the Merkle tree.
     pub manifest: Manifest,
@@ -179,7 +179,6 @@ impl PublicationFile {
         })
     }
 
-    /// Returns the underlying signed file.
     pub fn file(&self) -> &SignedFile {
         &self.file
     }

@@ -19,7 +19,8 @@ use crate::{
 const SECTION: &str = "rounds";
 const TABLE: &str = "answers";
 
-/// The answers to one candidate's personal objections, keyed by the number of the publication that was objected to.
+/// The board's answers to one candidate's objections about their own result or answer sheet, keyed by the number of the
+/// publication objected to.
 pub type ResultAnswers = BTreeMap<u32, ResultAnswer>;
 
 /// The timing of one publication, and the answers to the objections to its questions.
@@ -31,7 +32,6 @@ pub struct Round {
     pub answers: BTreeMap<String, BTreeMap<ItemNo, QuestionAnswer>>,
 }
 
-/// An open schedule file.
 #[derive(Debug)]
 pub struct Schedule {
     /// The rounds, keyed by publication number. A publication that is not listed is never shown.
@@ -57,7 +57,7 @@ pub fn write(
 }
 
 impl Schedule {
-    /// Opens `file` as a schedule. Fails for a file of another kind.
+    /// Fails for a file of another kind.
     pub fn open(file: SignedFile) -> Result<Self, Error> {
         Ok(Self {
             rounds: file.json(SECTION)?,
@@ -66,7 +66,6 @@ impl Schedule {
         })
     }
 
-    /// Returns the underlying signed file.
     pub fn file(&self) -> &SignedFile {
         &self.file
     }

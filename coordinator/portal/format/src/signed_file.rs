@@ -32,12 +32,10 @@ const CHUNK_BYTES: u64 = 1 << 20;
 /// a lower revision.
 pub type Revision = i64;
 
-/// A range of bytes in a signed file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
     /// The offset from the start of the file.
     pub offset: u64,
-    /// The length of the range.
     pub bytes: u64,
 }
 
@@ -45,7 +43,7 @@ pub struct Span {
 struct Trailer {
     name: FileName,
     revision: Revision,
-    /// The length of everything before the trailer, which `blake3` also covers.
+    /// The length of everything before the trailer. `blake3` is the hash of those bytes.
     bytes: u64,
     blake3: Hash,
     sections: BTreeMap<String, Span>,

@@ -21,7 +21,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Error, FileName, signed_file::Revision};
 
-/// The path prefix of all routes.
 pub const PREFIX: &str = "/centre/v1";
 
 /// The maximum size of one upload chunk. nginx accepts this much with its default settings.
@@ -32,7 +31,6 @@ pub const SEALED_BYTES_MAX: usize = exams::portal::EVIDENCE_BYTES_MAX + 1024;
 /// The target size of a [`Page`], which ends with the list that reaches this size.
 pub const PAGE_BYTES: usize = 1 << 20;
 
-/// A portal's report of its state and its files.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
     /// The portal's version, such as `0.5.0`.
@@ -71,7 +69,6 @@ pub struct SealedList {
 }
 
 impl SealedList {
-    /// Encodes the bytes of a stored list.
     pub fn new(candidate: CandidateId, sealed: &[u8]) -> Self {
         Self {
             candidate,
@@ -79,7 +76,6 @@ impl SealedList {
         }
     }
 
-    /// Decodes the bytes of the stored list.
     pub fn bytes(&self) -> Result<Vec<u8>, Error> {
         STANDARD.decode(&self.sealed).map_err(Error::damaged)
     }

@@ -7,7 +7,7 @@ use protocol::time::Instant;
 use results::{OutOf, Points, Status};
 use serde::{Deserialize, Serialize};
 
-/// What one result has changed for a candidate. A field is omitted if its value has stayed the same.
+/// The changes that one publication made to a candidate's result. A field is omitted if its value has stayed the same.
 ///
 /// Marks are compared with the last marks that the candidate was shown, skipping any publications in which the result
 /// was withheld. While the newest result declares no marks, no revision shows marks.
@@ -15,11 +15,8 @@ use serde::{Deserialize, Serialize};
 pub struct Revision {
     /// The number of the publication that made the changes.
     pub publication: u32,
-    /// That publication's stage.
     pub stage: Stage,
-    /// When that publication went live.
     pub live_at: Instant,
-    /// The values that differ.
     pub changes: Changes,
 }
 
@@ -27,29 +24,28 @@ pub struct Revision {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Changes {
-    /// The status. Its causes are only those that moved the candidate towards the new status.
+    /// The result's status. Its `causes` list only what moved the candidate towards the new status.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<Change<Status>>,
-    /// The marks that count, after equating and awards.
+    /// The marks that count: after equating, and including marks awarded by orders.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub marks: Option<Change<OutOf>>,
-    /// The marks by the answer key, if they are not the marks that count. When `marks` changes, they are included even
-    /// if unchanged, then without causes.
+    /// The raw marks by the answer key, if they differ from the marks that count. They accompany a change of `marks`
+    /// even if they are unchanged themselves, and then have no causes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub raw: Option<Change<OutOf>>,
-    /// The marks that awards add.
+    /// The extra marks awarded by the board's orders.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub awarded: Option<Change<Points>>,
     /// The marks that are needed to qualify, or null without a pass mark.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub needed: Option<Change<Option<Points>>>,
-    /// The category, as the board names it.
+    /// The candidate's category, which can select another pass mark.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub category: Option<Change<String>>,
     /// Whether the candidate is recorded with a disability.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disability: Option<Change<bool>>,
-    /// The candidate's name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<Change<String>>,
 }
@@ -57,9 +53,7 @@ pub struct Changes {
 /// One value before and after a publication.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Change<T> {
-    /// The earlier value.
     pub was: T,
-    /// The value in this publication.
     pub is: T,
     /// The reasons for the change. There is at least one if the values differ.
     pub causes: Vec<Cause>,
@@ -69,9 +63,7 @@ pub struct Change<T> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Cause {
-    /// The result is withheld.
     Withheld,
-    /// The candidate is disqualified.
     Disqualified,
     /// A withholding or a disqualification has ended.
     Reinstated,
@@ -81,19 +73,19 @@ pub enum Cause {
     AnnulmentRevoked,
     /// The sitting was cancelled where the candidate sat it.
     Cancelled,
-    /// An attempt in a sitting that was closed later counts now.
+    /// A later attempt now counts, such as a resit.
     Resit,
-    /// The candidate has no attempt in the resit that followed.
+    /// A resit was held for the candidate, but they have no attempt in it.
     MissedResit,
     /// The candidate's venue has not delivered all answers.
     Undelivered,
     /// The venue has since delivered everything, and had no attempt by the candidate.
     Delivered,
-    /// An exception has changed the answers on the candidate's sheet.
+    /// An exception granted by the board has changed the answers on the candidate's sheet.
     Answers,
     /// A key correction scores the candidate's answers differently.
     Key,
-    /// Another medium's key applies to the candidate.
+    /// The answer key of another medium (language) now applies to the candidate.
     Medium,
     /// An answer was marked or reviewed by hand, or such marks were changed.
     Marking,
@@ -103,7 +95,7 @@ pub enum Cause {
     NotEquated,
     /// The marks are equated to another paper than before.
     OtherBase,
-    /// The key of the paper that the marks are equated to was corrected.
+    /// The answer key was corrected for the base paper, to which the marks are equated.
     OtherKey,
     /// The key of the candidate's own paper was corrected, which changed their rank among those who sat it.
     GroupKey,
@@ -113,7 +105,7 @@ pub enum Cause {
     Awarded,
     /// An order that awarded marks was revoked.
     AwardRevoked,
-    /// An award is capped by the maximum marks, and more or less of it fits than before.
+    /// Marks awarded by an order are capped at the paper's maximum, and the cap now cuts off a different amount.
     Capped,
     /// The pass mark is a percentage of the maximum marks, which have changed.
     Maximum,

@@ -12,29 +12,24 @@ use super::{MyResult, Person};
 /// Every detail of a certificate that a revised result can change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Particulars {
-    /// The board's name.
     pub board: String,
-    /// The exam's title.
     pub title: String,
-    /// The certificate's holder.
     pub person: Person,
     /// The date of birth, such as `1980-01-31`, or empty.
     pub date_of_birth: String,
     /// The electives that the candidate was examined in. Empty for a paper without electives.
     pub subjects: Vec<ElectiveSubject>,
-    /// The start of the day, in Indian time, of the attempt that counts. Null without such an attempt, or if its sheet
+    /// The day of the attempt that counts, as midnight in Indian time. Null without such an attempt, or if its sheet
     /// has no time.
     pub exam_day: Option<Instant>,
-    /// The marks that count, after equating and with awards.
+    /// The marks that count: after equating, and including marks awarded by orders.
     pub marks: Option<OutOf>,
     /// How many of those marks were awarded by orders.
     pub awarded: Option<Points>,
-    /// Whether `marks` are normalised.
     #[serde(default)]
     pub is_normalised: bool,
 }
 
-/// An elective of the paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ElectiveSubject {
     /// The elective's short name, such as `science`.
@@ -43,7 +38,6 @@ pub struct ElectiveSubject {
     pub sections: Vec<SectionName>,
 }
 
-/// A section's name and its translations.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SectionName {
     /// The name in the answer key.
@@ -57,17 +51,14 @@ pub struct SectionName {
 pub struct EarlierCertificate {
     /// When this version stopped being printable.
     pub until: Instant,
-    /// The details on a print of this version.
     pub particulars: Particulars,
 }
 
-/// A final or revised result that contains a certificate. Version 0.5.0 printed the date and root of the newest such
-/// result on the certificate.
+/// A final or revised publication that includes a candidate's certificate. Version 0.5.0 printed the date and Merkle
+/// root of the newest such publication on the certificate.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct SignedList {
-    /// Whether this is the final result or a revised one.
     pub stage: Stage,
-    /// When the publication went live.
     pub live_at: Instant,
     /// The root of the publication's Merkle tree, which the board signed.
     pub root: Hash,

@@ -13,7 +13,7 @@ use crate::{
     settings::{self, PortalSettings},
 };
 
-/// The portal's system package, whose name is also that of the service's user. It does not install versions side by
+/// The portal's system package. The service's user has the same name. The package does not install versions side by
 /// side, so only the service-related methods of [`Package`] apply.
 pub(super) const PACKAGE: Package = Package {
     name: "pariksha-portal",

@@ -19,7 +19,6 @@ pub(super) fn run(place: &PortalDirectory) -> Result<()> {
     daemon::telemetry::init(&settings.log)?;
     let _own = OwnData::take(place.path(), "pariksha-portal run")?;
     raise_open_files();
-    // The runtime gets one thread for each core that this process may use.
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .thread_name("portal")

@@ -24,7 +24,6 @@ use crate::{
     settings::{self, HttpSettings, PROXIED_ADDRESS, PortalSettings},
 };
 
-/// The maximum number of bytes read as an invitation.
 const INVITATION_BYTES_MAX: u64 = 16 * 1024;
 
 const SETTINGS_HEADING: &str = "# `pariksha-portal config show` lists every setting.\n[http]\n";
@@ -36,7 +35,7 @@ pub(super) struct Setup {
     /// The invitation, a file with it, or `-` for stdin. Without it, a portal keeps the one it has, and a new one asks.
     #[arg(long, value_name = "TEXT")]
     invitation: Option<String>,
-    /// The HTTPS certificate and those above it, in PEM. A renewed one is used without a restart.
+    /// The HTTPS certificate and its chain, in PEM. A renewed one is used without a restart.
     #[arg(long, value_name = "FILE", requires = "key")]
     certificate: Option<PathBuf>,
     /// Its private key, in PEM.

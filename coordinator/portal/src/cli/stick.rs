@@ -1,5 +1,5 @@
-//! `import` and `export`: transfer by a folder on a USB drive what the centre otherwise transfers over the network.
-//! Both can run while the portal is running.
+//! `import` and `export`: exchange data with the centre through a USB drive instead of the network. Both can run while
+//! the portal is running.
 
 use std::{
     collections::BTreeSet,

@@ -10,7 +10,7 @@ use crate::{guessing::Network, lock::lock, settings::HttpSettings};
 
 const OVERFLOW_MAX: usize = 512;
 const CENTRE_CONNECTIONS_MAX: usize = 16;
-/// The number of the centre's addresses that are remembered. Any coordinator may be the leader, over IPv4 or IPv6.
+/// How many IP addresses of the centre are remembered. Any coordinator may be the leader, over IPv4 or IPv6.
 const CENTRE_ADDRESSES_MAX: usize = 8;
 const OPERATOR_CONNECTIONS_MAX: usize = 32;
 

@@ -17,8 +17,8 @@ use super::quota::{Quota, Ticket};
 /// The maximum size of an objection's body, including its file in base64.
 pub(super) const OBJECTION_BYTES_MAX: usize = EVIDENCE_BYTES_MAX.div_ceil(3) * 4 + 64 * 1024;
 
-/// Bodies up to this size are limited only by the number of connections, so that uploads of files never block an
-/// objection without one.
+/// Bodies up to this size bypass the memory quota, so that large uploads never block an objection that has no file.
+/// Only the connection limit bounds them.
 const SMALL_BYTES_MAX: usize = 16 * 1024;
 const IN_FLIGHT_BYTES_MAX: usize = 64 << 20;
 const SILENCE_MAX: Duration = Duration::from_secs(20);
@@ -29,7 +29,7 @@ const BYTES_PER_SECOND_MIN: usize = 5_000;
 /// The unread body of a request. `None` once it has ended, or was abandoned.
 pub(super) struct RequestBody(Option<Incoming>);
 
-/// The memory quota for large bodies of objections that are being read or stored.
+/// The memory quota for large objection bodies that are being read or stored.
 pub(super) struct Bodies(Quota<CandidateId>);
 
 #[derive(Debug)]
@@ -103,8 +103,8 @@ impl RequestBody {
         read.map(|()| bytes)
     }
 
-    /// Discards the rest of the body, because a client that is still sending would not read the refusal. A client that
-    /// sent `Expect` waits for the reply, and is skipped.
+    /// Reads and discards the rest of the body, because a client that is still sending would not read the refusal. Does
+    /// nothing if the client sent `Expect`, since it then waits for the reply.
     pub(super) async fn drain(self, head: &Parts) {
         if let Some(body) = self.0.filter(|_| !head.headers.contains_key(header::EXPECT)) {
             daemon::drain::drain_body(body).await;

@@ -36,7 +36,7 @@ const BACKLOG: i32 = 4096;
 const HEADER_BYTES_MAX: usize = 32 * 1024;
 /// The TCP user timeout: the kernel closes a connection whose client accepts no data for this long.
 const WRITE_WITHIN: Duration = Duration::from_secs(30);
-/// The timeout for the handshake, and again for the request's head, of an overflow connection.
+/// An overflow connection's timeout, applied once to the TLS handshake and again to the request's head.
 const OVERFLOW_WITHIN: Duration = Duration::from_secs(3);
 /// When connections are scarce, one that has started no request for this long is closed.
 const IDLE_IN_A_CROWD: Duration = Duration::from_secs(1);
@@ -67,7 +67,6 @@ pub(crate) struct Listener {
     idle: Duration,
 }
 
-/// The state that all connections of a listener share.
 struct Shared<S> {
     site: S,
     admission: Arc<Admission>,
@@ -90,7 +89,6 @@ impl Listener {
         Ok(Self { socket, tls, idle })
     }
 
-    /// Returns the bound address, with the real port if port 0 was requested.
     pub(crate) fn address(&self) -> io::Result<SocketAddr> {
         self.socket.local_addr()
     }

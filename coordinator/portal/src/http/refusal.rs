@@ -27,7 +27,6 @@ const RETRY_AFTER_SECONDS: std::ops::RangeInclusive<u32> = 5..=20;
 /// The `Retry-After` of the busy page. The text of `busy.html` states the same time.
 const PAGE_RETRY_AFTER_SECONDS: u32 = 60;
 
-/// Why a request from the centre fails.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum CentreError {
     #[error("this portal was set up with another invitation; invite it again, and run its setup with that")]

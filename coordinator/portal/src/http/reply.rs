@@ -101,7 +101,6 @@ pub(super) fn coded_json(body: Bytes, coding: Coding) -> Reply {
     }
 }
 
-/// Returns the best content coding for JSON that the client accepts.
 pub(super) fn coding(headers: &HeaderMap) -> Coding {
     if accepts(headers, "gzip") {
         Coding::Gzip

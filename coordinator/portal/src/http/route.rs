@@ -30,7 +30,7 @@ pub(super) enum ApiRoute {
     Mine(String, MyPart),
     Object(Subject),
     Withdraw(Subject),
-    /// Contains the exam's name and the hash of the promised file.
+    /// Contains the exam's name and the hash of an evidence file that an objection has announced.
     Evidence(String, Hash),
 }
 

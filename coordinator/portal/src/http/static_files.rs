@@ -33,7 +33,6 @@ pub(super) struct StaticFiles {
 }
 
 impl StaticFiles {
-    /// Prepares the headers for a portal whose own address is `url`.
     pub(super) fn new(url: &str) -> Self {
         // Send no HSTS for `localhost`, where a browser would apply it to every port.
         let is_pinned = url.starts_with("https://") && host_of(url) != "localhost";

@@ -48,7 +48,6 @@ pub(crate) struct Live<'a> {
 }
 
 impl Catalogue {
-    /// Creates an empty catalogue with the generation after `previous`.
     pub(super) fn after(previous: &Self) -> Self {
         Self {
             generation: previous.generation + 1,

@@ -16,7 +16,7 @@ use results::keys::KeyVersion;
 
 use crate::{api::Refusal, cache::Cache, error::Error};
 
-/// The size of each cache of parsed data, measured as JSON. The parsed form takes a few times as much memory.
+/// The capacity of each cache of parsed data, measured as JSON. The parsed form takes a few times as much memory.
 const PARSED_BYTES_MAX: usize = 8 << 20;
 const SERVED_BYTES_MAX: usize = 48 << 20;
 /// The maximum size of a decompressed paper, so that a damaged file cannot cause a huge allocation.
@@ -26,7 +26,7 @@ pub(crate) struct Contents {
     keys: Cache<Hash, Arc<[KeyVersion]>>,
     /// Keyed by exam and paper, because an exam's publications share their papers.
     questions: Cache<(String, String), Arc<Questions>>,
-    /// Cached separately from `questions`, so that a sign-in need not parse a paper again after it was evicted there.
+    /// Section titles, cached separately so that a sign-in need not re-parse a paper that was evicted from `questions`.
     titles: Cache<(String, String), Arc<Titles>>,
     papers: Cache<(String, String, Coding), Bytes>,
 }
@@ -43,7 +43,6 @@ pub(crate) struct Questions {
 /// Each section's title by language, for the page's languages that the paper has.
 pub(crate) type Titles = BTreeMap<String, BTreeMap<String, String>>;
 
-/// The HTTP content coding of a body.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Coding {
     Plain,

@@ -16,7 +16,7 @@ pub(super) enum Opened {
 }
 
 impl Opened {
-    /// Opens `file`. Fails unless the board has signed it under `name`.
+    /// Opens `file`. Fails if it is malformed, or the board has not signed it under `name`.
     pub(super) fn new(file: File, name: &FileName, board_key: &str) -> Result<Self, Error> {
         let file = SignedFile::open(file, board_key)?;
         if file.name() != name {

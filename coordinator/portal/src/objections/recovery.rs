@@ -10,7 +10,8 @@ use super::Objections;
 use crate::{data::if_present, disk::Claim};
 
 impl Objections {
-    /// Returns an identifier of this run of the portal. When it changes, the centre compares the objections again.
+    /// Returns an identifier that changes whenever the portal restarts. The centre then compares its copy of the
+    /// objections with the portal's again.
     pub(crate) fn instance(&self) -> String {
         format!("{:x}", self.changes.epoch)
     }

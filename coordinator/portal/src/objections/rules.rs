@@ -24,9 +24,8 @@ pub(crate) struct Draft {
     pub(crate) code: Hash,
 }
 
-/// Adds or replaces an objection, and returns the version that the list then contains. If a duplicate of an objection's
-/// first request arrives after its withdrawal, the objection is stored again. The candidate sees that, and can withdraw
-/// it again.
+/// Adds or replaces an objection, and returns the stored version. A delayed duplicate of the first request stores the
+/// objection again even after its withdrawal. The candidate sees that, and can withdraw it again.
 pub(crate) fn put(
     list: &mut Vec<ListEntry>,
     draft: Draft,
@@ -35,7 +34,7 @@ pub(crate) fn put(
     let (mut new, mut promised) = (draft.objection, draft.promised);
     let held = list.iter().find(|one| one.objection.place() == new.place());
     let standing = held.filter(|one| !one.objection.is_withdrawn);
-    // A promised file that has already arrived, for this objection or another, need not be sent again.
+    // The announced evidence file need not be uploaded again if it has already arrived, for this objection or another.
     let with_same_file = list
         .iter()
         .find(|one| promised.is_some() && one.promised == promised);
@@ -99,8 +98,8 @@ pub(crate) fn attach(list: &mut [ListEntry], promised: PromisedFile, evidence: E
     }
 }
 
-/// Marks an objection as withdrawn. Its text and evidence are kept; only a promised file that has not arrived is
-/// abandoned.
+/// Marks an objection as withdrawn; `place` is its publication and item. Its text and evidence are kept, but an
+/// unfinished upload is abandoned.
 pub(crate) fn withdraw(
     list: &mut [ListEntry],
     place: (u32, ItemNo),
@@ -124,8 +123,8 @@ fn has_file(entry: &ListEntry) -> bool {
     entry.promised.is_some() || entry.objection.evidence.is_some()
 }
 
-/// Returns a time for a new version that is after `held`. The centre keeps the later of two versions, so a clock that
-/// was set back must not make the new one look older.
+/// Returns the timestamp for an objection's new version, which is always after the stored version's time, `held`. The
+/// centre keeps the later of two versions, so a clock that was set back must not make the new one look older.
 fn later(held: Instant, now: Instant) -> Instant {
     now.max(held.plus_ms(1))
 }

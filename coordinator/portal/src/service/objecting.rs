@@ -17,12 +17,11 @@ use crate::{
     views::{SignedIn, my_objection},
 };
 
-/// The target of an objection.
 #[derive(Debug, Clone)]
 pub(crate) struct Subject {
     pub(crate) exam: String,
     pub(crate) publication: u32,
-    /// The question's number, or 0 for the result.
+    /// The question's number, or 0 for an objection to the result or to a missing answer sheet.
     pub(crate) item: ItemNo,
 }
 
@@ -50,8 +49,8 @@ impl Portal {
         })
     }
 
-    /// Stores a chunk of a file that an objection has promised. The closing time does not apply, because the objection
-    /// has already fixed the content by its hash.
+    /// Stores a chunk of an evidence file that an objection has announced. The closing time does not apply, because the
+    /// objection has already fixed the content by its hash.
     pub(crate) fn receive_evidence(
         &self,
         credentials: &Credentials,

@@ -1,5 +1,5 @@
-//! Issues and verifies certificates. The newest live final result decides whether a certificate is valid, and is proved
-//! against that publication's signed root.
+//! Issues and verifies certificates. The newest live final result decides whether a certificate is valid. The
+//! candidate's record is checked by a Merkle proof against that publication's signed root.
 
 use exams::Stage;
 use portal_format::certificate::CertificateId;
@@ -79,8 +79,8 @@ impl Snapshot {
         }))
     }
 
-    /// Returns the certificate's version in each live final or revised result, newest first. Each is proved against its
-    /// publication's root.
+    /// Returns the certificate's version in each live final or revised result, newest first. Each is checked against
+    /// its publication's Merkle root.
     fn versions<'a>(&self, exam: &'a Exam, id: &CertificateId) -> Result<Vec<Version<'a>>, Error> {
         let mut versions: Vec<Version<'a>> = Vec::new();
         for live in exam.live(self.now).filter(|one| one.stage().is_final()) {
@@ -94,7 +94,8 @@ impl Snapshot {
             // Each publication contains all earlier certificates, so the search can stop at the first miss, and a wrong
             // code costs only one read.
             let Some(record) = live.file.certificate(&self.invitation.keys, id)? else {
-                // The code has opened a newer record, so a record that it cannot open is damaged.
+                // The check code has decrypted a newer record, so if this record exists but cannot be decrypted, it is
+                // damaged.
                 if !versions.is_empty() && live.file.has_certificate(id)? {
                     return Err(Error::Content("record"));
                 }
@@ -183,7 +184,6 @@ fn former_names(versions: &[Version<'_>], current: &str) -> Vec<String> {
     names
 }
 
-/// Maps the holder's current `status` to the status of their certificate.
 pub(super) fn status_of(status: Option<Status>) -> CertificateStatus {
     match status {
         Some(Status::Qualified) => CertificateStatus::Stands,

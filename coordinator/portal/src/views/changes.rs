@@ -1,7 +1,7 @@
 //! Compares a candidate's records across the results that they were shown, and finds the cause of each difference.
 //!
 //! The portal does this rather than the centre, because only the portal knows which publications went live. It also
-//! works on the files of 0.5.0.
+//! works on files written by version 0.5.0.
 
 mod marks;
 mod raw;
@@ -19,8 +19,8 @@ use crate::{
 const PUBLICATIONS_MAX: usize = 32;
 
 impl<'a> SignedIn<'a> {
-    /// Returns what `result` and the results before it changed for the candidate, newest first. A revised result that
-    /// changes nothing for them adds no entry, so the last explanation stays on the page.
+    /// Returns the changes that `result` and each earlier result made for the candidate, newest first. A revised result
+    /// that changes nothing for them adds no entry, so the last explanation stays on the page.
     pub(super) fn revisions(&self, result: &Declaration<'a>) -> Result<Vec<Revision>, Error> {
         let sides = self.sides(result)?;
         let shows_marks = sides.first().is_some_and(|one| one.marks.is_some());
@@ -68,8 +68,8 @@ impl<'a> SignedIn<'a> {
         Ok(false)
     }
 
-    /// Returns whether any input to the attempt's scoring has changed, so that the sheet may show changed questions. It
-    /// compares the same two publications as the sheet does, but scores neither.
+    /// Returns whether any scoring input has changed since this attempt was first published, so that some questions may
+    /// score differently. It compares the same two publications as `my_sheet`, but without scoring them.
     pub(super) fn is_rescored(&self, result: &Declaration<'a>) -> Result<bool, Error> {
         let oldest_first = self.shown_before(result.live).into_iter().rev();
         let Some(first) = self.first_of(oldest_first, |record| record.sitting == result.record.sitting)?
@@ -103,7 +103,7 @@ impl<'a> SignedIn<'a> {
         Ok(sides)
     }
 
-    /// Compares `is` with the `earlier` records, which are ordered newest first.
+    /// Compares the record `is` with the `earlier` records, which are ordered newest first.
     fn changes(&self, earlier: &[Side<'_>], is: &Side<'_>) -> Result<Changes, Error> {
         let Some(was) = earlier.first() else {
             return Ok(Changes::default());

@@ -20,7 +20,6 @@ use crate::{
 };
 
 impl SignedIn<'_> {
-    /// Builds the view of this exam. `objections` is the candidate's stored list.
     pub(crate) fn my_exam(&self, mut objections: Vec<ListEntry>) -> Result<MyExam, Error> {
         let (Declaration { live, record }, sheet) = (&self.newest, self.newest.sheet()?);
         let result = match self.result()? {
@@ -86,7 +85,7 @@ impl SignedIn<'_> {
         })
     }
 
-    /// Builds the view of the `declared` marks. The leaf supplies each section's total; the sections' order, maxima and
+    /// Builds the view of the `declared` marks, which supply each section's total. The sections' order, maxima and
     /// minimums come from the answer key.
     fn my_marks(
         &self,

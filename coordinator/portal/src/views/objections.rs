@@ -1,4 +1,5 @@
-//! Builds the view of a candidate's objections with the board's answers, and the notice about a round that ended early.
+//! Builds the view of a candidate's objections with the board's answers, and the notice that an objection period ended
+//! early.
 
 use exams::portal::{Objection, ResultAnswer};
 use portal_format::objections::ListEntry;
@@ -22,8 +23,8 @@ impl SignedIn<'_> {
         })
     }
 
-    /// Returns the board's answer once it may be shown. An answer would reveal the next publication, so it waits until
-    /// that is live, except after a final result, which may be the last.
+    /// Returns the board's answer to `objection`, once it may be shown. It would reveal the next publication, so it is
+    /// hidden until that is live. An answer about a final result is shown at once, because no publication may follow.
     fn answer(&self, objection: &Objection) -> Option<ResultAnswer> {
         let is_due = self.exam.live(self.snapshot.now).any(|one| {
             one.number() > objection.publication

@@ -70,7 +70,8 @@ impl SignedIn<'_> {
         Ok(outline.filter(|_| key.electives.includes(chosen, item)).cloned())
     }
 
-    /// Scores the candidate's sheet as an exam with one candidate. The result has no `order` and no changes yet.
+    /// Scores the candidate's sheet as an exam with one candidate. The caller fills in `order` and each question's
+    /// `change`.
     fn scored(&self, declaration: &Declaration<'_>) -> Result<MySheet, Error> {
         let (Declaration { live, record }, contents) = (declaration, &self.snapshot.catalogue.contents);
         let (sitting, paper) = record.sitting.zip(declaration.paper()).ok_or(Refusal::NotFound)?;
@@ -138,7 +139,8 @@ impl SignedIn<'_> {
     }
 }
 
-/// Returns whether both have the same keys, sheet and manual marks, so that scoring both would show no change.
+/// Returns whether the two publications have the same answer keys, sheet and manual marks, so that scoring them would
+/// show no change.
 fn scores_alike(one: &Declaration<'_>, other: &Declaration<'_>) -> bool {
     one.live.file.manifest.keys == other.live.file.manifest.keys
         && (&one.record.sheet, &one.record.marks) == (&other.record.sheet, &other.record.marks)

@@ -1,5 +1,5 @@
-//! The sign-in. A number and code are valid if the key that they unwrap decrypts a live record; the portal has nothing
-//! else to compare a code with.
+//! The sign-in. The portal stores nothing to compare an access code with. Instead, the number and code unwrap a key,
+//! and are valid if that key decrypts a live record.
 
 use exams::{
     sheet::{Identity, Sheet},
@@ -37,7 +37,7 @@ impl Snapshot {
     /// publication is live.
     ///
     /// Known gap: a candidate whose record is damaged is told that their code is wrong, or sees the previous
-    /// publication. That lasts until `pariksha-portal doctor` has the file sent again.
+    /// publication. That lasts until `pariksha-portal doctor` marks the file as damaged and the centre resends it.
     pub(crate) fn sign_in<'a>(
         &'a self,
         exam: &'a Exam,
@@ -87,8 +87,8 @@ impl<'a> SignedIn<'a> {
         }
     }
 
-    /// Returns the publication's number and the proof file of the candidate's newest result, or else of the provisional
-    /// key.
+    /// Returns a publication's number and the candidate's proof file for it. That is their newest result, or else the
+    /// provisional answer key.
     pub(crate) fn proof(&self) -> Result<(u32, ProofFile), Error> {
         let result = self.result()?;
         let Declaration { live, record } = result.as_ref().unwrap_or(&self.newest);
@@ -127,7 +127,7 @@ impl<'a> SignedIn<'a> {
         shown
     }
 
-    /// Returns the candidate's record from the first publication in `all` where it satisfies `is_wanted`.
+    /// Returns the candidate's first record that satisfies `is_wanted`, searching the publications `all` in order.
     pub(super) fn first_of(
         &self,
         all: impl Iterator<Item = Live<'a>>,
@@ -142,7 +142,7 @@ impl<'a> Declaration<'a> {
         serde_json::from_str(&self.record.sheet).map_err(|_| Error::Content("sheet"))
     }
 
-    /// Returns the paper of the attempt that the candidate may read.
+    /// Returns the paper of the attempt that this record shows, or `None` if it shows no attempt.
     pub(crate) fn paper(&self) -> Option<&'a str> {
         Some(&self.live.file.head.sittings.get(&self.record.sitting?)?.paper)
     }

@@ -27,7 +27,8 @@ impl Addresses {
         })
     }
 
-    /// Spreads each district's candidates over the district's nodes that have joined. Venues' own nodes are ignored.
+    /// Spreads each district's candidates over those of its nodes that have joined the cluster. Venues' own nodes are
+    /// ignored.
     pub fn of_nodes(nodes: Vec<NodeRow>) -> Self {
         let mut all = Self::default();
         for node in nodes

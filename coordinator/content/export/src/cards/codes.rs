@@ -14,7 +14,7 @@ use protocol::{
     roster::normal_access_code,
 };
 
-/// The columns of the codes files that imports write, except those in [`PLACE`].
+/// The columns that an import may write to a codes file, apart from those in [`PLACE`].
 const WRITTEN: [&str; 11] = [
     "number",
     "access_code",
@@ -32,8 +32,8 @@ const WRITTEN: [&str; 11] = [
 /// The columns of a [`Place`], each with the maximum number of characters that a roster allows.
 const PLACE: [(&str, usize); 4] = [("slot", 40), ("centre", 200), ("hall", 40), ("seat", 40)];
 
-/// The data in codes files that the centre cannot supply: access codes and places. Uses about 70 bytes of memory per
-/// line, and more for a line with a place.
+/// The data in codes files that the centre cannot supply: access codes and places (slot, venue, hall and seat). Uses
+/// about 70 bytes of memory per line, and more for a line with a place.
 #[derive(Default)]
 pub struct Codes {
     /// Sorted by candidate number. Among lines with the same number, the most recently added file comes first.

@@ -15,10 +15,9 @@ use protocol::ids::{CandidateId, SittingId};
 
 use super::{Addresses, CardsError, Codes, codes::CodeLine, file_names, in_groups};
 
-/// The maximum number of people that a [`LeftOut`] lists by name.
 pub const NAMED_MAX: usize = CARDS_READ_MAX;
 
-/// Makes the cards of one selection.
+/// Makes the admit cards for the people in one [`CardSelection`].
 pub struct CardRun {
     sitting: Option<SittingId>,
     codes: Codes,
@@ -63,14 +62,12 @@ pub struct Tally {
 /// The people who get no card, or no photo, for one particular reason.
 #[derive(Debug, Clone, Default)]
 pub struct LeftOut {
-    /// The candidate numbers of all who are left out for this reason.
     pub numbers: Vec<CandidateId>,
     /// The first [`NAMED_MAX`] of these people, each formatted as `100001 Asha Patil`.
     pub named: Vec<String>,
 }
 
 impl LeftOut {
-    /// Adds the holder of this card.
     pub fn add(&mut self, card: &AdmitCard) {
         self.numbers.push(CandidateId(card.number));
         if self.named.len() < NAMED_MAX {
@@ -209,8 +206,8 @@ impl CardRun {
         }
     }
 
-    /// Adds the access code, contact details, addresses and place to the centre's card. Returns `None` if the person
-    /// has no sitting or no working code.
+    /// Adds the access code, contact details, sign-in addresses and seating to the card from the centre. Returns `None`
+    /// if the person has no sitting or no working code.
     fn complete(&mut self, row: CardRow) -> Result<Option<ReadyCard>, CardsError> {
         let (file_name, mut card) = (file_names::of_person(&row), row.card);
         let number = CandidateId(card.number);
@@ -230,7 +227,8 @@ impl CardRun {
         if !card.opens_portal {
             contact.portal_url.clear();
         }
-        // Only cards of exams have fingerprints. Their places always come from the centre, never from the codes file.
+        // A card has fingerprints only if it is for exams, not for a sitting by batch. An exam's seating always comes
+        // from the centre, never from the codes file.
         let place = line.place.as_deref().filter(|_| row.fingerprints.is_empty());
         for exam in card.exams.iter_mut().filter(|exam| exam.times.is_some()) {
             if exam.sign_in_url.is_empty() {

@@ -13,7 +13,6 @@ use crate::{Error, sheet};
 /// The columns that contain names. All other columns contain counts.
 const NAMES: [&str; 2] = ["district", "venue"];
 
-/// Returns the column names for [`rows`].
 pub fn header(summary: &Summary) -> Vec<String> {
     let fixed = NAMES.into_iter().chain(["registered"]).map(String::from);
     fixed
@@ -21,7 +20,6 @@ pub fn header(summary: &Summary) -> Vec<String> {
         .collect()
 }
 
-/// Returns one row per venue.
 pub fn rows(summary: &Summary) -> impl Iterator<Item = Vec<String>> {
     summary.venues.iter().map(|one| {
         [

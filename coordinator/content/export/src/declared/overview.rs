@@ -15,7 +15,6 @@ use papers::{
 #[derive(Debug, Clone)]
 pub struct Heading {
     pub board: String,
-    /// The exam's title as candidates see it.
     pub title: String,
     /// The exam's short name, such as `tet-1`.
     pub exam: String,
@@ -23,7 +22,6 @@ pub struct Heading {
     pub publication: Option<PublicationRow>,
 }
 
-/// One table of the summary.
 pub(super) struct Table {
     pub(super) caption: &'static str,
     pub(super) header: Vec<&'static str>,
@@ -41,7 +39,8 @@ impl Heading {
         }
     }
 
-    /// Returns the lines printed below [`Self::mark`]: the exam, the publication's details and the awards.
+    /// Returns the lines printed below [`Self::mark`]: the exam, the publication's details, and any marks awarded by
+    /// order.
     pub(super) fn facts(&self, summary: &Summary) -> Vec<String> {
         let mut lines = self.origin();
         lines.extend(summary.awards_in_words().map(|words| words + "."));

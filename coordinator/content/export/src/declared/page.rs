@@ -1,6 +1,6 @@
 //! The list of results as a printable A4 page. It may be posted on a wall, so it shows nobody's category or disability,
-//! and no reason given in an order. It also omits each candidate's pass mark, which would reveal a category or
-//! disability.
+//! nor the reasons for the board's orders, such as a disqualification. It also omits each candidate's pass mark, which
+//! would reveal a category or disability.
 
 use std::collections::BTreeMap;
 
@@ -32,13 +32,12 @@ const PRINTED: [(&str, &str); 11] = [
     ("remark", "Remark"),
 ];
 
-/// Options that restrict what a [`page`] shows.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct PageOptions<'a> {
     /// Lists only this district's candidates. The summaries are still those of the whole exam.
     pub district: Option<&'a str>,
-    /// Lists candidates by candidate number alone. A name or roll number beside it would identify their answer sheet in
-    /// the set of sheets given to auditors.
+    /// Lists candidates by candidate number alone. Auditors get answer sheets labelled with these numbers, so a name or
+    /// roll number beside one would reveal whose sheet it is.
     pub without_names: bool,
 }
 
@@ -144,8 +143,8 @@ fn rows_by_district(
         let record = record?;
         let name = spreadsheet::read(&record[district]);
         if only.as_ref().is_none_or(|only| *only == fold(or_none(name))) {
-            // For a candidate who has not qualified, the remark names a missed minimum. Other remarks may contain an
-            // order's reason, so they are hidden.
+            // For a candidate who has not qualified, the remark names the minimum that they missed. Other remarks may
+            // give the reason for a board order, such as a disqualification, so they are hidden.
             let has_remark = record[status] == *not_qualified;
             let cells = places.iter().map(|&place| {
                 if place == remark && !has_remark {

@@ -1,5 +1,5 @@
-//! The list of results as an Excel workbook. Its first sheet is a plain table, so that some of its rows can be imported
-//! again as the file of an order.
+//! The list of results as an Excel workbook. Its first sheet is a plain table, so that selected rows can be imported
+//! again to list the candidates of a board order.
 
 use ops_api::publish::results::{Explanation, Summary};
 use rust_xlsxwriter::{Format, Worksheet, XlsxError};

@@ -9,10 +9,8 @@ use qti::html::{ELEMENTS, MATH_ELEMENTS};
 
 use super::direction::{is_arabic_letter, isolated};
 
-/// Void elements, which have no end tag.
 const VOID: [&str; 2] = ["br", "hr"];
 
-/// Renders a paper's texts as HTML.
 pub(super) struct Writer<'a> {
     pub(super) paper: &'a Paper,
 }
@@ -30,8 +28,8 @@ impl Writer<'_> {
             (None, Some(text)) => escaped(text).replace('\n', "<br>"),
             (None, None) => String::new(),
         };
-        // `dir="auto"` fails for an Urdu sentence that begins with a Latin word, and `rtl` fails for a question on
-        // English grammar in the Urdu column.
+        // Neither direction always works: `auto` is wrong for an Urdu sentence that begins with a Latin word, and `rtl`
+        // for an English grammar question in the Urdu column.
         let is_rtl = is_right_to_left(language) && content.contains(is_arabic_letter);
         let direction = if is_rtl { "rtl" } else { "auto" };
         format!(

@@ -15,7 +15,6 @@ use parquet::{
 
 use crate::Error;
 
-/// The maximum number of rows in a row group.
 const GROUP_ROWS_MAX: usize = 65_536;
 /// A row group is written once its cells add up to this many bytes.
 const GROUP_BYTES_MAX: usize = 32 * 1024 * 1024;
@@ -63,7 +62,7 @@ impl<W: Write + Send> ParquetWriter<W> {
     pub(super) fn add(&mut self, row: &csv::StringRecord) -> Result<(), Error> {
         for (cell, column) in row.iter().zip(&mut self.group) {
             match column {
-                // Strip the escaping that makes a spreadsheet treat the cell as text.
+                // Strip the escaping that the CSV adds to make spreadsheets treat the cell as text.
                 ColumnBuffer::Text(texts) => texts.push(ByteArray::from(spreadsheet::read(cell))),
                 ColumnBuffer::Numbers(_, present, _) if cell.is_empty() => present.push(0),
                 ColumnBuffer::Numbers(numbers, present, places) => {
@@ -104,7 +103,6 @@ impl<W: Write + Send> ParquetWriter<W> {
         Ok(())
     }
 
-    /// Writes the last row group and the file's footer.
     pub(super) fn finish(mut self) -> Result<W, Error> {
         if self.rows > 0 {
             self.write_group()?;

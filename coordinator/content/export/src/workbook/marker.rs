@@ -38,7 +38,6 @@ enum Column {
     GivenMark,
 }
 
-/// A workbook that is being filled, script by script.
 pub(super) struct MarkerWorkbook {
     workbook: Workbook,
     /// Each column with its index in the CSV file. The index is `None` for the question.
@@ -74,7 +73,7 @@ impl Column {
         }
     }
 
-    /// Returns the cell format for row `part` of a response, counted from 0.
+    /// Returns the cell format. A long response spans several rows, and `part` is this row's index among them.
     fn format(self, part: usize) -> Format {
         let mut format = Format::new().set_align(FormatAlign::Top);
         if part == 0 {
@@ -94,7 +93,6 @@ impl Column {
 }
 
 impl MarkerWorkbook {
-    /// Begins a workbook for a CSV file with this header line.
     pub(super) fn new(header: &StringRecord, question: Option<MarkedQuestion>) -> Result<Self, Error> {
         let mut names: Vec<(&str, Option<usize>)> = header.iter().zip((0..).map(Some)).collect();
         if question.is_some() {
@@ -120,7 +118,7 @@ impl MarkerWorkbook {
         })
     }
 
-    /// Adds a script, given as its line of the CSV file.
+    /// Adds one candidate's response, given as its line of the CSV file.
     pub(super) fn add(&mut self, record: &StringRecord) -> Result<(), Error> {
         self.write_script(record).map_err(Error::MarkerWorkbook)
     }
@@ -178,8 +176,8 @@ impl MarkerWorkbook {
         Ok(())
     }
 
-    /// Makes `rust_xlsxwriter` write the last row now, by touching the next one. Left to the end, version 0.102 writes a
-    /// row that has a height twice, which makes the sheet invalid.
+    /// Makes `rust_xlsxwriter` write the last row now, by touching the next one. Otherwise version 0.102 writes the
+    /// last row twice if it has a custom height, which makes the sheet invalid.
     fn flush_last_row(&mut self) -> Result<(), XlsxError> {
         let sheet = self.workbook.worksheet_from_index(0)?;
         sheet.write_number(self.rows, 0, 0)?.clear_cell(self.rows, 0);
@@ -242,8 +240,8 @@ fn write_question(sheet: &mut Worksheet, question: &MarkedQuestion) -> Result<()
     Ok(())
 }
 
-/// Returns the question in the paper's main language, truncated to fit beside a response. Adds a pointer to the
-/// question sheet if that has more.
+/// Returns the question in the paper's main language, truncated to fit beside a response. Appends a note that refers to
+/// the question sheet if that sheet shows more.
 fn shortened(question: &MarkedQuestion) -> String {
     let whole = question.question.first().map_or("", String::as_str);
     let words = whole.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -10,7 +10,7 @@ const LINES_PER_ROW: usize = 15;
 const LATIN_LINE_POINTS: f64 = 15.0;
 const OTHER_LINE_POINTS: f64 = 21.0;
 
-/// Widths are in tenths of a digit's width, which is the unit of a column's width.
+/// The width of a digit. Character widths here are in tenths of it, whereas column widths are in whole digits.
 const DIGIT: usize = 10;
 
 /// The part of a text that goes into one row.

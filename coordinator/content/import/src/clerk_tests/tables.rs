@@ -10,7 +10,6 @@ use crate::{
     report,
 };
 
-/// Imports a CSV table as a paper, and returns any errors as text.
 fn table(rows: &str) -> Result<Imported, String> {
     csv::paper(rows.as_bytes(), "T").map_err(|errors| errors.to_string())
 }

@@ -1,6 +1,6 @@
-//! A model of a document that is independent of its file format: lines and tables. `word` and the plain text parser
-//! produce blocks, and `document` finds the questions in them. Blocks know nothing about questions, apart from the
-//! setter's decisions.
+//! A format-independent model of a document, as blocks: lines and tables. `word` and the plain text parser produce
+//! blocks, and `document` finds the questions in them. Blocks know nothing about questions, apart from the paper
+//! setter's manual overrides ([`Decision`]).
 
 pub(crate) mod html;
 
@@ -45,11 +45,11 @@ pub(crate) struct Line {
     pub(crate) loss: Option<Rc<str>>,
     /// The indentation, in spaces.
     pub(crate) indent: usize,
-    /// The line's index in the list of lines that the setter is shown.
+    /// The line's index in the listing of lines that the paper setter reviews.
     pub(crate) at: usize,
-    /// The setter's decision on what this line is, if they made one.
+    /// The paper setter's manual override of this line's role, if any.
     pub(crate) said: Option<Decision>,
-    /// Whether the setter marked the option on this line as right.
+    /// Whether the paper setter marked the option on this line as the correct one.
     pub(crate) is_right: bool,
 }
 
@@ -88,7 +88,7 @@ pub(crate) struct Picture {
     pub(crate) is_floating: bool,
 }
 
-/// A set of character formats.
+/// A bit set of character formats.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Style(u8);
 
@@ -199,8 +199,8 @@ impl Line {
         self.text.is_empty() && self.loss.is_none()
     }
 
-    /// Returns the styles of the line's spans. Spans of only spaces and punctuation are ignored, because people include
-    /// those in a selection by chance.
+    /// Returns the styles of the line's spans. Spans of only spaces and punctuation are ignored, because people often
+    /// format those by accident.
     pub(crate) fn styles(&self) -> impl Iterator<Item = Style> {
         let counts = |character| !is_blank(character) && !".,;:।۔".contains(character);
         let spans = self
@@ -290,7 +290,8 @@ pub(crate) fn text_of(blocks: &[Block]) -> String {
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// Quotes the beginning of the text for an error message, and appends the first [`Line::loss`] if there is one.
+/// Quotes the beginning of the text for an error message. If a line has content that cannot be shown, appends the first
+/// such [`Line::loss`].
 pub(crate) fn quoted(blocks: &[Block]) -> String {
     let text = excerpt(&text_of(blocks)).replace(OBJECT, "[picture or formula]");
     match lines(blocks).iter().find_map(|line| line.loss.as_deref()) {
@@ -299,7 +300,6 @@ pub(crate) fn quoted(blocks: &[Block]) -> String {
     }
 }
 
-/// Checks a document's next line against [`LINES_MAX`] and [`LINE_BYTES_MAX`].
 pub(crate) fn check_room(lines_before: usize, text: &str) -> Result<(), String> {
     if lines_before >= LINES_MAX {
         Err(format!("the document has more than {LINES_MAX} lines; split it"))

@@ -1,5 +1,5 @@
-//! A setter's decisions on how to read the lines of a Word or plain text paper, and the JSON file that stores them. The
-//! file contains no text of the paper, but it can reveal answer keys.
+//! A paper setter's decisions, which override how the importer reads lines of a Word or plain text paper, and the JSON
+//! file that stores them. The file contains no text of the paper, but it can reveal answer keys.
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
@@ -12,7 +12,6 @@ use crate::fault::excerpt;
 pub const DECISIONS_MAX: usize = 2_000;
 /// The maximum size of a decisions file.
 pub const DECISIONS_BYTES_MAX: usize = 256 * 1024;
-/// The maximum length of the number in [`Decision::Answer`].
 const ANSWER_BYTES_MAX: usize = 32;
 const VERSION: u32 = 1;
 const WORDS: [(&str, Decision); 12] = [
@@ -36,8 +35,8 @@ const WORDS: [(&str, Decision); 12] = [
 #[serde(into = "String", try_from = "String")]
 pub struct LineId(u64);
 
-/// A setter's override of the importer. It either fixes a line's role regardless of how the line looks, or applies to
-/// the question that begins on the line.
+/// A paper setter's override of the importer. It either sets a line's role regardless of how the line looks, or applies
+/// to the question that begins on the line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 #[non_exhaustive]
@@ -208,7 +207,8 @@ impl Decision {
 }
 
 impl Decisions {
-    /// Adds a decision, replacing any earlier one on the same subject for that line.
+    /// Adds a decision. It replaces any earlier decision for `line` on the same subject: the line's role, the key, the
+    /// passage or the whole question.
     pub fn set(&mut self, line: LineId, decision: Decision) -> Result<(), DecisionsError> {
         let place = (line, decision.subject());
         if self.len() == DECISIONS_MAX && !self.by_line.contains_key(&place) {

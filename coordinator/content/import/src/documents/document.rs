@@ -1,8 +1,8 @@
 //! Parses question papers as teachers type them, in Word or as plain text. docs/guides/word.md lists the layouts.
 //!
-//! A file is first converted to [`blocks`], and `source` applies the setter's decisions to them. `outline` and
-//! `sections` give each line a role. `options`, `key` and `question` parse each question from its own lines. Finally
-//! `join` merges the files of all languages into drafts. There are three rules:
+//! A file is first converted to [`blocks`], and `source` applies the paper setter's decisions (manual overrides) to
+//! them. `outline` and `sections` give each line a role. `options`, `key` and `question` parse each question from its
+//! own lines. Finally `join` merges the files of all languages into drafts. There are three rules:
 //!
 //! 1. Anything ambiguous is refused, but only the question that contains it is lost.
 //! 2. Lines around a key that belong to no question are left out and reported (`strays`).
@@ -57,15 +57,13 @@ use crate::{
 
 /// The maximum number of files in one paper: a file of questions and a file of keys for each language.
 pub(crate) const FILES_MAX: usize = 2 * LANGUAGES_MAX;
-/// The maximum size of the text of all files together. No sealed paper is larger.
+/// The maximum total size of the files' text. A larger paper could not be sealed for the nodes.
 const ALL_TEXT_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// The maximum number of lines in all files together.
 const ALL_LINES_MAX: usize = 4 * blocks::LINES_MAX;
 /// The error message for a file of keys that is imported without its questions.
 pub(crate) const ONLY_KEYS: &str =
     "it holds keys and no questions; put it into one folder with the paper, and give that folder";
 
-/// One of a paper's files.
 #[derive(Clone, Copy)]
 pub(crate) struct File<'a> {
     pub(crate) name: &'a str,
@@ -86,10 +84,10 @@ enum Content {
     Keys(KeyList),
 }
 
-/// The state shared while a paper's files are read: the setter's decisions, and the remaining budgets of bytes and
-/// lines.
+/// The state shared while a paper's files are read: the paper setter's manual overrides, and the remaining budgets of
+/// bytes and lines.
 pub(crate) struct Reading<'a> {
-    /// `None` if nobody makes decisions or reviews the result, in which case lines need no ids.
+    /// `None` for an import without interactive review, in which lines need no ids.
     decisions: Option<&'a Decisions>,
     /// One entry for each file that was read, even if the paper was then refused as a whole.
     pub(crate) sources: Vec<Source>,
@@ -112,8 +110,8 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Returns the lines whose decisions were not applied, because the line is not in the files or does not begin a
-    /// question.
+    /// Returns the lines whose decisions (the setter's overrides) were not applied. Either the line is not in the
+    /// files, or the decision is about a question and the line begins none.
     pub(crate) fn stale(&self) -> BTreeSet<LineId> {
         let mut stale: BTreeSet<LineId> = self
             .decisions
@@ -215,7 +213,7 @@ fn read_text(bytes: &[u8]) -> Option<Content> {
 }
 
 /// Guesses whether `head`, the beginning of a text file, belongs to a typed paper or its list of keys. Braces may be
-/// TeX, so they count against a paper only if they look like GIFT answers.
+/// TeX, so they suggest the GIFT format only if they look like GIFT answers.
 pub(crate) fn is_paper(head: &str) -> bool {
     let is_gift = head.split('{').skip(1).any(|rest| {
         rest.trim_start().starts_with(['=', '~', '#', '}'])
@@ -352,8 +350,8 @@ fn check_language(earlier: &[Version], language: &str) -> Result<(), String> {
     }
 }
 
-/// Returns a warning if the script of the question stems does not match `language`, or looks like text for a legacy
-/// font.
+/// Returns a warning if the script of the question stems does not match `language`, or if they look typed for a legacy
+/// font such as Kruti Dev.
 fn check_script(document: &Document, language: &str) -> Option<String> {
     let stems: Vec<String> = document
         .questions()

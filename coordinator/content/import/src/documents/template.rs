@@ -1,5 +1,5 @@
-//! Templates for setters to fill in: a small file in each text format, with every column and question kind that the
-//! format supports. A test imports them, so that they never show something that the importers refuse.
+//! Templates for paper setters to fill in: a small file in each text format, with every column and question kind that
+//! the format supports. A test imports them, so that they never show something that the importers refuse.
 
 use crate::documents::word::writer::{document, paragraph, paragraphs, run};
 

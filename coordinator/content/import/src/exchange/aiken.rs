@@ -26,7 +26,6 @@ const REMARKS: [&str; 9] = [
     "स्पष्टीकरण",
     "व्याख्या",
 ];
-/// The maximum number of lines in a question's stem.
 const STEM_LINES_MAX: usize = 500;
 /// The maximum number of words in a line that is suspected of being a heading.
 const HEADING_WORDS_MAX: usize = 5;
@@ -48,7 +47,6 @@ fn answer_in(line: &str) -> Option<&str> {
     (line.starts_with(ANSWERS[0]) || is_letter).then_some(answer)
 }
 
-/// A question that is being parsed.
 #[derive(Default)]
 struct Reading<'a> {
     line: u64,
@@ -134,7 +132,7 @@ fn questions_in<'a, 'b>(lines: &'b [Line<'a>]) -> Vec<&'b [Line<'a>]> {
                 questions.push(&lines[start..next]);
                 (start, last_option) = (next, Some((place, 'A')));
             }
-            // A question's first line is always its stem, whatever it begins with.
+            // The first line of a block is always part of the stem, even if it begins like an option.
             (Some((letter @ 'A', _)), _) | (Some((letter, _)), Some(_)) if place > 0 => {
                 last_option = Some((place, letter));
             }
@@ -155,8 +153,8 @@ fn is_remark(line: &str) -> bool {
     label.is_some_and(|label| REMARKS.contains(&label.as_str())) || gift::category_in(line).is_some()
 }
 
-/// Returns the first line of `stem` if it looks like a heading. It must begin with a word such as `Section`, be above
-/// the question's number, or be a few words above a new sentence.
+/// Returns the first line of `stem` if it looks like a heading: it begins with a word such as `Section`, or a numbered
+/// question follows it, or it is a short phrase and the next line starts a new sentence.
 fn heading_in(stem: &str) -> Option<&str> {
     let (first, rest) = stem.split_once('\n')?;
     let word = first.split([' ', '-', ':']).next()?.to_lowercase();
@@ -206,7 +204,7 @@ impl<'a> Reading<'a> {
         self.has_gap |=
             is_within_stem && number > self.last_line + 1 && option_in(line, self.is_small).is_none();
         self.last_line = number;
-        // Beyond Z there is no letter to expect.
+        // After Z this is `[`, which matches no option, so a 27th option is refused.
         let expected =
             u8::try_from(self.options.len()).map_or('?', |place| char::from(b'A'.saturating_add(place)));
         match option_in(line, self.is_small) {

@@ -22,8 +22,8 @@ use crate::{
 /// The prefix of every exported paper, by which the format is recognised.
 pub const BEGINNING: &str = "{\"pariksha_paper\":";
 
-/// The newest format version. It is written only for a paper with electives, which an older program would wrongly
-/// import as a paper that is the same for everybody.
+/// The newest format version. Only a paper with electives is written in it, because an older program would drop the
+/// electives and give every candidate the same questions.
 const VERSION: u16 = 2;
 
 fn version_of(key: Option<&AnswerKey>) -> u16 {
@@ -115,7 +115,7 @@ pub(crate) fn paper(bytes: &[u8], title: &str) -> Result<Imported, ImportErrors>
     Ok(Imported { paper, key, warnings })
 }
 
-/// Returns the things that a person should check before the paper is used again.
+/// Returns warnings for the board to check before the paper is reused.
 pub(crate) fn findings(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     sound::in_paper(paper)
         .chain(rules::carried_over(paper, key))

@@ -121,7 +121,7 @@ fn question(block: &Block, language: &str) -> Result<Draft, LocatedFault> {
     }
     let stem = passage("the question", markup, &stem).map_err(whole)?;
     if let Interaction::Matching(pairs) = &interaction {
-        // GIFT has no markup for the answers of pairs.
+        // In GIFT the answer side of a matching pair is plain text, so check it for stray HTML.
         let topic = Topic::of([stem.text()]);
         let checked = pairs
             .iter()

@@ -20,7 +20,6 @@ use crate::{
     files::text_file,
 };
 
-/// The maximum number of tags kept for one question.
 const TAGS_MAX: usize = 50;
 
 /// Parses a Moodle XML file whose texts are in `language`.

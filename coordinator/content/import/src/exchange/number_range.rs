@@ -8,7 +8,6 @@ pub(crate) fn exactly(text: &str) -> Result<NumberRange, Reason> {
     number(text).map(NumberRange::Exactly)
 }
 
-/// Parses a number with its tolerance.
 pub(crate) fn within(text: &str, tolerance: &str) -> Result<NumberRange, Reason> {
     let range = NumberRange::Within {
         number: number(text)?,

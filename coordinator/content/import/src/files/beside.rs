@@ -10,10 +10,8 @@ use crate::draft::{AttachedFile, Draft, Passage};
 /// file. Only the QTI 1.2 reader asks for `../name`, because its packages keep their pictures there.
 pub type Beside<'a> = &'a dyn Fn(&str) -> Option<Vec<u8>>;
 
-/// The file extensions of pictures.
 const PICTURES: [&str; 6] = [".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg"];
 
-/// Returns whether `name` has the file extension of a picture.
 pub(crate) fn is_picture(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     PICTURES
@@ -21,8 +19,8 @@ pub(crate) fn is_picture(name: &str) -> bool {
         .any(|ending| name.len() > ending.len() && name.ends_with(ending))
 }
 
-/// Looks up `name` in `folder` (such as `paper/`) of an archive. Falls back to ignoring case, as the computers on which
-/// such files are made do.
+/// Looks up `name` in `folder` (such as `paper/`) of an archive. Falls back to ignoring case, as the authors' file
+/// systems do.
 pub(crate) fn held_beside<'a>(archive: &'a Archive, folder: &str, name: &str) -> Option<&'a [u8]> {
     let path = match name.strip_prefix("../") {
         Some(name) => format!(

@@ -7,8 +7,8 @@ use crate::drafts::{Reason, Refusal, refused_file};
 /// The maximum size of a text file of questions, enough for ten thousand long ones. These formats contain no pictures.
 pub const TEXT_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// The maximum number of XML and HTML tags in one file, including escaped ones. Their parsing cost is not apparent from
-/// the file's size. The limit allows five thousand questions with ten texts of twenty tags each.
+/// The maximum number of XML and HTML tags in one file, including escaped ones. A size limit alone does not bound the
+/// cost of parsing them. It allows five thousand questions with ten texts of twenty tags each.
 const TAGS_MAX: usize = 1_000_000;
 
 /// Refuses a file with more than [`TAGS_MAX`] tags, before any of it is parsed.

@@ -23,7 +23,7 @@ pub struct Bank {
     pub errors: ImportErrors,
 }
 
-/// A share of a bank's questions that is small enough to form a valid paper.
+/// A subset of a bank's questions that is small enough to form a valid paper.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Part {

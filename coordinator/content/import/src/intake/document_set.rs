@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-/// The error message for decisions that are given with a file that is not a document.
+/// The error for a setter's decisions on source lines that are given with anything but a Word or plain text paper.
 pub(crate) const NO_DOCUMENT: &str =
     "decisions apply only to a paper in Word or plain text; leave them out for this file";
 
@@ -56,8 +56,8 @@ impl<'a> DocumentSet<'a> {
         }
     }
 
-    /// Collects the documents of an archive and their key files. Returns `None` if it has no documents, or has
-    /// questions in another format.
+    /// Collects the Word and text documents of an archive, and their answer key files. Returns `None` if it has no
+    /// documents, or has questions in another format, or more than one table.
     pub(crate) fn of_archive(archive: &'a Archive) -> Option<Self> {
         let (mut files, mut unread) = (Vec::new(), Vec::new());
         for (path, bytes) in archive.files() {
@@ -98,8 +98,8 @@ impl<'a> DocumentSet<'a> {
         })
     }
 
-    /// Returns whether the files are several papers rather than one: there are too many, or several contain questions
-    /// and their names do not give different languages.
+    /// Returns whether the files are several papers rather than one paper's translations: there are too many files, or
+    /// several question files whose names all give the same language, or none.
     pub(crate) fn is_bank(&self) -> bool {
         if self.files.len() > FILES_MAX {
             return true;
@@ -232,7 +232,8 @@ pub(crate) fn item_no(origin: &Origin, line: u64, keeps_numbers: bool) -> ItemNo
     })
 }
 
-/// Validates the drafts and converts them to items. The errors and warnings refer to drafts by their `line`.
+/// Validates the drafts and converts them to items. In the errors and warnings, `line` identifies the draft;
+/// [`located`] converts it to a location in the documents.
 pub(crate) fn questions(joined: &Joined) -> Questions {
     let mut questions = Questions::default();
     let mut findings = check::of_documents(&joined.drafts);
@@ -284,14 +285,14 @@ pub(crate) fn notes<'a>(
     own.iter().cloned().chain(later)
 }
 
-/// Returns whether a finding applies to a document. The advice about lone passages does not, because a document states
-/// which questions a passage covers.
+/// Returns whether a finding applies to a Word or text paper. The advice about a passage attached to only one question
+/// does not, because such a paper states which questions a passage covers.
 pub(crate) fn applies(finding: &Finding) -> bool {
     !finding.problem.ends_with(check::LONE_PASSAGE_ADVICE)
 }
 
-/// Converts a message about the draft with this `line` to a note, replacing draft lines with locations in the
-/// documents.
+/// Converts `message`, which is about the draft numbered `line`, to a note at that draft's location in the documents. A
+/// reference such as "in line 7" in the message is replaced by a location too.
 pub(crate) fn located(joined: &Joined, line: u64, message: &str) -> Note {
     let place = joined
         .origin(line)

@@ -146,7 +146,8 @@ impl FromStr for Format {
 }
 
 impl Format {
-    /// Returns the name that [`Format::from_str`] parses. `None` for formats from which no paper can be made.
+    /// Returns the name that [`Format::from_str`] parses. `None` for a QTI test, manifest or part, which cannot be
+    /// imported on its own.
     pub fn id(self) -> Option<&'static str> {
         Some(match self {
             Self::Csv => "csv",
@@ -213,7 +214,7 @@ pub fn recognise(name: &str, head: &[u8]) -> Recognised {
     }
     match ending.as_str() {
         "csv" => Recognised::Questions(Format::Csv),
-        // Treat even a damaged `.docx` as a document, so that a paper cannot lose a language unnoticed.
+        // Treat even a damaged `.docx` as a document, so that a damaged translation is reported rather than skipped.
         "docx" => Recognised::Questions(Format::Docx),
         "doc" => Recognised::Other(save_as_docx("an old Word document (.doc)")),
         "gift" => Recognised::Questions(Format::Gift),

@@ -44,7 +44,6 @@ pub struct Source<'a> {
     pub title: &'a str,
 }
 
-/// The result of reading a file.
 pub(super) enum Content {
     Questions(Box<Collected>),
     /// A finished paper, from a format that describes whole papers.
@@ -89,8 +88,8 @@ pub fn read_with_options(
     read_with_decisions(source, beside, options, &Decisions::default())
 }
 
-/// Like [`read_with_options`], but applies the setter's decisions about the lines of a document. A decision that
-/// matches no line is an error.
+/// Like [`read_with_options`], but applies the setter's decisions on how to read the lines of a Word or text paper. A
+/// decision that matches no line is an error.
 pub fn read_with_decisions(
     source: Source<'_>,
     beside: Beside<'_>,
@@ -242,7 +241,7 @@ fn of_package(
         found.retain(|(_, format)| *format != Format::QtiManifest);
     }
     if found.iter().any(|(_, format)| *format != Format::Text) {
-        // Next to questions in another format, plain text is a note or a copy for printing.
+        // If there are questions in another format too, a plain text file is taken for a note or a copy for printing.
         found.retain(|(_, format)| *format != Format::Text);
     }
     let is_qti = |format: Format| {

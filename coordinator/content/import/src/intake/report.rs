@@ -70,7 +70,7 @@ pub struct FileReport {
     pub more_refused: usize,
     /// The questions that were read but cannot be delivered, by line. At most 200 are listed.
     pub undeliverable: Vec<Refusal>,
-    /// The things that a person should check, by line.
+    /// Warnings and blocking problems for a person to check, by line.
     pub findings: Vec<Finding>,
     /// The other files that this file requires, as it names them. The paths are relative to its folder, and never lead
     /// outside it.
@@ -155,7 +155,6 @@ fn report_with_options(
     }
 }
 
-/// Returns whether questions in this format can have tags.
 pub(crate) fn has_tags(format: Format) -> bool {
     matches!(
         format,
@@ -237,7 +236,8 @@ fn package_with_options(
             .unwrap_or_default();
         let beside = |name: &str| held_beside(&archive, &folder, name);
         let mut report = match recognise(path, content) {
-            // Next to other formats a document is not part of the paper, so it is not unpacked.
+            // If the archive also has other formats, a Word or text document is not part of the paper, so it is not
+            // parsed.
             Recognised::Questions(format) if format.is_document() => {
                 FileReport::empty(Some(format), Outcome::Skipped)
             }
@@ -289,7 +289,8 @@ impl FileReport {
         Self::refused(Some(format), refused_file(&reason))
     }
 
-    /// Creates the report for a file of no known format. Such files are skipped when a folder is checked.
+    /// Creates the report for a file that is not a file of questions, or whose format is unknown. Such files are
+    /// skipped when a folder is checked.
     pub fn skipped(recognised: Recognised) -> Self {
         let mut report = Self::empty(None, Outcome::Skipped);
         if let Recognised::Other(why) | Recognised::Unknown(why) = recognised {

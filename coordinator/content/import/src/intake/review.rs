@@ -20,19 +20,18 @@ use crate::{
     documents::document::{self, Joined, Note, Origin},
 };
 
-/// The maximum number of doubts that a review lists.
 const DOUBTS_MAX: usize = 200;
-/// The maximum number of source lines shown for one doubt.
 const LINES_MAX: usize = 200;
-/// The maximum number of lines above a question that are shown with it. They must belong to no other question.
+/// The maximum number of lines above a question that are shown with it. Only lines that belong to no other question
+/// count.
 const LINES_ABOVE_MAX: usize = 12;
 
 /// Everything in a paper that the setter should check.
 #[derive(Debug, Clone, Default, Serialize)]
 #[non_exhaustive]
 pub struct Review {
-    /// The doubts that concern no single question, and then the questions in the paper's order. If there are too many,
-    /// refused ones have priority.
+    /// The doubts about no particular question, then those about questions, in the paper's order. If the list is
+    /// truncated, refusals have priority.
     pub doubts: Vec<Doubt>,
     /// The number of further doubts that are not listed.
     pub more: usize,
@@ -50,7 +49,8 @@ pub struct Doubt {
     pub status: Status,
     /// Errors first, then warnings.
     pub messages: Vec<String>,
-    /// The question's first line, to which decisions about the whole question are attached.
+    /// The question's first line, to which decisions about the whole question are attached. `None` if the doubt is not
+    /// about a question.
     pub line: Option<LineId>,
     /// The question's number in the imported paper. `None` while it is refused or left out.
     pub item: Option<ItemNo>,
@@ -195,8 +195,8 @@ impl Sources<'_> {
         self.decisions.on(self.files[file].ids[at]).next().is_some()
     }
 
-    /// Returns the lines to show for a fault of the whole paper: decided lines, headings, and lines that might be
-    /// headings or questions.
+    /// Returns the lines to show for a fault of the whole paper: lines on which the setter has made a decision,
+    /// headings, and lines that might be headings or questions.
     fn outline(&self) -> Vec<At> {
         let rank = |&(file, at): &At| match self.files[file].roles[at] {
             _ if self.is_decided((file, at)) => Some(0),
@@ -212,8 +212,8 @@ impl Sources<'_> {
         lines
     }
 
-    /// Returns the lines from a question's start to the next question, in all its files. The second list also has the
-    /// lines above it that might belong to it.
+    /// Returns two lists of a question's lines in all its files: from its start to the next question, and the same with
+    /// the lines above that might belong to it.
     fn of_question(&self, origin: &Origin) -> (Vec<At>, Vec<At>) {
         let (mut own, mut shown) = (Vec::new(), Vec::new());
         for &(file, start) in &origin.starts {

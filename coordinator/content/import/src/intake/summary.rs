@@ -9,9 +9,7 @@ use serde::Serialize;
 
 use crate::{csv::Imported, format::Format};
 
-/// The number of questions that the summary shows.
 const FIRST_SHOWN: usize = 3;
-/// The number of characters of each stem that the summary shows.
 const STEM_CHARS_SHOWN: usize = 60;
 
 /// The main figures of a paper. It reveals the keys of the first questions.

@@ -17,7 +17,6 @@ use crate::{
     },
 };
 
-/// The maximum number of sample values for a column.
 const SAMPLES_MAX: usize = 3;
 
 /// One column of a table.
@@ -27,7 +26,8 @@ pub struct Column {
     pub position: usize,
     /// The column's header in the file.
     pub header: String,
-    /// The importer's name for the column. `None` if it is unknown, or if another column has the same meaning.
+    /// The importer's name for the column, such as `stem`. `None` if the column is unknown, or if another column maps
+    /// to the same name.
     pub name: Option<String>,
     /// Excerpts of the column's first non-empty values.
     pub samples: Vec<String>,
@@ -95,7 +95,8 @@ fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &Kind) -> Option<Vec<C
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
 }
 
-/// Like [`columns`], but reports every column that classifies questions as `tags`.
+/// Like [`columns`], but gives the name `tags` to every column that classifies questions, such as by topic or
+/// difficulty.
 fn paper_columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
     let mut all = columns(header, rows);
     for column in &mut all {

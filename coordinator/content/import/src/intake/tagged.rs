@@ -145,7 +145,6 @@ fn alike(words: &str) -> String {
     comparable(words).to_lowercase()
 }
 
-/// The questions collected so far.
 #[derive(Default)]
 struct Selection {
     questions: Questions,
@@ -154,7 +153,7 @@ struct Selection {
     languages: Option<(BTreeSet<String>, String)>,
     /// Each collected question with the location of its first occurrence, keyed by [`said`].
     taken: BTreeMap<String, (Draft, String)>,
-    /// For each normalised section name, its first spelling and the location of that.
+    /// For each normalised section name, its first spelling and where that occurs.
     sections: BTreeMap<String, (String, String)>,
 }
 

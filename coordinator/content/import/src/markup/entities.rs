@@ -2,7 +2,6 @@
 
 use html5ever::data::NAMED_ENTITIES;
 
-/// The length of the longest character reference.
 const REFERENCE_BYTES_MAX: usize = 34;
 
 /// Returns the characters of the reference `name`, such as `uarr`, `#8593` or `#x2191`.

@@ -65,7 +65,6 @@ impl Topic {
         topic
     }
 
-    /// Returns whether the question is about TeX, so that TeX in it is shown as typed.
     pub(crate) fn is_tex(self) -> bool {
         self.is_tex
     }

@@ -44,7 +44,6 @@ const HARMLESS: [&str; 13] = [
 const TAGS_MAX: usize = 2_000;
 /// The maximum number of MathML tags in one passage. Formulas need two for every letter.
 const MATH_TAGS_MAX: usize = 8_000;
-/// The maximum nesting depth of elements.
 const DEPTH_MAX: usize = 40;
 
 /// Elements that are closed implicitly or have no content. They do not count towards the depth.
@@ -95,7 +94,8 @@ fn sanitise(written: &str, break_lines: fn(String) -> String) -> Option<Fragment
         Ok(()) => without_styles(&written)?.map(Cow::Owned),
         Err(loss) => Err(loss),
     };
-    // A text with a loss is never delivered. Its content is kept, so that error messages can quote it.
+    // A text that sanitising would change in meaning (`loss`) is never delivered. Its content is kept, so that error
+    // messages can quote it.
     let html = SANITISER
         .clean(restyled.as_deref().unwrap_or(&written))
         .to_string();
@@ -103,8 +103,8 @@ fn sanitise(written: &str, break_lines: fn(String) -> String) -> Option<Fragment
     Some(Fragment { html, dropped, loss })
 }
 
-/// Returns whether `html` has only allowed elements and no attributes, as most texts do. Restyling can then be skipped,
-/// which takes longer than all other steps together.
+/// Returns whether `html` has only allowed elements and no attributes, as most texts do. Such a text can skip
+/// restyling, which takes longer than all other steps together.
 fn is_unstyled(html: &str) -> bool {
     tags(html).all(|tag| is_shown(tag.name) && matches!(tag.attributes.trim(), "" | "/"))
 }

@@ -48,7 +48,6 @@ fn has_command(word: &str) -> bool {
     !is_path && word.split('\\').skip(1).any(is_command)
 }
 
-/// Returns whether `text` has a formula between the delimiters `open` and `close`.
 fn has_bracketed(text: &str, open: &str, close: &str) -> bool {
     let mut rest = text;
     while let Some((before, opened)) = rest.split_once(open)
@@ -89,7 +88,7 @@ fn is_formula(before: &str, inside: &str, after: &str) -> bool {
     if has_prose(inside) || !bare.contains(char::is_alphanumeric) || is_code {
         return false;
     }
-    // As in `H$_2$O` and `$n$th`.
+    // A subscript or an ordinal is a formula, as in `H$_2$O` and `$n$th`.
     if (inside.starts_with('_') && inside.ends_with(is_digit))
         || (inside.len() == 1 && after.starts_with("th"))
     {
@@ -106,9 +105,9 @@ fn is_formula(before: &str, inside: &str, after: &str) -> bool {
     is_whole && is_spaced && bare.contains(['=', '_', '+', '<', '>']) && !has_operands(before, after)
 }
 
-/// Returns whether `text` looks like an identifier in a program, such as `total` or `my_sum2`. Products and geometric
-/// points do not, because they have no vowel or are in alphabetical order (`lbh`, `abc`, `ABCDE`). Nor does a single
-/// letter with a subscript (`v_final`).
+/// Returns whether `text` looks like an identifier in a program, such as `total` or `my_sum2`. Products of variables
+/// and names of polygons do not, because their letters have no vowel or are in alphabetical order (`lbh`, `abc`,
+/// `ABCDE`). Nor does a single letter with a subscript (`v_final`).
 fn is_name(text: &str) -> bool {
     let is_spoken = |word: &str| {
         let lower = word.to_ascii_lowercase();
@@ -142,8 +141,8 @@ fn has_operands(before: &str, after: &str) -> bool {
     words.into_iter().flatten().any(is_operand)
 }
 
-/// Returns whether `text` has several words, of which at least one is natural language. A single word may be a product,
-/// such as `abc`.
+/// Returns whether `text` has several words, of which at least one is natural language. A single word may be a product
+/// of variables, such as `abc`.
 fn has_prose(text: &str) -> bool {
     text.contains(char::is_whitespace) && text.split_whitespace().any(is_word)
 }

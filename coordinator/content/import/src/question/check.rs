@@ -72,7 +72,8 @@ pub fn findings(drafts: &[Draft]) -> Vec<Finding> {
     of_drafts(drafts, Pictures::Shared)
 }
 
-/// Like [`findings`], but for a paper with one document for each language, whose diagrams may have translated labels.
+/// Like [`findings`], but for a paper with one document per language. Its pictures may differ between languages,
+/// because diagrams have translated labels.
 pub(crate) fn of_documents(drafts: &[Draft]) -> Vec<Finding> {
     of_drafts(drafts, Pictures::Translatable)
 }

@@ -41,7 +41,7 @@ pub struct Draft {
     pub category: Option<String>,
     /// The elective that the question's section belongs to. `None` for a section that everybody gets.
     pub elective: Option<String>,
-    /// The minimum marks of the question's section, if the file states them with this question.
+    /// The marks needed to pass the question's section, if the file states them with this question.
     pub minimum: Option<Marks>,
     /// The question's tags, by which [`crate::tagged`] selects questions.
     pub tags: Vec<String>,
@@ -53,8 +53,8 @@ pub struct Draft {
     pub is_embedded: bool,
     /// How the question is answered, and which answers are right.
     pub interaction: Interaction,
-    /// Whether the options keep the file's order for everybody. They are also not shuffled if one of them refers to the
-    /// others.
+    /// Whether the options keep the file's order for everybody. Even if it is `false`, a choice question's options are
+    /// not shuffled if one of them refers to the others.
     pub is_fixed: bool,
     /// The indices of the options that keep their position when the others are shuffled.
     pub fixed_options: Vec<usize>,

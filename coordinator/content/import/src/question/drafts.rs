@@ -25,7 +25,6 @@ pub struct Drafts {
     pub more_refused: usize,
 }
 
-/// Creates the refusal of a whole file.
 pub(crate) fn refused_file(reason: &Reason) -> Refusal {
     Refusal {
         file: String::new(),
@@ -50,7 +49,6 @@ pub(crate) fn refused_question(line: u64, name: &str, reason: &Reason) -> Refusa
 }
 
 impl Drafts {
-    /// Records the result for one question.
     pub(crate) fn add(&mut self, draft: Result<Draft, Refusal>) {
         match draft {
             Ok(draft) => self.drafts.push(draft),

@@ -29,7 +29,8 @@ use crate::{
 /// The translations of section names, keyed by the name in the main language.
 pub(crate) type SectionNames = BTreeMap<String, Text>;
 
-/// An imported paper and its separate answer key. Both have the number 0v0 until [`Imported::numbered`] is called.
+/// An imported paper and its separate answer key. Both have paper id 0 and version 0 until [`Imported::numbered`] is
+/// called.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Imported {
     /// The paper as candidates see it.
@@ -125,7 +126,6 @@ impl Collected {
 }
 
 impl Questions {
-    /// Creates an empty collection that starts with `errors`.
     pub(crate) fn after(errors: ImportErrors) -> Self {
         Self {
             errors,
@@ -208,7 +208,7 @@ impl Questions {
                 if held.is_none() {
                     stimuli.push(made.about);
                 }
-                // This fits, because there are no more passages than items.
+                // The index fits into a `u16`, because there are no more passages than items.
                 made.item.stimulus = u16::try_from(place).ok();
             }
             items.push(made.item);
@@ -258,7 +258,6 @@ impl Questions {
         })
     }
 
-    /// Checks that the collected items can form a paper.
     fn check(&mut self) -> Result<(), ImportErrors> {
         let pictures = self.pictures.values();
         let pictures_bytes: usize = pictures.map(|picture| picture.data.len() / 4 * 3).sum();

@@ -35,21 +35,19 @@ pub(crate) struct Columns {
     pub(crate) texts: BTreeMap<String, TextColumns>,
     /// The columns with translations of the section's name, by language.
     pub(crate) sections: BTreeMap<String, usize>,
-    /// The paper's main language.
     pub(crate) main: String,
     /// The language of the columns whose headers name no language.
     unnamed: String,
-    /// The number of columns in the header.
     pub(crate) count: usize,
     /// Whether the option columns are numbered rather than lettered, so that keys refer to them by number.
     pub(crate) are_options_numbered: bool,
-    /// How keys identify options, if the header of the key column says so.
+    /// How the key column's cells name the right option, if its header says so.
     pub(crate) key_style: Option<KeyStyle>,
-    /// Whether the letters at the start of the options' texts are just labels, to be removed.
+    /// Whether letters at the start of the options' texts, such as `(a)`, are just labels, to be removed.
     pub(crate) are_options_lettered: bool,
     /// Whether the numbers at the start of the stems are just question numbers, to be removed.
     pub(crate) are_stems_numbered: bool,
-    /// The Devanagari letters by which keys identify options, in a file in Hindi or Marathi.
+    /// The Devanagari alphabet whose letters name options in the key column, in a Hindi or Marathi file.
     pub(crate) letters: Option<&'static str>,
     /// The headers of the columns that are skipped.
     pub(crate) needless: Vec<String>,
@@ -61,19 +59,16 @@ pub(crate) struct Columns {
     by_name: BTreeMap<String, usize>,
 }
 
-/// The columns of one language.
+/// The column indices of one language's texts.
 #[derive(Debug, Default)]
 pub(crate) struct TextColumns {
-    /// The index of the column with the passage.
     pub(crate) passage: Option<usize>,
-    /// The index of the column with the question's text.
     pub(crate) stem: Option<usize>,
     /// Maps each option's index, with 0 for A, to the index of its column.
     pub(crate) options: BTreeMap<usize, usize>,
 }
 
 impl TextColumns {
-    /// Returns the indices of all these columns.
     pub(crate) fn all(&self) -> impl Iterator<Item = usize> {
         let texts = self.passage.iter().chain(&self.stem);
         texts.chain(self.options.values()).copied()
@@ -166,7 +161,7 @@ impl Columns {
             let Some(named) = Name::of(header.given(index).unwrap_or(cell), letters) else {
                 continue;
             };
-            // Keys refer to the header in the file, even if the user mapped the column to another name.
+            // The key cells name options as the file's header does, even if the user mapped the column to another name.
             let has_number =
                 matches!(named.meaning, Meaning::Option(option, _) if number_in(cell) == Some(option + 1));
             columns.are_options_numbered |= named.is_numbered || has_number;
@@ -213,7 +208,6 @@ impl Columns {
         self.count += 1;
     }
 
-    /// Ignores the column from now on.
     pub(crate) fn forget(&mut self, plain: Plain) {
         self.plain.remove(&plain);
     }
@@ -229,7 +223,7 @@ impl Columns {
         found.map(|(name, _)| name.as_str())
     }
 
-    /// Returns the name that messages use for the text column `base` in `language`.
+    /// Returns the name that messages use for a text column, such as `stem_mr` for the `base` name `stem` in Marathi.
     pub(crate) fn text_name(&self, base: &str, language: &str) -> String {
         let name = column_name(base, language);
         if language == self.unnamed && !self.by_name.contains_key(&name) {
@@ -264,7 +258,8 @@ impl Columns {
         self.texts.entry(language).or_default()
     }
 
-    /// Sets the main language. It is that of the columns without a language, or else that of the leftmost text column.
+    /// Sets the main language: that of the columns whose headers name no language, or else that of the leftmost text
+    /// column.
     fn find_main(&mut self) {
         let first = self.texts.iter().min_by_key(|(_, texts)| texts.all().min());
         self.main = match first {

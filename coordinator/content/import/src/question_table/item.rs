@@ -27,7 +27,6 @@ use crate::{
 /// The maximum number of decimal places in a numeric key before a warning is given. Candidates must type them all.
 const PLACES_MAX: usize = 6;
 
-/// How the row's item is answered.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Choice,
@@ -39,8 +38,7 @@ enum Kind {
     Long,
 }
 
-/// The names of each kind in the column `kind`. An empty cell means [`Kind::Choice`]. Whether several options are right
-/// is stated in the key.
+/// The names of each kind in the column `kind`. An empty cell means [`Kind::Choice`].
 const KINDS: [(Kind, &[&str]); 7] = [
     (
         Kind::Choice,
@@ -70,7 +68,6 @@ const KINDS: [(Kind, &[&str]); 7] = [
 ];
 
 impl Kind {
-    /// Parses a cell of the column `kind`.
     fn named(cell: &str) -> Option<Self> {
         let name = compared(cell);
         let known = KINDS.iter().find(|(_, names)| names.contains(&name.as_str()));
@@ -82,13 +79,12 @@ impl Kind {
         matches!(self, Self::Choice | Self::Choices | Self::Order)
     }
 
-    /// Returns whether this kind uses the columns from `a` on, for the things to be chosen, ordered or matched.
+    /// Returns whether this kind uses the option columns `a` to `z`, for the things to be chosen, ordered or matched.
     fn has_options(self) -> bool {
         !matches!(self, Self::Number | Self::Text | Self::Long)
     }
 }
 
-/// Where the errors and warnings of rows are collected.
 pub(crate) struct Diagnostics<'a> {
     pub(crate) errors: &'a mut ImportErrors,
     pub(crate) warnings: &'a mut ImportErrors,
@@ -103,7 +99,6 @@ struct Reading<'a> {
     diagnostics: Diagnostics<'a>,
 }
 
-/// The result of reading one row.
 pub(crate) struct ItemRow {
     pub(crate) no: ItemNo,
     pub(crate) draft: Draft,
@@ -186,7 +181,7 @@ pub(crate) fn read(
 }
 
 /// Returns whether most rows have letters before their options, as in printed papers. If so, the letters are labels
-/// rather than text. A single row is not enough, because its letters may be people's initials.
+/// rather than text. One row among many is not enough, because its letters may be people's initials.
 pub(crate) fn are_options_lettered(rows: &[Row], columns: &Columns) -> bool {
     let Some(main) = columns.texts.get(&columns.main) else {
         return false;
@@ -260,8 +255,8 @@ impl Reading<'_> {
         column.map_or_else(String::new, |column| self.row.number(column))
     }
 
-    /// Returns whether the row as a whole can be read, and records why not. An unreadable cell counts only if its
-    /// column is read.
+    /// Returns whether the row as a whole can be read, and records a fault if not. An unreadable cell in a skipped
+    /// column is ignored.
     fn check(&mut self) -> bool {
         let (row, columns) = (self.row, self.columns);
         if !row.check(self.diagnostics.errors, |place| columns.name_at(place)) {

@@ -157,9 +157,9 @@ pub fn correct(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corr
     apply_to_common(held, outline, None, bytes, Scope::Open)
 }
 
-/// Like [`correct`], but while the key is sealed. Apart from the returned key, nothing in the result depends on the
-/// right answers or on a question's words. Every row counts as a change, there are no warnings, and the column `also`
-/// is refused, because its effect depends on the key.
+/// Like [`correct`], but for use while the key must stay secret. Apart from the returned key, nothing in the result
+/// depends on the right answers or on a question's words. Every row counts as a change, there are no warnings, and the
+/// column `also` is refused, because its effect depends on the key.
 pub fn correct_sealed(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
     apply_to_common(held, outline, None, bytes, Scope::Sealed)
 }
@@ -172,7 +172,8 @@ pub enum Scope {
     Sealed,
     /// The key may be revealed, and all rows apply to everybody.
     Open,
-    /// Like [`Self::Open`], but rows may also name mediums and cancellations.
+    /// Like [`Self::Open`], but a row may also apply to only some mediums (languages), and may use `spread` under
+    /// `dropped` or `attempted` under `bonus`.
     ByMedium,
 }
 
@@ -307,8 +308,8 @@ pub fn apply(
     })
 }
 
-/// Returns the table's errors, plus one for each row with cells beyond the header, where a medium could be lost. Files
-/// without a `mediums` column may have notes there.
+/// Returns the table's errors. If it has a `mediums` column, adds an error for each row with more cells than the
+/// header, because an unquoted list of mediums may have spilt over. Other files may have notes in such cells.
 fn unread(table: &Table, columns: &Layout) -> ImportErrors {
     let mut errors = table.errors.clone();
     for row in &table.rows {
@@ -330,7 +331,6 @@ fn count(set: &KeySet, status: ItemStatus) -> usize {
     found.map(|(no, _)| no).collect::<BTreeSet<_>>().len()
 }
 
-/// Returns warnings about likely mistakes in the corrected keys.
 fn findings(set: &KeySet, paper: Option<&Paper>) -> Vec<RowError> {
     let essays = paper.map(|paper| rules::essays_with_keys(paper, &set.common));
     let common = essays.into_iter().flatten().chain(rules::minimums(&set.common));
@@ -346,7 +346,6 @@ fn findings(set: &KeySet, paper: Option<&Paper>) -> Vec<RowError> {
     all
 }
 
-/// Reads the file's rows and the layout of its columns.
 fn read(
     bytes: &[u8],
     mapping: &ColumnMapping,
@@ -382,7 +381,7 @@ struct Correction<'a> {
 }
 
 impl Correction<'_> {
-    /// Starts a correction of another key of the same paper, with no rows applied yet.
+    /// Starts a correction of `key`, another medium's key for the same paper, with no rows applied yet.
     fn of_key(&self, key: AnswerKey) -> Self {
         Self {
             key,

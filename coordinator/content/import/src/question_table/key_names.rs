@@ -8,7 +8,6 @@ use protocol::ids::OptionId;
 use super::columns::letter;
 use crate::fault::{Problem, excerpt};
 
-/// The maximum number of choices that an error lists.
 const NAMED_MAX: usize = 12;
 
 /// Rewrites a cell that names choices by their identifiers or file positions, using the letters of the paper's order.

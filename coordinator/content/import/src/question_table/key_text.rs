@@ -27,7 +27,6 @@ use crate::{
     question::limits::SHORT_TEXT_CHARS_MAX,
 };
 
-/// Whether an accepted text is case-sensitive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Capitals {
     Matter,
@@ -36,13 +35,12 @@ pub(crate) enum Capitals {
 
 /// The options that a cell names.
 pub(crate) struct Named {
-    /// The share of the marks that each option earns.
+    /// The percentage of the marks that each option earns.
     pub(crate) shares: BTreeMap<OptionId, Share>,
-    /// Whether the cell gives explicit shares. If not, exactly the named options are right.
+    /// Whether the cell gives explicit percentages, as in `B=50%`. If not, exactly the named options are right.
     pub(crate) is_weighed: bool,
 }
 
-/// Parses `text` as the key of `item`.
 pub(crate) fn key_of(
     item: &ItemOutline,
     text: &str,
@@ -83,7 +81,7 @@ pub(crate) fn key_of(
 }
 
 /// Returns `key` extended with the partial-credit answers in `also`, such as `New Delhi=50%`. `None` if the cell has no
-/// shares, or this kind of key cannot have any.
+/// percentages, or this kind of key cannot have any.
 pub(crate) fn with_shares(key: &Key, also: &str, item: &ItemOutline) -> Result<Option<Key>, Problem> {
     if !also.contains('%') {
         return Ok(None);
@@ -121,7 +119,7 @@ fn add<T: PartialEq>(accepted: &mut Vec<T>, others: Vec<T>) -> Result<(), Proble
     Ok(())
 }
 
-/// Splits a trailing share off a piece such as `B=50%`.
+/// Splits a trailing percentage off a piece such as `B=50%`.
 fn with_share(piece: &str) -> Result<(&str, Option<Share>), Problem> {
     let Some((before, share)) = piece.strip_suffix('%').and_then(|rest| rest.rsplit_once('=')) else {
         return Ok((piece.trim(), None));
@@ -167,7 +165,7 @@ fn letters_alone(text: &str, options: usize) -> Option<Vec<&str>> {
     are_all.then(|| text.split("").filter(|letter| !letter.is_empty()).collect())
 }
 
-/// Parses a list of option letters with optional shares. No option may occur twice.
+/// Parses a list of option letters with optional percentages, such as `A;B=50%`. No option may occur twice.
 fn listed(
     text: &str,
     options: usize,
@@ -185,7 +183,7 @@ fn listed(
     Ok(list)
 }
 
-/// Collects the options. One without an explicit share earns 100 %.
+/// Collects the listed options. One without an explicit percentage earns 100 %.
 fn named(list: Vec<(OptionId, Option<Share>)>) -> Named {
     let is_weighed = list.iter().any(|(_, share)| share.is_some());
     let with_share = |(option, share): (OptionId, Option<Share>)| (option, share.unwrap_or(Share::ALL));
@@ -222,7 +220,7 @@ pub(crate) fn choice(text: &str, options: usize) -> Result<Named, Problem> {
     Ok(named)
 }
 
-/// Parses a list of options with their shares, without requiring that any earns full marks.
+/// Parses a list of options with optional percentages, without requiring that any earns full marks.
 pub(crate) fn other_choices(text: &str, options: usize) -> Result<Named, Problem> {
     let refused = || Problem::KeyNotOptions(excerpt(text));
     Ok(named(listed(text, options, refused)?))
@@ -243,7 +241,7 @@ pub(crate) fn numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
     Ok(numbers)
 }
 
-/// Parses a list of numbers with their shares, without requiring that any earns full marks.
+/// Parses a list of numbers or ranges with optional percentages, without requiring that any earns full marks.
 pub(crate) fn other_numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
     let mut numbers = Vec::new();
     for piece in text.split(';') {
@@ -307,8 +305,8 @@ fn range(written: &str, cell: &str) -> Result<(Number, Number), Problem> {
     Ok((from, to))
 }
 
-/// Parses the accepted texts, of which one must earn full marks. A single text is not searched for a share, so
-/// `CP=100%` is that literal text.
+/// Parses the accepted texts, of which one must earn full marks. A cell without `|` is a single text with no
+/// percentage, so `CP=100%` is taken literally.
 pub(crate) fn texts(text: &str) -> Result<Vec<TextShare>, Problem> {
     let accepted = if text.contains('|') {
         other_texts(text)?
@@ -319,7 +317,7 @@ pub(crate) fn texts(text: &str) -> Result<Vec<TextShare>, Problem> {
     Ok(accepted)
 }
 
-/// Parses a list of texts with their shares, without requiring that any earns full marks.
+/// Parses a list of texts with optional percentages, without requiring that any earns full marks.
 pub(crate) fn other_texts(text: &str) -> Result<Vec<TextShare>, Problem> {
     let mut accepted = Vec::new();
     // The manual's Markdown tables must write the separator as `\|`, and people copy it from there.

@@ -1,5 +1,5 @@
-//! Normalises question numbers as a table writes them. If they restart in each section, the paper numbers its questions
-//! continuously. The answer key then records the table's numbers, because corrections refer to questions by those.
+//! Normalises the question numbers in a table. If they restart in each section, the paper still numbers its questions
+//! continuously. The answer key then records the table's own numbers, because corrections refer to them.
 
 use std::collections::BTreeMap;
 

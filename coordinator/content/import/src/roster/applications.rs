@@ -1,5 +1,5 @@
-//! Reads an exam's list of applicants, as an application site exports it. Each cell is parsed as far as possible
-//! without the centre's data. The caller resolves values such as `Both`, districts and subjects.
+//! Reads an exam's list of applicants, as an application website exports it. Each cell is parsed as far as possible
+//! without the centre's data. The caller resolves districts, subjects and values such as `Both` for the exam.
 
 mod columns;
 mod date;
@@ -111,7 +111,8 @@ pub enum Field {
     Disability,
     /// Extra time in thousandths of the duration.
     ExtraPermille,
-    /// Some of the person's needs. [`needs()`] parses them.
+    /// Accessibility needs, such as a scribe or high contrast. [`needs()`] parses them. A sheet may have several such
+    /// columns.
     Needs,
     /// The gender, in the board's own words.
     Gender,
@@ -141,7 +142,7 @@ pub struct ApplicationRow {
     cells: Box<str>,
 }
 
-/// Doubts about the rows that were accepted, and the number of rows that were filtered out.
+/// Warnings about the rows that were accepted, and the number of rows that were filtered out.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Findings {
@@ -149,11 +150,10 @@ pub struct Findings {
     pub statuses: BTreeMap<String, Status>,
     /// Warnings about columns and cells, in English.
     pub warnings: Vec<String>,
-    /// The number of rows that did not meet the conditions.
+    /// The number of rows left out because they did not meet the `conditions` of [`read_with`].
     pub filtered: usize,
 }
 
-/// The user's options for a file, and the results so far.
 struct Reader<'a> {
     mapping: &'a ColumnMapping,
     only: &'a ColumnMapping,
@@ -343,8 +343,9 @@ impl Reader<'_> {
         self.findings.warnings.dedup();
     }
 
-    /// Refuses the ambiguous dates of the sheet just read, if its other dates have the month first. `header` is the
-    /// header of the date column, if that was read day first.
+    /// Refuses the ambiguous dates of the sheet just read, if its other dates have the month first. Otherwise warns if
+    /// a spreadsheet program seems to have swapped days and months. `header` is the header of the date column, if that
+    /// was read day first.
     fn doubt_dates(&mut self, header: Option<String>, errors: &mut ImportErrors) {
         let dates = std::mem::take(&mut self.dates);
         let Some(header) = header.filter(|_| dates.shows_month_first()) else {

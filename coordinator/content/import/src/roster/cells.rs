@@ -15,7 +15,6 @@ use crate::{
     tables::table::{accidental_date, has_lost_letters, is_shortened_number},
 };
 
-/// The maximum length of a name.
 pub(super) const NAME_CHARS_MAX: usize = 100;
 /// The maximum length of a roll number, a batch, a slot, a hall and a seat.
 pub(super) const SHORT_CHARS_MAX: usize = 40;
@@ -25,7 +24,6 @@ pub(super) const CENTRE_CHARS_MAX: usize = 200;
 const EXTRA_MINUTES_MAX: u32 = 60;
 /// The minimum extra minutes per hour for candidates with disabilities.
 const DISABILITY_MINUTES_MIN: u32 = 20;
-/// The maximum number of districts that an error lists.
 const DISTRICTS_NAMED_MAX: usize = 8;
 
 /// Each district's original name and id, keyed by its name in lower case.
@@ -34,7 +32,6 @@ pub(super) type Districts<'a> = BTreeMap<String, (&'a str, DistrictId)>;
 /// The faults of a row, each with the name of its column.
 pub(super) type Faults = Vec<(&'static str, Problem)>;
 
-/// Parses a candidate number.
 pub(super) fn number(column: &'static str, cell: &str, faults: &mut Faults) -> Option<CandidateId> {
     match cell.parse::<u32>() {
         Ok(number) if number > 0 => Some(CandidateId(number)),
@@ -71,7 +68,6 @@ pub(super) fn one_line(column: &'static str, cell: &str, max: usize, faults: &mu
     cell.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Parses a candidate's name, which must not be empty.
 pub(super) fn name(column: &'static str, cell: &str, faults: &mut Faults) -> String {
     let name = one_line(column, cell, NAME_CHARS_MAX, faults);
     if name.is_empty() {
@@ -111,7 +107,6 @@ pub(super) fn district(cell: &str, districts: &Districts<'_>, faults: &mut Fault
     district
 }
 
-/// Lists the first [`DISTRICTS_NAMED_MAX`] district names for an error message.
 pub(super) fn known(districts: &Districts<'_>) -> String {
     let names = districts.values().map(|(name, _)| *name);
     let mut known: Vec<&str> = names.take(DISTRICTS_NAMED_MAX).collect();
@@ -121,7 +116,6 @@ pub(super) fn known(districts: &Districts<'_>) -> String {
     known.join(", ")
 }
 
-/// Parses a cell as yes or no. An empty cell means no.
 pub(super) fn yes(column: &'static str, cell: &str, faults: &mut Faults) -> bool {
     match cell.to_lowercase().as_str() {
         "yes" | "y" | "true" | "1" | "हाँ" | "हां" | "होय" | "हो" | "आहे" => true,
@@ -160,7 +154,8 @@ fn permille(minutes: Decimal) -> Option<u16> {
         .to_u16()
 }
 
-/// Returns the normalised access code. `None` if the cell is empty or invalid, which is added to `faults`.
+/// Returns the normalised access code, or `None` if the cell is empty or invalid. An invalid code also adds to
+/// `faults`.
 pub(super) fn access_code(cell: &str, faults: &mut Faults) -> Option<String> {
     let code = normal_access_code(cell);
     if code.is_none() && !cell.is_empty() {

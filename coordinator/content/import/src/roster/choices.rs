@@ -20,7 +20,7 @@ pub(super) fn medium(cell: &str) -> Option<String> {
         return Some(String::new());
     }
     let name = words.trim_end_matches("medium").trim_end_matches("माध्यम");
-    // Only lower case counts as a code, because `Eng` is an abbreviation.
+    // Only lower case counts as a language code, because `Eng` is an abbreviation of a name.
     let is_code = (2..=3).contains(&cell.len()) && cell.bytes().all(|byte| byte.is_ascii_lowercase());
     let known = Language::named(name).map(|language| language.code);
     known.or(is_code.then_some(cell)).map(str::to_owned)

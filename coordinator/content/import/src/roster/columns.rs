@@ -29,7 +29,6 @@ use crate::{
 /// The columns that together form a name, in order.
 pub(super) const NAME_PARTS: [&str; 3] = ["first_name", "middle_name", "last_name"];
 
-/// The indices of a roster's columns.
 pub(super) struct Columns {
     number: usize,
     /// The index of the column with the whole name, or the indices of its parts.
@@ -51,14 +50,13 @@ impl Columns {
         errors.or(columns)
     }
 
-    /// Returns whether a row is a total, or a signature line: one that has no number and is almost empty.
+    /// Returns whether a row is a total, or is an almost empty row without a number, such as a signature line.
     pub(super) fn is_below_table(&self, row: &Row) -> bool {
         let filled = row.cells.iter().filter(|cell| !cell.is_empty()).count();
         let has_number = row.cell(self.number).contains(|letter| digit(letter).is_some());
         !has_number && filled < 3 && filled < self.layout.read.len() || row.is_total()
     }
 
-    /// Converts a row to a candidate. Returns `None` if it has a fault, which is added to `faults`.
     pub(super) fn candidate(
         &self,
         row: &Row,
@@ -121,8 +119,8 @@ impl Columns {
     }
 
     /// Returns the extra time in thousandths, from the columns `extra_minutes_per_hour` and `disability`. `held` is the
-    /// registered value. Without a minutes column, a disability raises it to the minimum, and `no` removes exactly that
-    /// minimum. Any other registered value is kept.
+    /// registered extra time. Without a minutes column, `disability` = `yes` raises `held` to the minimum for
+    /// disabilities, and `no` resets it to 0 if it equals that minimum. Otherwise `held` is kept.
     fn extra(&self, row: &Row, held: u16, faults: &mut Faults) -> u16 {
         let has_disability = self
             .layout

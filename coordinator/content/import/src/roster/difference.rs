@@ -7,7 +7,7 @@ use crate::roster::RosterRow;
 use protocol::{choices, needs};
 use serde::Serialize;
 
-/// A column whose changes [`FieldChange::describe`] words specially, as it does for [`ACCESS_CODE`].
+/// [`FieldChange::describe`] has special wording for these two columns.
 const EXTRA_TIME: &str = "extra time, thousandths";
 const ACCESS_CODE: &str = "access code";
 

@@ -73,7 +73,7 @@ pub(super) const SYNONYMS: &[Synonyms] = &[
     ),
 ];
 
-/// The only name that several columns may share, because forms ask for each elective separately.
+/// The only column name that may occur several times, because forms ask for each elective separately.
 pub(crate) const ELECTIVES: &str = "electives";
 
 const RULES: &[Rule] = &[
@@ -125,9 +125,9 @@ fn is_numbered_elective(cell: &str) -> bool {
     })
 }
 
-/// Interprets every cell of `row` as a column name.
 pub(crate) fn of_row<'a>(row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a> {
-    // A lone `Elective 2` would replace the first elective too, so it stays unknown and the user is asked.
+    // A lone `Elective 2` column would replace all of a candidate's electives, so it stays unknown and the user is
+    // asked.
     let are_electives_numbered = row.cells.iter().filter(|cell| is_numbered_elective(cell)).count() > 1;
     Header::new(row, mapping, |cell| {
         if are_electives_numbered && is_numbered_elective(cell) {

@@ -125,8 +125,8 @@ fn read_bare(rows: &[Row], errors: &mut ImportErrors) -> Names {
     names
 }
 
-/// Refuses rows of a text file with cells beyond the header, which may come from a comma within a name. An attendance
-/// register is allowed them: it has such cells in most rows, below empty headers.
+/// Refuses a text file's rows that have cells beyond the last named column, which may come from a comma within a name.
+/// An attendance register is exempt: most of its rows have such cells, below empty headers.
 fn check_widths(table: &Table, layout: &Layout, errors: &mut ImportErrors) {
     let wide: Vec<_> = table
         .rows
@@ -306,8 +306,8 @@ fn roll_places(row: &Row, mapping: &ColumnMapping) -> Vec<usize> {
         .collect()
 }
 
-/// Returns the first of `places` that distinguishes people with the same name and whose values are not widely shared.
-/// Falls back to the first of `places`.
+/// Picks the roll number column: the first of `places` that distinguishes people with the same name and does not look
+/// like a batch column. Falls back to the first of `places`.
 fn roll_place(rows: &[&Row], places: &[usize], of_names: &[usize]) -> Option<usize> {
     let tells_apart = |place: &&usize| {
         let filled = rows.iter().filter(|row| !row.cell(**place).is_empty());

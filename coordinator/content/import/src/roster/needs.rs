@@ -1,5 +1,5 @@
-//! Parses candidates' needs as offices write them, in English, Hindi or Marathi: as a list in one cell, or as a yes/no
-//! column for each need.
+//! Parses candidates' accessibility needs, such as a scribe, as offices write them in English, Hindi or Marathi: as a
+//! list in one cell, or as a yes/no column for each need.
 
 use protocol::needs::{Need, Needs};
 
@@ -65,7 +65,6 @@ pub(super) const NOTHING: [&str; 10] = [
     "नाही",
 ];
 
-/// The conjunctions that may separate two needs.
 const AND: [&str; 4] = [" and ", " और ", " आणि ", " व "];
 
 pub(super) fn is_nothing(cell: &str) -> bool {
@@ -135,8 +134,8 @@ mod tests {
     use super::Need;
     use crate::roster::{RosterRow, changes};
 
-    /// Imports a file with these further columns and cells for a candidate who had a reader. Returns the resulting
-    /// needs, or the error.
+    /// Imports a row with these extra `columns` and `cells`, for a candidate registered with the need `Reader`. Returns
+    /// the resulting needs, or the error.
     fn after(columns: &str, cells: &str) -> String {
         let registered = |number| {
             Some(RosterRow {

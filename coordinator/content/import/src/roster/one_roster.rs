@@ -28,7 +28,6 @@ const MANIFEST: &str = "manifest.csv";
 const TEACHER: &str = "teacher";
 /// The extension column for extra time, in lower case.
 const EXTRA: &str = "metadata.extraminutesperhour";
-/// The extension column for other needs.
 const NEEDS: &str = "metadata.needs";
 
 /// The maximum number of rows in one file of the zip. `users.csv` lists everybody in the state's schools, including
@@ -75,7 +74,6 @@ fn has_only_changes(archive: &Archive) -> bool {
     lines.any(|line| line == "file.users,delta")
 }
 
-/// Adds the candidates of a OneRoster archive to `reading`.
 pub(super) fn read(archive: &Archive, reading: &mut Reading<'_>) -> Result<(), ImportErrors> {
     if has_only_changes(archive) {
         return Err(ImportErrors::only(0, &Problem::OnlyChanges));

@@ -1,4 +1,5 @@
-//! Reads files that may have one sheet for each group: lists of applicants, and venues.
+//! Reads files that may be split over several sheets, such as one for each district: lists of applicants, and tables of
+//! venues.
 
 use protocol::wording::and_more;
 

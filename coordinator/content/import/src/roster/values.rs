@@ -1,5 +1,5 @@
-//! Handles columns with a fixed set of values, such as yes or no. The caller may know what other words the board uses
-//! in them.
+//! Handles columns with a fixed set of values, such as yes or no. The caller can translate the board's own words for
+//! those values.
 
 use super::{
     cells::{self, Faults},

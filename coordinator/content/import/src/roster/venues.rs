@@ -24,7 +24,6 @@ use crate::{
 /// The column names that a user may assign in a mapping.
 pub const COLUMNS: [&str; 6] = ["district", "venue", "address", "hall", "seats", "accessible"];
 
-/// The words that label a row of totals.
 const TOTAL: [&str; 5] = ["total", "totals", "subtotal", "एकूण", "कुल"];
 
 const ADDRESS_CHARS_MAX: usize = 300;
@@ -47,7 +46,7 @@ const LOCALITY: [Usual; 1] = [(
     ],
 )];
 
-/// Further synonyms. They override a roster's meaning of the same words.
+/// Synonyms in addition to a roster's. If a word is in both lists, this one wins.
 const MORE_SYNONYMS: &[Synonyms] = &[
     ("centre", "school college institute शाळा शाळे विद्यालय"),
     ("address", "पत्ता पता"),
@@ -133,7 +132,6 @@ pub struct HallRow {
     pub is_accessible: bool,
 }
 
-/// The state of a venue import in progress.
 #[derive(Default)]
 struct Reader {
     halls: Halls,
@@ -288,8 +286,8 @@ impl Reader {
     }
 }
 
-/// Returns the indices of the [`LOCALITY`] columns. If there is no other address column they are skipped instead, so
-/// that they do not replace a stored address.
+/// Returns the indices of the [`LOCALITY`] columns. If there is no other address column, marks them as skipped and
+/// returns none, so that a bare village name does not replace a stored address.
 fn locality(header: &mut Header<'_>) -> Vec<usize> {
     let all = KIND.layout(header).places(&["address"]);
     let (locality, street): (Vec<usize>, Vec<usize>) = all.into_iter().partition(|place| {

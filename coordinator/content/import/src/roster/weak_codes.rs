@@ -12,7 +12,7 @@ const FEW_CHARACTERS: usize = 4;
 /// A code is trivial if at least this many of its characters repeat the previous one, or are next to it in the
 /// alphabet.
 const RUN_STEPS: usize = 12;
-/// Codes in consecutive rows that agree in at least this many positions are a fixed text with a serial number.
+/// Codes in consecutive rows count as serial numbers if they agree in at least this many positions.
 const SHARED_PLACES: usize = 10;
 
 type Code = [u8; ACCESS_CODE_CHARS];

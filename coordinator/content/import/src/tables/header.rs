@@ -12,13 +12,12 @@ use crate::{
     fault::{ImportErrors, Problem, excerpt},
 };
 
-/// The minimum number of filled cells in a row that cannot be a title.
+/// A row with at least this many filled cells cannot be a title.
 const CELLS_MIN: usize = 3;
 
 /// The maximum length of a header that advice quotes. A longer one is identified by its position.
 const QUOTED_CHARS_MAX: usize = 60;
 
-/// The maximum number of unknown headers that one message lists.
 const LISTED_MAX: usize = 40;
 
 /// A header row, with the importer's canonical name for each of its cells.
@@ -53,7 +52,6 @@ impl<'a> Header<'a> {
         self.mapping.name_of(place, self.row.cell(place))
     }
 
-    /// Returns the indices and names of the columns that are read.
     pub(crate) fn read(&self) -> impl Iterator<Item = (usize, &str)> {
         let names = self.names.iter().enumerate();
         names.filter_map(|(place, name)| Some((place, name.as_deref().filter(|name| *name != SKIP)?)))
@@ -119,7 +117,7 @@ impl<'a> Header<'a> {
         )
     }
 
-    /// Returns advice on the unknown columns at `places`, which must not be empty.
+    /// Returns advice on the unknown columns at the indices `places`, which must not be empty.
     fn advice(&self, places: &[usize]) -> String {
         let quoted = self.quoted(places[0]);
         if places.len() == 1 {
@@ -154,7 +152,7 @@ impl<'a> Header<'a> {
         ))
     }
 
-    /// Returns the error for a row of which too little is recognised to be sure that it is a header. `needed` describes
+    /// Returns the error for a row with too few known column names to be sure that it is a header. `needed` describes
     /// the required columns.
     pub(crate) fn unrecognised(&self, needed: &'static str) -> ImportErrors {
         let mut problem = Problem::NoHeader(needed);
@@ -183,14 +181,12 @@ impl<'a> Header<'a> {
     }
 }
 
-/// Returns the error for a missing required column.
 pub(crate) fn missing(name: &str) -> Problem {
     Problem::Message(format!(
         "the column is missing; add it, or say which it is with --column \"HEADER={name}\""
     ))
 }
 
-/// Returns the number of non-empty cells in `row`.
 pub(crate) fn filled(row: &Row) -> usize {
     row.cells.iter().filter(|cell| !cell.is_empty()).count()
 }

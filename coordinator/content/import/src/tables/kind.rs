@@ -28,11 +28,10 @@ pub(crate) struct Kind {
     pub(crate) repeatable: &'static [&'static str],
 }
 
-/// The positions of one sheet's columns.
 pub(crate) struct Layout {
     /// The index and name of each column that is read, from left to right.
     pub(crate) read: Vec<(usize, &'static str)>,
-    /// The maximum number of cells in a row.
+    /// The number of columns. Text in a cell beyond them is a fault.
     pub(crate) width: usize,
 }
 
@@ -121,7 +120,6 @@ impl Kind {
 }
 
 impl Layout {
-    /// Returns the index of the first column called `name`.
     pub(crate) fn place_of(&self, name: &str) -> Option<usize> {
         self.read
             .iter()

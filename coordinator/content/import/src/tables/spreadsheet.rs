@@ -28,7 +28,7 @@ pub fn is_formula(text: &str) -> bool {
     !(is_dashes || is_signed && is_number(rest))
 }
 
-/// Escapes `text` for such a file, by adding an apostrophe if it looks like a formula.
+/// Escapes `text` for a spreadsheet, by prefixing an apostrophe if it looks like a formula.
 pub fn written(text: &str) -> Cow<'_, str> {
     if is_formula(text.trim_start_matches(MARK)) {
         Cow::Owned(format!("{MARK}{text}"))

@@ -43,7 +43,6 @@ const CELL_CHARS_MAX: usize = 20_000;
 /// languages with 14 options needs 284.
 pub(crate) const ROW_CELLS_MAX: usize = 300;
 
-/// The number of rows at the top of a table that are searched for the header.
 const TITLE_ROWS_MAX: usize = 10;
 
 /// The ditto marks with which people repeat the cell above.
@@ -80,18 +79,17 @@ pub(crate) struct Row {
     pub(crate) dates: Vec<(usize, (u16, u8, u8))>,
     /// The faults of single cells, with their column indices. A fault counts only if its column is read.
     pub(crate) faults: Vec<(usize, Problem)>,
-    /// Whether the row is hidden in the workbook.
     pub(crate) is_hidden: bool,
     /// The pictures anchored to the row.
     pub(crate) laid: Vec<AnchoredPicture>,
-    /// The faults of objects on the row that are not usable pictures. They count only in tables of questions.
+    /// The faults of the row's drawn objects that are not usable pictures, such as text boxes. They count only in
+    /// tables of questions.
     pub(crate) drawn: Vec<Problem>,
 }
 
 /// A picture that is anchored to a cell.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct AnchoredPicture {
-    /// The cell's column index.
     pub(crate) column: usize,
     /// A generated name that is unique within the sheet.
     pub(crate) name: String,
@@ -100,7 +98,6 @@ pub(crate) struct AnchoredPicture {
     pub(crate) content: Arc<[u8]>,
 }
 
-/// A predicate for whether a row is the header that an importer is looking for.
 pub(crate) type IsHeader<'a> = &'a dyn Fn(&Row) -> bool;
 
 impl Row {
@@ -119,7 +116,6 @@ impl Row {
         })
     }
 
-    /// Returns the pictures anchored to the cell in `column`.
     pub(crate) fn pictures_on(&self, column: usize) -> impl Iterator<Item = &AnchoredPicture> {
         self.laid.iter().filter(move |laid| laid.column == column)
     }
@@ -202,8 +198,8 @@ const ROW_BYTES: usize = 1_400;
 /// The maximum unpacked size of a workbook, however many rows are allowed.
 const UNPACKED_BYTES_MAX: usize = 256 << 20;
 
-/// Reads a whole file. Fails only if none of its rows can be trusted. The first row of the result is the header, if
-/// there is one.
+/// Reads a whole file. Faults of single rows are recorded in the table, and `Err` means that no row can be trusted. The
+/// first row of the result is the header, if there is one.
 pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Result<Table, ImportErrors> {
     let refused = |problem: &Problem| ImportErrors::only(0, problem);
     if bytes.starts_with(&COMPOUND) {
@@ -258,8 +254,8 @@ pub(crate) fn compound(bytes: &[u8]) -> Problem {
 }
 
 impl Table {
-    /// Returns the first row and the rest. Fails if that row has a fault, or if an earlier line could not be read,
-    /// because that line was meant to be the first.
+    /// Returns the first row and the rest. Fails if that row has a fault, or if an unreadable line precedes it, because
+    /// that line may be the real header.
     pub(crate) fn first(&self) -> Result<(&Row, &[Row]), ImportErrors> {
         let unread = self.errors.errors.first().map(|error| error.line);
         match self.rows.split_first() {
@@ -278,8 +274,8 @@ impl Table {
         }
     }
 
-    /// Pads the header to `width` cells, or to the widest row if that is shorter, so that `#6` can name a last column
-    /// that has no header.
+    /// Pads the header to `width` cells, or to the widest row if that is shorter, so that a mapping such as `#6=name`
+    /// can name a last column that has no header.
     pub(crate) fn pad_header(&mut self, width: usize) {
         let widest = self.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
         if let Some(header) = self.rows.first_mut() {
@@ -310,8 +306,8 @@ impl Table {
         Err(errors)
     }
 
-    /// Adds a fault to the cells in `columns` that seem to be typed for a legacy font. The columns must all be in one
-    /// language.
+    /// Adds a fault to the cells in `columns` that seem to be typed for a legacy font, which draws Latin codes as an
+    /// Indian script. The columns must all be in one language.
     pub(crate) fn check_fonts(&mut self, columns: &[usize]) {
         let cells = (0..self.rows.len()).flat_map(|row| columns.iter().map(move |column| (row, *column)));
         let texts = cells.clone().map(|(row, column)| self.rows[row].cell(column));
@@ -365,7 +361,6 @@ impl Table {
         }
     }
 
-    /// Appends a row unless it is blank.
     fn keep(&mut self, row: Option<Row>) {
         if let Some(mut row) = row.filter(|row| !row.is_blank()) {
             row.cells.shrink_to_fit();

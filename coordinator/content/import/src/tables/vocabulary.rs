@@ -1,6 +1,6 @@
 //! Recognises a header by its words, regardless of their order, case, spacing or language. `Name of the Teacher`,
-//! `studentName` and `शिक्षकाचे नाव` all reduce to the terms `person` and `name`. A header with any unknown word has no
-//! meaning, and the user is asked about it.
+//! `studentName` and `शिक्षकाचे नाव` all reduce to the terms `person` and `name`. A header with any unknown word is not
+//! recognised, and the user is asked about it.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -32,7 +32,6 @@ const COMMON: [Synonyms; 6] = [
     ("name", "नाव नांव नाम نام"),
 ];
 
-/// The words and rules for one kind of table.
 pub(crate) struct Vocabulary {
     terms: HashMap<&'static str, &'static str>,
     rules: &'static [Rule],

@@ -9,7 +9,6 @@ const LABELS: [&str; 7] = ["question", "ques", "que", "q", "प्रश्न",
 /// The words that may appear between the label and the number.
 const NUMBER_WORDS: [&str; 4] = ["no", "क्रमांक", "क्र", "संख्या"];
 
-/// A question that begins with a number.
 struct Numbered<'a> {
     number: u32,
     /// Whether the number can only be a question number. `Q1.` is certain, whereas `1.` may begin a list and `Q1:` may
@@ -23,7 +22,8 @@ pub(crate) fn number_of(stem: &str) -> Option<u32> {
     numbered(stem).map(|numbered| numbered.number)
 }
 
-/// Returns whether every stem begins with a number and the numbers ascend. A section may start again at 1.
+/// Returns whether every question text in `stems` begins with a number and the numbers ascend. A section may start
+/// again at 1.
 pub(crate) fn are_numbered<'a>(stems: impl Iterator<Item = &'a str>) -> bool {
     let numbers: Vec<u32> = stems.map(number_of).collect::<Option<_>>().unwrap_or_default();
     let rises = |pair: &[u32]| pair[0] < pair[1];

@@ -1,4 +1,4 @@
-//! Detects texts whose meaning depends on what comes before them: `None of these`, `Both A and B`,
+//! Detects texts that depend on the order of options or questions: `None of these`, `Both A and B`,
 //! `Read the passage and answer questions 1 to 3`. Options and questions are shuffled for each candidate, except where
 //! such a text occurs.
 
@@ -35,8 +35,8 @@ pub(crate) fn names_letters(option: &str) -> bool {
     !named.is_empty() && named.iter().all(|word| is_letter(word)) && (named.len() > 1 || is_one())
 }
 
-/// Returns an option's words in lower case, without connecting words such as `both` and `and`. Empty if it has no such
-/// word and no comma.
+/// Returns the lower-case words that an option joins with commas or connecting words: `Both A and B` gives `a` and `b`.
+/// Empty if it has neither a connecting word nor a comma.
 pub(crate) fn named(option: &str) -> Vec<String> {
     let text = comparable(option).to_lowercase().replace(',', " ");
     let words = text

@@ -1,5 +1,5 @@
-//! Questions about a file's unrecognised values, and their answers. A value is resolved by the user's answer, by a
-//! meaning that the centre remembers, or by its spelling.
+//! Questions about a file's unrecognised values, and their answers. A value is resolved by the user's answer, by an
+//! earlier answer that the centre remembers, or by its spelling.
 
 mod fixed_values;
 
@@ -78,14 +78,15 @@ pub struct Answer {
 )]
 pub struct InvalidAnswer(String);
 
-/// Resolves a file's values, and collects the new meanings that the centre should remember.
+/// Resolves a file's values to districts, exams and so on, and collects the user's new answers for the centre to
+/// remember.
 pub(crate) struct Glossary<'a> {
     known: &'a Known,
     answers: &'a [Answer],
     remembered: BTreeMap<(Topic, String, String), &'a str>,
     /// The indices in `answers` of the answers that were used.
     used: BTreeSet<usize>,
-    /// For each answer that matched a value but was invalid for its column, by index, the reason.
+    /// Maps an index in `answers` to the reason why that answer is invalid for a column in which its value occurred.
     misfits: BTreeMap<usize, String>,
     learnt: BTreeMap<(Topic, String, String), Meaning>,
     /// The optional questions, keyed by topic, exam and folded value.
@@ -93,7 +94,6 @@ pub(crate) struct Glossary<'a> {
 }
 
 impl Question {
-    /// Builds the answer that this question's value means `means`.
     pub fn answer(&self, means: &str) -> Answer {
         Answer {
             topic: Some(self.topic),
@@ -376,8 +376,8 @@ impl<'a> Glossary<'a> {
         offered.or_else(|| read(self.recall(Topic::Electives, &exam.name, value)?).ok())
     }
 
-    /// Returns the new meanings to remember, and a note for each answer whose value did not occur. Fails if an answer
-    /// was invalid everywhere its value occurred.
+    /// Returns the newly answered meanings for the centre to remember, and a note for each answer whose value did not
+    /// occur. Fails if an answer was invalid everywhere its value occurred.
     pub(crate) fn finish(self) -> Result<(Vec<Meaning>, Vec<String>), InvalidOptions> {
         let mut notes = Vec::new();
         for (place, answer) in self

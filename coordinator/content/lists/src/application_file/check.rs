@@ -1,4 +1,5 @@
-//! Checks a whole file before any of it is imported: identifies its people, and has the centre validate each entry.
+//! Checks a whole file before any of it is imported: works out which rows are about the same person, and has the centre
+//! validate each registration.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
@@ -14,7 +15,8 @@ use protocol::ids::CandidateId;
 
 use super::{AdverseStatus, ApplicationFile, Centre, Progress, Question, Summary, bounded, patch::Fault};
 
-/// The maximum number of changes, and of differently spelt names, that are kept in full as examples for each exam.
+/// How many changed registrations, and how many names spelt differently from the registered ones, each exam keeps in
+/// full as examples.
 pub(super) const EXAMPLES_MAX: usize = 50;
 
 /// The fields whose change can make a registration clash with another.
@@ -37,7 +39,6 @@ pub struct Plan {
     pub faults: Vec<InputError>,
     /// Whether the file had errors before the centre was consulted.
     pub is_malformed: bool,
-    /// What importing the valid rows would do.
     pub summary: Summary,
     pub(super) file: ApplicationFile,
     /// The people that the file names, in file order.
@@ -73,7 +74,7 @@ pub(super) struct Entry {
     pub(super) outdates_card: bool,
     pub(super) has_other_name: bool,
     pub(super) keeps_correction: bool,
-    /// Whether the entry is new, or changes a field in [`PLACE`].
+    /// Whether the entry is new, or changes where or when the person sits (a field in [`PLACE`]).
     pub(super) moves: bool,
     /// Whether the stored district preferences are kept, because the row's district only repeats where the person sits.
     pub(super) keeps_preferences: bool,
@@ -84,7 +85,8 @@ pub(super) struct Entry {
     pub(super) seat: Option<Box<str>>,
     pub(super) seat_label: Option<Box<str>>,
     pub(super) seat_holders: Vec<(String, CandidateId)>,
-    /// The field changes and the differently spelt name. Kept only for the first [`EXAMPLES_MAX`] entries.
+    /// The field changes, and the name if it is spelt differently from the registered one. Kept only for the first
+    /// [`EXAMPLES_MAX`] examples of each kind in each exam.
     pub(super) example: Option<Box<(Vec<FieldChange>, Option<String>)>>,
     /// The matching sanctions and the suspected duplicate candidates that the centre found, if any.
     pub(super) matches: Option<Box<(Vec<String>, Vec<CandidateId>)>>,
@@ -381,7 +383,7 @@ impl Plan {
         if checked.is_new {
             checked.changes.clear();
         }
-        // A seating list has one district per person, and must not erase their further preferences.
+        // A seating list has one district per person, and must not erase their other preferred districts.
         let sheet = &self.file.list.sheets[self.file.list.rows[entry.row].sheet];
         let is_seating =
             sheet.place_of(Field::Venue).is_some() && sheet.place_of(Field::Preference).is_none();
@@ -428,8 +430,8 @@ impl Plan {
         entry.example = is_example.then(|| Box::new((checked.changes, checked.other_name)));
     }
 
-    /// Drops entries that would register somebody from a codes file, which does not say who is in which exam. A new
-    /// person is still registered if the import has only one exam.
+    /// Drops the entries that would create a registration from an exported access codes file, which does not say who is
+    /// in which exam. A new person is still registered if the import has only one exam.
     fn drop_registrations_from_codes_files(&mut self) {
         let (file, has_several) = (&self.file, self.file.meant.exams.len() > 1);
         let is_codes = |row: usize| {

@@ -58,9 +58,9 @@ impl Plan {
         by_number
     }
 
-    /// Refuses rows that take a seat which another row uses at the same time. Entries that do not move are placed
-    /// first, so that the newcomer gets the error. A clash between two entries that do not move is not caused by this
-    /// file, and is ignored.
+    /// Refuses rows that take a seat which another row uses at the same time. Entries with an unchanged seat and time
+    /// are placed first, so that the newcomer gets the error. A clash between two unchanged entries is not caused by
+    /// this file, and is ignored.
     fn find_seats_twice(&mut self) {
         let mut places: Vec<usize> = (0..self.entries.len())
             .filter(|place| self.is_good(*place))
@@ -93,7 +93,7 @@ impl Plan {
         }
     }
 
-    /// Refuses rows that take a seat whose current holder the file does not move. A refused row moves nobody, so
+    /// Refuses rows that take an occupied seat, unless the file also moves its occupant. A refused row moves nobody, so
     /// refusals can cascade.
     fn find_held_seats(&mut self, by_number: &HashMap<(usize, CandidateId), usize>) {
         let mut waiting: HashMap<usize, Vec<(usize, usize)>> = HashMap::new();

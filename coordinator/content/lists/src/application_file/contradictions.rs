@@ -18,7 +18,8 @@ pub struct AdverseStatus {
     pub header: String,
     /// A warning in English that lists the adverse values and their lines.
     pub warning: String,
-    /// The column's other values, which seem acceptable. Empty if there are too many to offer.
+    /// The values to suggest as a filter: those known to be good, and the most common one that is not adverse. Empty if
+    /// the column has too many distinct values.
     pub others: Vec<String>,
 }
 
@@ -48,8 +49,9 @@ impl AdverseStatus {
 }
 
 /// Detects venue columns that really contain the preferred city, which application forms often call `Exam Centre`. If
-/// most of the column names districts, and nothing suggests a seating list, it is read as the district preference.
-/// Returns a warning about that, or else about rows whose venue is named like a district other than their own.
+/// most of the column names districts, and nothing suggests a seating list, the column is read as the district
+/// preference, with a warning. Otherwise there is a warning if a row's venue is named like a district other than the
+/// row's own. Returns the warnings.
 pub(super) fn find_cities(list: &mut Applications, known: &Known, options: &Options) -> Vec<String> {
     let (mut glossary, mut districts) = (Glossary::new(known, &options.answers), HashMap::new());
     let mut district = |cell: &str| {

@@ -266,7 +266,7 @@ impl Interpreter<'_> {
 
     fn electives<'c>(&mut self, cell: &'c str, column: &Column, exam: usize) -> Vec<&'c str> {
         // Until a sitting is planned, the paper's names for electives are unknown, so values are accepted literally and
-        // matched later. A column with our own header, `electives`, is assumed to use the right names.
+        // matched later. A column with Pariksha's own header, `electives`, is assumed to use the right names.
         let own = self.exams[exam];
         let is_literal =
             own.electives.is_empty() && (own.sittings.is_empty() || fold(&column.header) == "electives");

@@ -1,5 +1,5 @@
-//! The resolved meaning of a file's values and columns. The later steps of an import read rows through it, and repeat
-//! no lookups.
+//! What a file's values and columns were resolved to: districts, exams, mediums and so on. The later steps of an import
+//! read rows through this, and repeat no lookups.
 
 use std::collections::HashMap;
 
@@ -8,10 +8,10 @@ use import::roster::applications::{ApplicationRow, Applications, Column, Field};
 use ops_api::prepare::exams::ExamRow;
 use protocol::{choices::Electives, ids::DistrictId};
 
-/// Maps the raw text of cells to their meaning. The meaning is `None` while a question about the cell is open.
+/// Maps the raw text of cells to what it resolves to, such as a district. The value is `None` while a question to the
+/// user about that text is open.
 pub(super) type Meant<T> = HashMap<String, Option<T>>;
 
-/// What a file's values and columns mean for one import.
 #[derive(Default)]
 pub(super) struct Interpretation {
     /// The import's exams. The other fields refer to an exam by its index in this list.
@@ -28,7 +28,7 @@ pub(super) struct Interpretation {
     pub(super) genders: HashMap<String, String>,
     /// The sitting number or title that a cell means, keyed by exam index and cell text.
     pub(super) sittings: HashMap<(usize, String), String>,
-    /// New meanings that the centre does not remember yet.
+    /// The user's new answers on what values mean, which the centre does not remember yet.
     pub(super) learnt: Vec<Meaning>,
 }
 
@@ -82,8 +82,8 @@ impl Interpretation {
             .filter(|(_, holds)| holds[exam])
             .map(|(cell, _)| cell)
             .collect();
-        // If there are preference columns, the district column is the seat's district when the row has a venue.
-        // Otherwise it is the home district, and is ignored.
+        // If there are preference columns, the district column means where the person sits, but only in a row with a
+        // venue. In other rows it is the home district, and is ignored.
         if cells.iter().any(|(column, _)| column.field == Field::Preference) {
             let is_filled = |field| {
                 cells

@@ -1,5 +1,5 @@
 //! Converts one row into the registration patch for one exam. Patches are built only when a chunk is sent, because a
-//! row takes a third of a patch's memory.
+//! patch takes three times the memory of its row.
 
 use std::collections::HashMap;
 

@@ -1,5 +1,5 @@
-//! Lists the applicants in a checked file who match a sanction, or who seem to have applied twice. Their rows are still
-//! imported.
+//! Lists the applicants in a checked file who match a debarment or disqualification, or who seem to have applied twice.
+//! Their rows are still imported.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 

@@ -13,10 +13,9 @@ use protocol::{ids::CandidateId, roster::access_code};
 
 use super::{Centre, Plan, Progress};
 
-/// The maximum number of candidate numbers that one request reserves.
 const RESERVED_MAX: usize = 100_000;
 
-/// One line of the codes file.
+/// One line of the access codes file, which the user receives from an import.
 #[derive(Clone, Copy)]
 pub struct Code<'a> {
     /// The candidate number, used to sign in. It is newly reserved if the file had none.
@@ -33,7 +32,7 @@ impl Plan {
     /// Assigns candidate numbers to new people, in file order, and generates the access codes that are needed.
     pub async fn prepare<E>(&mut self, centre: &impl Centre<E>) -> Result<(), E> {
         let people = self.taken_people();
-        // The centre does not yet know the numbers that this file assigns, and may reserve one of them.
+        // The centre does not yet know the candidate numbers that the file supplies, and may hand out one of them.
         let given: HashSet<CandidateId> = self.people.iter().filter_map(|person| person.number).collect();
         let mut waiting: Vec<usize> = people
             .iter()

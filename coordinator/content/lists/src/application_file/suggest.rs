@@ -1,5 +1,5 @@
-//! Guesses the meaning of unknown values. A suggestion is only shown, and is never applied until a person has accepted
-//! it.
+//! Guesses what a file's unknown values mean. A suggestion is only shown, and is never applied until the user has
+//! accepted it.
 
 use any_ascii::any_ascii;
 use ops_api::{DistrictRow, prepare::exams::ExamRow};
@@ -10,8 +10,8 @@ const ALL: [&str; 5] = ["both", "all", "दोन्ही", "दोनों", 
 
 const ROMAN: [&str; 5] = ["i", "ii", "iii", "iv", "v"];
 
-/// The canonical name of each category and gender, with its other common spellings. These are space-separated, and
-/// stripped of punctuation and spaces.
+/// The canonical name of each category and gender, with its other common spellings. The spellings are separated by
+/// spaces, and have their own punctuation and spaces removed.
 const SPELLINGS: [(&str, &str); 8] = [
     ("sc", "scheduledcaste scheduledcastes अनुसूचितजाती अनुसूचितजाति अजा"),
     ("st", "scheduledtribe scheduledtribes अनुसूचितजमाती अनुसूचितजनजाति अज"),
@@ -120,7 +120,8 @@ pub fn elective(value: &str, offered: &[String]) -> Option<String> {
     only(offered.iter().filter(|name| score(name) == Some(best))).cloned()
 }
 
-/// Suggests "no" if `value` contains a denial, and otherwise "yes", because forms name the kind of disability.
+/// Suggests "no" if `value` contains a word such as `none`. Otherwise suggests "yes", because forms often name the kind
+/// of disability instead.
 pub(super) fn disability(value: &str) -> &'static str {
     let denials = ["no", "not", "non", "none", "nil", "null", "normal", "नाही", "नहीं"];
     if words(value).iter().any(|word| denials.contains(&word.as_str())) {
@@ -175,7 +176,7 @@ fn sound(text: &str) -> String {
     let latin = any_ascii(text).to_ascii_lowercase();
     let consonants = latin.chars().filter_map(|letter| match letter {
         'a' | 'e' | 'i' | 'o' | 'u' | 'y' | 'h' => None,
-        // The anusvara is transliterated as either `m` or `n`.
+        // The anusvara, a nasal sign of Indian scripts, is transliterated as either `m` or `n`.
         'm' => Some('n'),
         'w' => Some('v'),
         'z' => Some('j'),

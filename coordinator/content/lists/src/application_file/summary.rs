@@ -1,4 +1,4 @@
-//! What an import would do, for the person who decides on it.
+//! What an import would do, as shown to the user before they confirm it.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,8 @@ pub struct Summary {
     pub codes_needed: usize,
     /// The people whose current access code stops working.
     pub replaced_codes: NamedCandidates,
-    /// The number of rows that are skipped because they are for none of the import's exams.
+    /// The number of rows that are skipped: those for none of the import's exams, and those of a file of access codes
+    /// that would create a registration.
     pub for_other_exams: usize,
     /// A message in English for each row that matches a debarment or a disqualification. The row is still imported.
     pub sanctioned: Vec<String>,
@@ -26,12 +27,10 @@ pub struct Summary {
     pub applied_twice: Vec<String>,
 }
 
-/// What the import would do in one exam.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct ExamSummary {
     /// The exam's short name, such as `tet-1`.
     pub exam: String,
-    /// The exam's title as candidates read it.
     pub title: String,
     /// The number of people who are not yet registered for the exam.
     pub new: usize,
@@ -47,7 +46,7 @@ pub struct ExamSummary {
     pub examples: Vec<ChangedEntry>,
     /// The people in the file who were removed from this exam, and remain removed.
     pub removed: NamedCandidates,
-    /// The number of people whose name is spelt differently in another exam or in the roster.
+    /// The number of people whose name in the file is spelt differently from that in another exam or in the roster.
     pub other_names: usize,
     /// The first 50 differently spelt names.
     pub other_name_examples: Vec<OtherName>,
@@ -62,7 +61,6 @@ pub struct ExamSummary {
 pub struct ChangedEntry {
     /// The row's line in the file or its sheet.
     pub line: u64,
-    /// The number of the candidate whom the row is about.
     pub number: CandidateId,
     /// The fields that differ, with their old and new values; at least one.
     pub changes: Vec<FieldChange>,
@@ -73,7 +71,6 @@ pub struct ChangedEntry {
 pub struct OtherName {
     /// The row's line in the file or its sheet.
     pub line: u64,
-    /// The number of the candidate whom the row is about.
     pub number: CandidateId,
     /// The name as the file spells it.
     pub name: String,

@@ -8,7 +8,6 @@ use protocol::limits::ROSTER_PAGE_MAX;
 
 use super::RosterFile;
 
-/// The errors and warnings found in a roster.
 #[derive(Debug, Default)]
 pub struct Findings {
     /// The file's own errors and those the centre found, ordered by line.
@@ -21,7 +20,7 @@ pub struct Findings {
     pub removed: Vec<CandidateRow>,
     /// Registered candidates whose access code in the file differs from their current one.
     pub other_codes: Vec<u32>,
-    /// If this is set, nothing may be imported, not even the valid rows.
+    /// Set if the centre has no room for all new candidates. Nothing may be imported then, not even the valid rows.
     pub no_room: Option<NoRoom>,
 }
 

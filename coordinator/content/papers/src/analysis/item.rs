@@ -24,7 +24,6 @@ pub(super) struct Sums {
     districts: BTreeMap<DistrictId, Tried>,
 }
 
-/// A sum of marks and a number of candidates, from which the mean follows.
 #[derive(Debug, Clone, Copy, Default)]
 struct Mean {
     marks: Decimal,

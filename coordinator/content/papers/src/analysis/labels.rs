@@ -1,4 +1,5 @@
-//! Counts the responses to an item as short labels, for the table of distractors.
+//! Counts how often each response to an item was given, by a short label such as `3` or `1-2`. This shows which wrong
+//! options attracted candidates.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -20,7 +21,7 @@ pub const LABELS_MAX: usize = 200;
 /// The label for all responses beyond [`LABELS_MAX`].
 const OTHER: &str = "other";
 
-/// How often each response was given, with the sum of those candidates' totals.
+/// How often each response was given, with the sum of those candidates' total marks.
 #[derive(Debug, Default)]
 pub(super) struct Given {
     labels: BTreeMap<String, Tally>,

@@ -17,9 +17,9 @@ pub struct Tally {
     pub(super) upper: u32,
     pub(super) lower: u32,
     pub(super) not_reached: u32,
-    /// The sum of their totals, in [`steps`].
+    /// The sum of the candidates' total marks, in millionths (see [`steps`]).
     pub(super) totals: i128,
-    /// The sum of the squares of their totals.
+    /// The sum of the squares of the values that `totals` adds up.
     pub(super) squares: i128,
 }
 

@@ -38,9 +38,9 @@ pub enum Key {
         /// The highest correct value.
         to: Number,
     },
-    /// Single choice, with a share of the marks for each option. Options that are not listed score zero.
+    /// Single choice, with a percentage of the marks for each option. Options that are not listed score zero.
     Shares(BTreeMap<OptionId, Share>),
-    /// Multiple choice, which scores the sum of the chosen options' shares, but never less than zero.
+    /// Multiple choice, which scores the sum of the chosen options' percentages, but never less than zero.
     Sum(BTreeMap<OptionId, Share>),
     /// Any of these texts is accepted.
     Texts(TextsKey),
@@ -119,8 +119,8 @@ impl PairsKey {
         self.each = part_of(marks, self.pairs.len());
     }
 
-    /// Returns the marks for `count` correct pairs in an item worth `marks`. `each` is truncated to four decimal
-    /// places, so if it is an even share of `marks`, the untruncated share is used.
+    /// Returns the marks for `count` correct pairs in an item worth `marks`. `self.each` is truncated to four decimal
+    /// places. If it came from dividing `marks` evenly, the untruncated quotient is used instead.
     pub(crate) fn brings(&self, count: usize, marks: Marks) -> Decimal {
         let count = Decimal::from(count);
         if self.each == part_of(marks, self.pairs.len()) {

@@ -23,6 +23,6 @@ pub struct FileLayout {
 pub struct PairLine {
     /// The left half; `None` for a line that only offers a wrong answer.
     pub row: Option<OptionId>,
-    /// The right half. Lines with equal answers share one column.
+    /// The right half. Lines with the same right half have the same option id.
     pub column: OptionId,
 }

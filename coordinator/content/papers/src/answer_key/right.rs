@@ -91,7 +91,6 @@ fn of_key(item: &Item, key: &Key, marks: Marks) -> Vec<RightAnswer> {
     }
 }
 
-/// Converts `percent` to a share, clamped to 0–100 and rounded to two decimal places.
 fn shown(percent: Decimal) -> Share {
     Share::of_percent(percent.clamp(Decimal::ZERO, Decimal::ONE_HUNDRED).round_dp(2)).unwrap_or(Share::ALL)
 }

@@ -14,7 +14,8 @@ pub const SHARE_PLACES_MAX: u32 = 14;
 /// 99.9 %. Shares that add up to at least this count as full marks, because files write a third as 33.33333.
 const NEARLY_ALL: Decimal = Decimal::from_parts(999, 0, 0, false, 1);
 
-/// The largest denominator that [`Share::exact`] recognises, since each of an item's options may earn one equal part.
+/// The largest denominator that [`Share::exact`] recognises. An item has up to 26 options, and each may earn an equal
+/// part.
 const PARTS_MAX: u32 = 26;
 
 /// The largest denominator for a share with only one decimal place, which is less precise: 7.7 stays 7.7, but 33.3 is a

@@ -12,9 +12,9 @@ use rust_decimal::Decimal;
 /// A manual mark, such as 3 out of 10.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Mark {
-    /// The number that the person wrote.
+    /// The marks that the marker or moderator gave.
     pub marks: Marks,
-    /// The item's maximum marks when the person marked it.
+    /// The item's maximum marks at the time of marking.
     pub out_of: Marks,
 }
 
@@ -61,7 +61,6 @@ impl Mark {
     }
 }
 
-/// Formats the mark as its stored text, such as `3/10`.
 impl fmt::Display for Mark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.marks, self.out_of)
@@ -89,8 +88,8 @@ impl WorthHistory {
     /// Parses a mark that was stored at `at`. A plain number is taken as out of the item's maximum at that time.
     pub fn mark(&self, stored: &str, at: Instant) -> Option<Mark> {
         Mark::parse(stored, |marks| {
-            // A mark above the maximum was never accepted. This settles the cases in which two leaders' clocks disagree
-            // about the order of events.
+            // A mark above the item's maximum was never accepted, so smaller maximums are ruled out. This helps where
+            // the clocks of two Raft leaders disagree on whether the mark or the key correction came first.
             let mut possible = self.0.iter().filter(|(_, worth)| marks <= *worth);
             let then = possible.clone().rfind(|(since, _)| *since <= at);
             then.or_else(|| possible.next()).map(|(_, worth)| *worth)

@@ -27,7 +27,6 @@ pub(super) fn judge(item: &ItemKey, response: &Response) -> ItemScore {
     best
 }
 
-/// Scores `response` by a single `key`.
 fn judge_by(key: &Key, item: &ItemKey, response: &Response) -> ItemScore {
     match (key.itself(), response) {
         (Key::Choice(right), Response::Choice(given)) => all_or_nothing(item, right == given),
@@ -87,7 +86,6 @@ fn all_or_nothing(item: &ItemKey, is_right: bool) -> ItemScore {
     }
 }
 
-/// Scores a response that earns `percent` per cent of the item's marks.
 fn of_percent(item: &ItemKey, percent: Decimal) -> ItemScore {
     if Share::is_nearly_all(percent) {
         return right(item);
@@ -102,7 +100,8 @@ fn of_percent(item: &ItemKey, percent: Decimal) -> ItemScore {
     }
 }
 
-/// Scores the sum of the chosen options' shares. The sum is never below zero, but the item's penalty may still apply.
+/// Scores the sum of the chosen options' percentages. The sum is never below zero, but the item's penalty may still
+/// apply.
 fn sum(
     item: &ItemKey,
     shares: &BTreeMap<OptionId, Share>,
@@ -133,8 +132,8 @@ fn of_number(item: &ItemKey, numbers: &[NumberShare], text: &str) -> ItemScore {
     of_percent(item, accepted.map_or(Decimal::ZERO, |one| one.share.exact()))
 }
 
-/// Scores each right pair. An element that is paired more often than the key pairs it earns nothing, so that selecting
-/// every pair does not pay.
+/// Scores each right pair. If the response pairs a first element more often than the key does, none of that element's
+/// pairs counts, so that selecting every pair does not pay.
 fn of_pairs(
     item: &ItemKey,
     key: &PairsKey,

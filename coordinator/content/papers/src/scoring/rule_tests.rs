@@ -1,4 +1,5 @@
-//! The rules beyond right and wrong: shares, texts, pairs, dropped items, bonus, several keys, marks by hand, sections.
+//! Tests the scoring rules beyond right and wrong: partial marks, texts, pairs, dropped and bonus items, alternative
+//! keys, manual marks and sections.
 
 use proptest::prelude::*;
 use protocol::{
@@ -39,7 +40,6 @@ fn attempt(responses: &[(u16, Response)]) -> MergedAttempt {
     merged(&records)
 }
 
-/// Scores `response` in a paper that has only `item`, and returns the marks and verdict.
 fn judged(item: &ItemKey, response: &Response) -> (String, Verdict) {
     let score = score(
         &of(vec![item.clone()]),

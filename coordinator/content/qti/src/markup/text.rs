@@ -9,7 +9,7 @@ use crate::fault::excerpt;
 /// The page's background colour, in the canonical form that [`colour`] returns.
 const WHITE: &str = "#ffffff";
 
-/// The effect of `text-transform`.
+/// The CSS property `text-transform`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Case {
     #[default]
@@ -26,10 +26,10 @@ pub(super) struct TextStyle {
     pub(super) colour: Option<String>,
     pub(super) background: Option<String>,
     pub(super) has_no_size: bool,
-    /// Whether this is a list bullet from Word, which writes it as a character of a symbol font.
+    /// Whether the text is a list bullet from Word. Word writes a bullet as a character of a symbol font.
     pub(super) is_bullet: bool,
-    /// The loss to report if this element contains any text. A shifted picture means the same, but a shifted digit does
-    /// not.
+    /// The loss to report if this element contains any text. For example, shifting a picture keeps its meaning, but
+    /// shifting a digit does not.
     pub(super) if_text: Option<Loss>,
     /// The loss to report if the text has several lines, because its line breaks would be collapsed.
     pub(super) if_lines: Option<Loss>,

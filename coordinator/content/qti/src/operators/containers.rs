@@ -26,9 +26,9 @@ pub enum Containing {
     Index,
     /// The named field of a record.
     Field(String),
-    /// The container without a value. The operands are the value and the container.
+    /// Removes every occurrence of a value from a container. The operands are the value and the container.
     Delete,
-    /// Whether a container has a value. The operands are the value and the container.
+    /// Whether a value is a member of a container. The operands are the value and the container.
     Member,
     /// Whether the first container contains the values of the second.
     Contains,

@@ -81,7 +81,6 @@ pub(super) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
     Ok(Some(Reading::plain(Operator::Function(function), operands)))
 }
 
-/// Returns the value of the `mathConstant` called `name`.
 pub(crate) fn constant(name: &str) -> Option<Value> {
     let value = match name {
         "pi" => PI,

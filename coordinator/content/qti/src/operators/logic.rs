@@ -24,7 +24,7 @@ pub enum Logic {
     AnyN,
     /// True if the operand is NULL.
     IsNull,
-    /// Whether a value has a base type. The operands are the value and the type's name.
+    /// Whether a value is of the named base type. The operands are the value and the type's name.
     IsTypeOf,
 }
 
@@ -87,7 +87,7 @@ fn all(truths: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     result
 }
 
-/// Evaluates `anyN`. The result is NULL if it depends on the conditions that are NULL.
+/// Evaluates `anyN`. The result is NULL if the NULL conditions could change it.
 fn any_n(min: i64, max: i64, conditions: &[Value]) -> Option<bool> {
     let count =
         |wanted: Option<bool>| conditions.iter().filter(|value| value.truth() == wanted).count() as i64;

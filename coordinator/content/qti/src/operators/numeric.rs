@@ -50,8 +50,8 @@ pub enum Numeric {
     Lcm,
 }
 
-/// Parses `roundingMode`: `true` for significant figures, `false` for decimal places. Files write the former in both
-/// the plural and the singular.
+/// Parses `roundingMode`: `true` for significant figures, `false` for decimal places. Both `significantFigures` and
+/// `significantFigure` occur in files.
 pub(super) fn significant(tag: Tag<'_>) -> Result<bool, Fault> {
     let modes = [
         ("significantFigures", true),

@@ -8,9 +8,8 @@ use std::fmt::Write as _;
 
 use regex::{Regex, RegexBuilder};
 
-/// The maximum length of a pattern.
 const PATTERN_BYTES_MAX: usize = 2000;
-/// The maximum size of a compiled pattern. It rejects nested repetitions such as a thousand times `{1000}`.
+/// The limit rejects nested repetitions, such as `(a{1000}){1000}`.
 const COMPILED_BYTES_MAX: usize = 1 << 20;
 
 /// XML Schema's initial name characters (`\i`), and the further characters allowed within a name (`\c`).

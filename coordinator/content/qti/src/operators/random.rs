@@ -45,7 +45,6 @@ impl Generator {
         f64::from(mixed ^ (mixed >> 14)) / 4_294_967_296.0
     }
 
-    /// Returns the next whole number below `count`.
     fn below(&mut self, count: u64) -> u64 {
         let drawn = (self.next_unit() * count as f64) as u64;
         drawn.min(count.saturating_sub(1))

@@ -28,7 +28,7 @@ const NAMES: [(&str, Statistic); 5] = [
     ("popSD", Statistic::PopSd),
 ];
 
-/// Parses `statsOperator name="mean"`, and also a bare `mean` element, as some engines' files write it.
+/// Parses `<statsOperator name="mean">` and the like. Also accepts a bare `<mean>`, which some engines write.
 pub(super) fn read(tag: Tag<'_>) -> Result<Option<Reading<'_>>, Fault> {
     let statistic = match NAMES.iter().find(|(name, _)| *name == tag.name()) {
         Some((_, statistic)) => *statistic,

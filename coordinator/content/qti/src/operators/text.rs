@@ -113,7 +113,8 @@ impl Text {
                     None => text(1)?,
                 };
                 let (pattern, given) = (pattern::compile(pattern, *case_sensitive).ok()?, text(0)?);
-                // Also try the text as typed, because a pattern may require a character that `comparable` replaces.
+                // Also try the text as typed, because a pattern may require a character that `comparable` normalises
+                // away.
                 pattern.is_match(given) || pattern.is_match(&comparable(given))
             }
         };

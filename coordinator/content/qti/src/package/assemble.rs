@@ -29,13 +29,12 @@ use crate::{
 /// The maximum total size of a paper's pictures in Base64. It keeps the sealed paper within the blob size that nodes
 /// accept.
 pub const PICTURES_BYTES_MAX: usize = 12 * 1024 * 1024;
-/// The maximum number of warnings kept for one import.
 const WARNINGS_MAX: usize = 1_000;
 
 /// The result of importing a package: a paper and, separately, the scoring of its items.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Assembled {
-    /// The paper as candidates see it. Its number is the placeholder 0v0.
+    /// The paper as candidates see it. Its ID and version are both the placeholder 0.
     pub paper: Paper,
     /// How each item is scored. This stays at the centre.
     pub judged: BTreeMap<ItemNo, Judged>,

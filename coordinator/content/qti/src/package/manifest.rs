@@ -8,19 +8,15 @@ use crate::{
     xml::{self, Element, qti_name, root_name},
 };
 
-/// The name of the file that lists a package's files.
 const MANIFEST: &str = "imsmanifest.xml";
-/// The maximum size of a manifest.
 const MANIFEST_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// The number of bytes at the start of a file that are searched for its root element.
 const HEAD_BYTES: usize = 64 * 1024;
-/// The maximum number of resources in a manifest.
 const RESOURCES_MAX: usize = 5_000;
 
 /// The files from which a paper is assembled.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum EntryPoint {
-    /// The path of a test's file.
     Test(String),
     /// The paths of the item files, in the order of the manifest or else of their names.
     Items(Vec<String>),

@@ -1,5 +1,5 @@
-//! Determines whether a test's items may be shuffled. A paper supports three kinds of order, and a QTI test more. If a
-//! test fits none of them exactly, its own order is kept, with a warning.
+//! Determines whether a test's items may be shuffled. QTI can express more kinds of shuffling than a paper can. If a
+//! paper cannot express the test's shuffling, the test's order is kept, with a warning.
 
 use protocol::paper::PaperOrder;
 

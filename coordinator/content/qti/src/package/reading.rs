@@ -10,7 +10,6 @@ use crate::{
     xml::{self, Element},
 };
 
-/// The maximum length of a paper's title.
 const TITLE_CHARS_MAX: usize = 200;
 
 /// The maximum size of one item, test or shared text. Real files have a few thousand bytes.

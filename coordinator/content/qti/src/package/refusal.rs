@@ -1,4 +1,5 @@
-//! Reports what an importer of questions refused: the file, the line, the subject, the reason and the remedy.
+//! Reports what an importer of questions refused: the file, the line, the question or test concerned, the reason and
+//! the remedy.
 
 use std::fmt;
 
@@ -7,7 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::fault::{Fault, Faults};
 
-/// The maximum number of refusals listed for one file or package. Further refusals are only counted.
+/// The maximum number of refusals listed for one import. Beyond it, only each file's first refusal is listed, and the
+/// rest are counted.
 pub const REFUSALS_MAX: usize = 200;
 
 /// One thing that an importer refused.

@@ -13,21 +13,18 @@ use crate::{
     xml::Element,
 };
 
-/// The maximum number of remarks kept for one test.
 const REMARKS_MAX: usize = 100;
 
 /// A test's reference to one item.
 #[derive(Debug, Clone)]
 pub(super) struct Listed<'a> {
-    /// The item's identifier in the test.
     pub(super) identifier: String,
     /// The item's file, as the test references it.
     pub(super) href: String,
     /// The line of the reference in the test's file.
     pub(super) line: u32,
-    /// The name of the item's section.
     pub(super) section: String,
-    /// The candidates' rubrics of the enclosing sections, outermost first.
+    /// The candidate-facing rubrics of the enclosing sections, outermost first.
     pub(super) rubrics: Vec<&'a Element>,
 }
 

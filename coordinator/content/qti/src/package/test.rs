@@ -48,7 +48,8 @@ pub(crate) fn check_test(test: &Element, program: &Program) -> Result<Vec<Remark
     Test::of(test, program).map(|test| test.remarks)
 }
 
-/// Returns whether `remark` is the compiler's note on a delivery element, which [`Structure`] handles itself.
+/// Returns whether `remark` is the compiler's note about a presentation element that plays no part in scoring.
+/// [`Structure`] handles such elements itself.
 fn is_about_delivery(remark: &Remark) -> bool {
     remark.text.ends_with(NO_PART_IN_SCORING)
 }

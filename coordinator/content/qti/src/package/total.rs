@@ -1,6 +1,6 @@
-//! Derives the items' weights from a test's outcome processing. A paper's result is the sum of its items, so a test is
-//! delivered only if it has no rules, or its rules are a plain or weighted sum of all `SCORE`s. Any other rule is
-//! refused, since results would differ from it.
+//! Derives the items' weights from a test's outcome processing. A paper's result is the sum of its items' scores, so a
+//! test is delivered only if it has no rules, or its total is a plain or weighted sum of all `SCORE`s. Any other total
+//! is refused, because the paper's results would differ from it.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
 //! Decodes an XML file's bytes as UTF-8 or UTF-16, detected by the byte order mark or the first bytes. Any other
-//! declared encoding is refused by name, never guessed, unless the file is pure ASCII.
+//! declared encoding is refused, unless it extends ASCII and the file is pure ASCII. An encoding is never guessed.
 
 use std::borrow::Cow;
 

@@ -102,7 +102,6 @@ fn read(text: &str, limits: Limits, entities: Entities) -> Result<Element, XmlEr
     }
 }
 
-/// The tree under construction.
 struct Tree {
     limits: Limits,
     elements: usize,
@@ -257,7 +256,6 @@ fn namespace(resolved: &ResolveResult<'_>) -> Result<Option<String>, XmlFault> {
     }
 }
 
-/// Resolves an entity or a numeric character reference in text.
 fn resolve(reference: &BytesRef<'_>, entities: Entities) -> Result<String, XmlFault> {
     let numbered = reference
         .resolve_char_ref()

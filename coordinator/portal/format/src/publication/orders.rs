@@ -7,12 +7,11 @@ use protocol::{
 use results::{Adjustment, Decisions, Effect, ListedAdjustment, Points, Status};
 use serde::{Deserialize, Serialize};
 
-/// An annulment or an award that names the candidate.
+/// An order that annuls the candidate's attempt, or awards them extra marks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OwnOrder {
     /// The order's number in the exam, which stays the same in every later publication.
     pub number: u32,
-    /// What the order does to this candidate.
     pub effect: OwnEffect,
     /// When and why the board gave the order.
     pub given: Approval,
@@ -20,17 +19,15 @@ pub struct OwnOrder {
     pub revoked: Option<Approval>,
 }
 
-/// What an [`OwnOrder`] does.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OwnEffect {
-    /// Attempts in these sittings do not count: the annulled sitting and its reserves.
+    /// Attempts in these sittings do not count: the annulled sitting and its reserve sittings.
     Annul(Vec<SittingId>),
     /// The marks that were awarded. Fewer may be added if the total would exceed the maximum.
     Award(Points),
 }
 
-/// The time and the reason of an order or of its revocation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approval {
     /// When the second officer approved.
@@ -39,8 +36,8 @@ pub struct Approval {
     pub reason: String,
 }
 
-/// Why a provisional key shows no total for a candidate. It is needed because the leaves of a provisional key have no
-/// status.
+/// Why a provisional key shows no total for a candidate. It is stored separately, because the Merkle leaves of a
+/// provisional key have no status.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OwnHold {
     /// Either withheld or disqualified.
@@ -50,7 +47,6 @@ pub struct OwnHold {
 }
 
 impl OwnOrder {
-    /// Returns whether the order is in force and annuls `sitting`.
     pub fn annuls(&self, sitting: SittingId) -> bool {
         self.revoked.is_none() && matches!(&self.effect, OwnEffect::Annul(all) if all.contains(&sitting))
     }

@@ -6,8 +6,9 @@ use results::{Points, summary::SittingResult};
 /// of them.
 const GROUP_MIN: u32 = 30;
 
-/// Removes small groups, and coarsens the remaining statistics. The exam's totals are public, so the removed groups
-/// must together be large enough too.
+/// Removes the rows of small sittings, and coarsens the remaining statistics. The exam's totals are public, so
+/// subtraction reveals the sum of the removed rows. Further rows are therefore removed until they have at least
+/// [`GROUP_MIN`] candidates together.
 pub(super) fn for_the_public(mut rows: Vec<SittingResult>) -> Vec<SittingResult> {
     if rows.len() < 2 {
         return Vec::new();
@@ -31,8 +32,8 @@ pub(super) fn for_the_public(mut rows: Vec<SittingResult>) -> Vec<SittingResult>
     rows
 }
 
-/// Rounds `mean`, the more coarsely the smaller the group. Two exact means, from before and after a result is withheld,
-/// would reveal that person's marks.
+/// Rounds the `mean` of `counted` candidates, more coarsely for a smaller group. Two exact means, from before and after
+/// a result is withheld, would reveal that person's marks.
 fn blurred(mean: Points, counted: u32) -> Points {
     let step = Points::ONE.0
         / match counted {

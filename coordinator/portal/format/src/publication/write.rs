@@ -30,13 +30,11 @@ use crate::{
 pub struct Source<'a> {
     /// The publication as two officers approved it.
     pub publication: &'a Publication,
-    /// The publication's Merkle tree.
     pub tree: &'a Tree,
     /// The answer sheets that the publication covers.
     pub table: &'a Table,
     /// The results computed from `table` and the publication's inputs.
     pub results: &'a Results,
-    /// The names of the districts.
     pub districts: &'a BTreeMap<DistrictId, String>,
     /// Every paper for which the publication has an answer key.
     pub papers: &'a [Paper],

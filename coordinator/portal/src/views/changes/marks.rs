@@ -1,5 +1,6 @@
 //! Compares two records of a candidate that both have marks. The change in their margin over the pass mark is split
-//! into three parts: the earned marks, the awards, and the share needed to pass. Each part has its own causes.
+//! into three parts: the earned marks, the marks awarded by orders, and the percentage needed to pass. Each part has
+//! its own causes.
 
 use std::cmp::Ordering;
 
@@ -73,8 +74,9 @@ impl<'a> Comparison<'a> {
         }
     }
 
-    /// Returns why the candidate crossed the pass mark or a section's minimum. It names the causes of the parts that
-    /// would each have sufficed alone, or else of all parts that pushed in that direction.
+    /// Returns why the candidate crossed the pass mark or a section's minimum. Three parts can move them across the
+    /// pass mark: earned marks, marks awarded by orders, and the pass mark itself. It reports the causes of each part
+    /// that would have sufficed alone, or else of all parts that moved in that direction.
     pub(super) fn status_causes(&self) -> Vec<Cause> {
         let (old, new) = (self.old, self.new);
         let (Some(Points(before)), Some(Points(between)), Some(Points(after))) =
@@ -99,8 +101,8 @@ impl<'a> Comparison<'a> {
             let one_suffices = parts.iter().any(|(gain, _)| suffices(*gain));
             parts.retain(|(gain, _)| gain.cmp(&0) == direction && suffices(*gain) == one_suffices);
             for (_, mut pushes) in parts {
-                // With a new maximum, rounding can move the margin in the opposite direction to the share. Then no
-                // cause has the part's direction, and all are kept.
+                // If the maximum marks changed, rounding can make this part gain although the percentage fell, or the
+                // reverse. No cause then has the wanted direction, so all are kept.
                 if pushes.iter().any(|(_, way)| *way == direction) {
                     pushes.retain(|(_, way)| *way == direction);
                 }
@@ -137,7 +139,7 @@ impl<'a> Comparison<'a> {
             .collect()
     }
 
-    /// Returns the causes that changed the marks before awards.
+    /// Returns the causes that changed the earned marks, which exclude marks awarded by orders.
     fn earned(&self) -> Pushes {
         let (old, new) = (self.old, self.new);
         let way = direction(old.earned(), new.earned());
@@ -153,7 +155,7 @@ impl<'a> Comparison<'a> {
             (None, Some(equated)) => pushes.push((Cause::Equated, direction(new.raw, equated))),
             (Some(equated), None) => pushes.push((Cause::NotEquated, direction(equated, old.raw))),
             (Some(_), Some(_)) => {
-                // Raw marks that rose do not explain equated marks that fell.
+                // A rise in raw marks cannot explain a fall in equated marks, nor the reverse.
                 pushes.retain(|(_, own)| *own == way && direction(old.raw, new.raw) == way);
                 let scale = self.scale(&pushes);
                 pushes.extend(scale.into_iter().map(|cause| (cause, way)));
@@ -162,9 +164,10 @@ impl<'a> Comparison<'a> {
         pushes
     }
 
-    /// Returns the causes within the equating itself. The portal cannot read other candidates' marks, so it cannot
-    /// weigh these causes. It names each corrected key and each group whose size changed, and otherwise blames the
-    /// others' marks only if nothing else changed.
+    /// Returns the causes that lie in the equating itself. `own` has the causes that changed the candidate's raw marks.
+    /// The portal cannot read other candidates' marks, so it cannot measure each cause's effect. It reports every
+    /// corrected key and every change in a paper's number of candidates, and blames others' marks only if it finds no
+    /// cause at all.
     fn scale(&self, own: &Pushes) -> Vec<Cause> {
         let (was, is, paper) = (self.was, self.is, self.new.paper);
         let bases = was.base_paper(paper).zip(is.base_paper(paper));
@@ -172,8 +175,8 @@ impl<'a> Comparison<'a> {
             return vec![Cause::OtherBase];
         }
         let base = bases.map(|(_, new)| new);
-        // Without a base paper, the scale is the mean of all papers. Once the scale is fixed, only the candidate's own
-        // paper can change their marks.
+        // Without a base paper, marks are equated to the mean of all papers. Once an earlier publication has frozen
+        // that scale, only the candidate's own paper can change their marks.
         let is_fixed = is
             .live
             .file
@@ -209,7 +212,8 @@ impl<'a> Comparison<'a> {
         found
     }
 
-    /// Returns a cause for each new award and revocation, unless together they have no effect on the total.
+    /// Returns a cause for each order that newly awards marks and for each that was revoked, unless together they have
+    /// no effect on the total.
     fn awards(&self) -> Pushes {
         let (old, new) = (self.was.awards(), self.is.awards());
         let given = new
@@ -245,7 +249,8 @@ impl<'a> Comparison<'a> {
         pushes
     }
 
-    /// Returns what the new total would be with the old awards, in the integer units of [`Points`].
+    /// Returns the new earned marks plus the marks that orders had awarded before, capped at the maximum, in the
+    /// integer units of [`Points`].
     fn with_old_awards(&self) -> i64 {
         let OutOf { total, max } = self.new.earned();
         let ordered: i64 = self.was.awards().iter().map(|(_, marks)| marks.0).sum();

@@ -12,12 +12,12 @@ pub(super) struct Side<'a> {
     pub(super) record: Record,
     pub(super) sheet: Sheet,
     pub(super) name: String,
-    /// The declared status; `None` in a provisional key.
+    /// The declared status; `None` if the publication is a provisional answer key.
     pub(super) status: Option<Status>,
     pub(super) marks: Option<Marks<'a>>,
 }
 
-/// The marks that a publication showed. A provisional key has only raw marks.
+/// The marks that a publication showed. With a provisional answer key, there are only raw marks.
 #[derive(Clone, Copy)]
 pub(super) struct Marks<'a> {
     pub(super) sitting: SittingId,
@@ -81,7 +81,8 @@ impl<'a> Side<'a> {
         rules.needed(rules.relaxation(category, has_disability), max)
     }
 
-    /// Returns the order number and marks of each award that the marks include. A provisional key includes none.
+    /// Returns the number and the marks of each order that awards marks to the candidate. Empty for a provisional
+    /// answer key, whose marks exclude them.
     pub(super) fn awards(&self) -> Vec<(u32, Points)> {
         let orders = self.record.orders.iter().filter(|_| self.status.is_some());
         orders
@@ -89,8 +90,8 @@ impl<'a> Side<'a> {
             .collect()
     }
 
-    /// Returns the base paper that `own` is equated to. For a file of 0.5.0, it is known only if the rules name it, or
-    /// if there is just one other paper.
+    /// Returns the base paper to which the paper `own` is equated. In a file written by version 0.5.0, it is known only
+    /// if the rules name it, or if there is just one other paper.
     pub(super) fn base_paper(&self, own: &str) -> Option<&'a str> {
         let file = self.live.file;
         let listed = file
@@ -114,7 +115,8 @@ impl<'a> Side<'a> {
             .map(String::as_str)
     }
 
-    /// Returns the number of candidates ranked on `paper`. `None` for a file of 0.5.0, which does not record it.
+    /// Returns the number of candidates ranked on `paper`. `None` for a file written by version 0.5.0, which does not
+    /// record it.
     pub(super) fn group_size(&self, paper: &str) -> Option<u32> {
         Some(
             self.live
@@ -129,7 +131,7 @@ impl<'a> Side<'a> {
 }
 
 impl Marks<'_> {
-    /// Returns the equated or else the raw marks, before any award.
+    /// Returns the equated or else the raw marks, without marks awarded by orders.
     pub(super) fn earned(&self) -> OutOf {
         self.equated.unwrap_or(self.raw)
     }

@@ -9,8 +9,8 @@ use crate::api::Cause;
 
 /// Returns why the status differs, if at least one of `was` and `is` declares no marks.
 pub(super) fn causes(was: &Side<'_>, is: &Side<'_>) -> Vec<Cause> {
-    // A candidate who was removed from the exam is disqualified without an order, and only while their sitting is not
-    // cancelled. The end of that is not a reinstatement.
+    // A candidate who was removed from the exam is disqualified without an order, but only while their sitting is not
+    // cancelled. If that disqualification lapses, it is not reported as a reinstatement.
     let was_removed = was.sheet.removed && was.record.reason.is_empty() && is.marks.is_none();
     let mut found = match (was.status, is.status) {
         (_, Some(Status::Withheld)) => return vec![Cause::Withheld],
@@ -56,7 +56,8 @@ pub(super) fn other_attempt(was: &Side<'_>, is: &Side<'_>) -> Vec<Cause> {
     lost.into_iter().chain(gained).collect()
 }
 
-/// Returns why a candidate is now absent whose sitting does not count, or did not count before.
+/// Returns why the candidate now counts as absent: they missed a resit, or their sitting's annulment was revoked.
+/// `None` if neither applies.
 fn absence(was: &Side<'_>, is: &Side<'_>) -> Option<Cause> {
     let is_revoked = |old: &OwnOrder| {
         is.record

@@ -14,8 +14,8 @@ const TAGS: [(Style, &str); 5] = [
     (Style::SUBSCRIPT, "sub"),
 ];
 
-/// Converts `blocks` to a passage, leaving out the formats in `hidden`. The error describes what cannot be shown to
-/// candidates.
+/// Converts `blocks` to a [`Passage`], ignoring the character formats in `hidden`. The error describes what cannot be
+/// shown to candidates.
 pub(crate) fn passage(blocks: &[Block], hidden: Style) -> Result<Passage, String> {
     let all = lines(blocks);
     if let Some(loss) = all.iter().find_map(|line| line.loss.as_deref()) {

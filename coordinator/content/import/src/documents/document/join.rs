@@ -25,8 +25,8 @@ use crate::{
 /// The maximum total size of all texts. A passage is counted once for each of its questions.
 const TEXT_BYTES_MAX: usize = 32 * 1024 * 1024;
 
-/// The questions of all files. A draft's `line` is the position of its question, counted from 1 and including refused
-/// questions. [`Self::origin`] looks it up in `origins`.
+/// The questions of all files, merged across languages. A draft's `line` is its question's position in the paper,
+/// counted from 1 and including refused questions. Pass it to [`Self::origin`].
 #[derive(Default)]
 pub(crate) struct Joined {
     pub(crate) drafts: Vec<Draft>,
@@ -72,8 +72,8 @@ impl Joined {
     }
 }
 
-/// Joins `versions` into drafts, and adds them to `joined`, which already contains the errors and warnings of the
-/// single files. The first version is the paper's main language. `key_files` apply to all languages.
+/// Merges the language `versions` into drafts, and adds them to `joined`, which already contains each file's own errors
+/// and warnings. The first version is in the paper's main language. `key_files` apply to all languages.
 pub(super) fn join(
     versions: &[Version],
     key_files: &[(usize, KeyList)],
@@ -182,9 +182,10 @@ fn origin(row: &Row<'_>, group: &Group<'_>, options: &Options) -> Origin {
     }
 }
 
-/// Groups the sections of all languages into the paper's sections, in order. A section marked `[only]` comes after the
-/// common section that precedes it in its file. There, every file's first `[only]` section comes before any file's
-/// second, so that Language I precedes Language II whichever a candidate chose.
+/// Groups the sections of all languages into the paper's sections, in order. A section marked `[only]` exists in one
+/// language only, and is placed after the shared section that precedes it in its file. Among those placed together,
+/// every file's first `[only]` section comes before any file's second, so that Language I precedes Language II
+/// whichever languages a candidate chose.
 fn groups(versions: &[Version]) -> Result<Vec<Group<'_>>, Note> {
     fn common(version: &Version) -> impl Iterator<Item = &Heading> {
         version
@@ -237,8 +238,8 @@ fn groups(versions: &[Version]) -> Result<Vec<Group<'_>>, Note> {
 /// appear.
 fn rows<'a>(index: usize, group: &Group<'a>) -> Vec<Row<'a>> {
     let mut rows: Vec<Row<'_>> = Vec::new();
-    // Maps (restarts of the numbering so far, number, occurrence of that number) to a row, so that a duplicate number
-    // loses no question.
+    // Maps (restarts of the numbering so far, number, occurrence of that number) to a row, so that two questions with
+    // the same number are both kept.
     let mut places: BTreeMap<(usize, u16, usize), usize> = BTreeMap::new();
     for (version, section) in group {
         let mut seen: BTreeMap<(usize, u16), usize> = BTreeMap::new();

@@ -32,10 +32,9 @@ pub(super) const EMPHASES: [Style; 5] = [
 ];
 const CROSSES: [char; 3] = ['❌', '✗', '✘'];
 const TICK_WORDS: [&str; 3] = ["(correct)", "(Correct)", "(ans)"];
-/// The highest number that is taken for an option's label. No question has more numbered options, so a greater key is a
-/// numeric answer.
+/// The highest numeric key that may be an option's label. A greater key is taken for a numeric answer.
 const LABEL_MAX: u16 = 6;
-/// The maximum number of words that fill a blank. A longer key is a model answer.
+/// The maximum number of words in the key for a blank. A longer key is taken for a model answer.
 const BLANK_WORDS_MAX: usize = 5;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -128,8 +127,8 @@ fn take_signs(option: &mut Choice, signs: &[char], ends: &[&str]) -> bool {
     is_found
 }
 
-/// Returns whether a document stars one option of each question. Up to one question in ten may lack the star, and then
-/// only that question is affected.
+/// Returns whether the document marks its keys with stars: at least two questions, and nine in ten of those with
+/// options, have one starred option.
 pub(super) fn are_starred(splits: &[&mut Split]) -> bool {
     let with_options = splits.iter().filter(|split| !split.options.is_empty()).count();
     let starred = splits.iter().filter_map(|split| split.starred()).count();
@@ -166,8 +165,8 @@ impl Split {
         }
     }
 
-    /// Treats the star found by [`Self::starred`] as a tick, unless the setter decided that the line is an ordinary
-    /// option.
+    /// Strips the star found by [`Self::starred`] and treats it as a tick, unless the setter overrode the line as an
+    /// ordinary option.
     pub(super) fn take_star(&mut self) {
         if let Some(place) = self.starred()
             && let option = &mut self.options[place]
@@ -197,8 +196,8 @@ impl Split {
         })
     }
 
-    /// Returns each emphasis that sets some options apart, with the indices of those options. They must have it in all
-    /// of their text or in their label, and the other options must not have it at all.
+    /// Returns each emphasis that sets some options apart, with the indices of those options. An option counts if its
+    /// whole text or its label has the emphasis. The other options must not have it at all.
     pub(super) fn marked(&self) -> Vec<(Style, Vec<usize>)> {
         let places = |is_so: &dyn Fn(&Choice) -> bool| -> Vec<usize> {
             (0..self.options.len())
@@ -290,7 +289,8 @@ impl Split {
                     * 2
                     > own.len()
         };
-        // Labels with no comma or conjunction between them may be the keys for several sets of a paper.
+        // Labels with no comma or conjunction between them may be one key for each variant of the paper (set A, set B
+        // and so on).
         let is_joined = !key.contains('\t')
             && (key.contains([',', ';', '&', '،']) || words::mentions(key, words::AND_OR));
         let is_clear = is_joined
@@ -344,8 +344,8 @@ impl Split {
         is_label || self.stem.iter().skip(1).filter_map(Block::as_line).any(repeats)
     }
 
-    /// Returns whether the label that belongs to index `place` is on another option, or the option at `place` has a
-    /// different label. Only a setter's decisions let such options through.
+    /// Returns whether the label expected at index `place` is on another option, or the option at `place` has a
+    /// different label. This happens only if the setter marked the options by hand.
     fn is_mislabelled(&self, place: usize) -> bool {
         self.options.iter().enumerate().any(|(own, option)| {
             let written = Label::at(&option.label.text).and_then(|label| self.sequence.place(label.name));
@@ -446,8 +446,8 @@ fn names_another(text: &str) -> bool {
         || text.split(['\t', ',']).next().and_then(lone_name).is_some()
 }
 
-/// Extracts the key from a line that the setter marked as a key. Takes the text after the last colon, and narrows it to
-/// a label, number or truth value if it contains exactly one.
+/// Extracts the key from a line that the setter marked as a key. Takes the text after the last colon. If exactly one
+/// word there is a label, a number or a truth value, returns only that word.
 pub(super) fn stated(text: &str) -> &str {
     let text = text.rsplit(words::is_colon).next().unwrap_or(text).trim();
     let mut short = text

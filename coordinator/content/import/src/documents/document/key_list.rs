@@ -151,9 +151,9 @@ fn keys_of(text: &str) -> Option<Vec<(u16, &str)>> {
     pairs(text).or_else(|| Some(vec![single(text)?]))
 }
 
-/// Returns whether a lone pair of numbers in the list's title is a range of questions or a year, as in
-/// `(Questions 1–50)` and `2024-25`. The pair is a key only if the title's text begins with it, and the row `below`, if
-/// any, continues with the next number.
+/// Returns whether the pair `number`, `key` in a key list's `title` is really a range of questions or a year, as in
+/// `(Questions 1–50)` and `2024-25`. Two numbers count as a real entry only if `title` begins with them and the row
+/// `below`, if any, continues with the next number.
 fn is_range(title: &str, number: u16, key: &str, below: Option<&Row<'_>>) -> bool {
     let goes_on = |row: &Row<'_>| {
         let keys = keys_of(row.text.trim()).unwrap_or_default();
@@ -294,8 +294,8 @@ impl KeyList {
     }
 
     /// Matches the keys to `questions`, which are (section index, number) pairs. `names` has the headings of each
-    /// section in all languages. If several questions have the same number, the heading above the key decides, or else
-    /// the order.
+    /// section in all languages. If several questions have the same number, the heading above the key picks one;
+    /// failing that, keys are matched in order.
     ///
     /// Returns each key with the index of its question, and a note about keys that have no question.
     pub(super) fn assign(
@@ -353,8 +353,8 @@ impl KeyList {
     }
 }
 
-/// Returns the index of the only section that a heading in the list of keys refers to. The heading may be the section's
-/// whole name or one part of it, such as `Section A` or `Geography`.
+/// Returns the index of the section that `heading`, from a list of keys, refers to, if exactly one matches. The heading
+/// may be the section's whole name or one part of it, such as `Section A` or `Geography`.
 fn section_named(heading: &Heading, names: &[Vec<&Heading>]) -> Option<usize> {
     let only = |is_meant: &dyn Fn(&str) -> bool| {
         let fits = |own: &&Heading| {

@@ -14,7 +14,7 @@ use crate::{
 
 /// The level of headings that have no Heading style. They rank below all styled headings.
 pub(super) const UNSTYLED: u8 = 9;
-/// The maximum number of words in a line that may be a heading only because it is bold or follows a blank line.
+/// The maximum number of words in a [`Kind::Prominent`] line.
 const HEADING_WORDS_MAX: usize = 10;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub(super) enum Kind {
     Instructions,
     Title,
     Heading(u8),
-    /// A short line that is bold or follows a blank line.
+    /// A possible heading: a short line that is bold or follows a blank line.
     Prominent,
     /// A separator such as `-----` or `* * *`, or a line that only matters in print, such as `P.T.O.`
     Rule,
@@ -129,8 +129,8 @@ fn is_caption_like(text: &str) -> bool {
         && !text.contains(OBJECT)
 }
 
-/// Returns whether `text` begins with a range of questions, as in `Q. 5-8: Read`. `Q.1 - 5 men dig` does not, nor does
-/// `Q. 10-20` in a list labelled P, Q, R.
+/// Returns whether `text` begins with a range of questions, as in `Q. 5-8: Read`. It is false for `Q.1 - 5 men dig`,
+/// which is question 1.
 fn begins_with_range(text: &str, label: Label) -> bool {
     words::question_range(text).is_some_and(|(_, bytes)| {
         let is_spaced_dash = text[bytes.clone()].contains("- ") || text[bytes.clone()].contains("– ");

@@ -100,7 +100,6 @@ impl Name {
         }
     }
 
-    /// Returns whether this name comes directly after `other` in any sequence.
     pub(super) fn follows(self, other: Self) -> bool {
         Sequence::all().any(|sequence| {
             sequence
@@ -137,7 +136,7 @@ impl Sequence {
     }
 }
 
-/// Parses the name at the beginning of `text`, and returns it with the rest of the text.
+/// Parses the number or letter at the beginning of `text`, and returns it with the rest of the text.
 pub(super) fn name_at(text: &str) -> Option<(Name, &str)> {
     let is_number = digit(text.chars().next()?).is_some();
     let belongs = |character: &char| {

@@ -1,6 +1,6 @@
-//! Flags a question whose options are labelled differently from those of its neighbours, while a list in its stem is
-//! labelled like theirs. The last list may then be the steps of a worked solution, and the real options would end up in
-//! the stem.
+//! Flags a question whose options may have been misidentified: its last list is labelled unlike its neighbours'
+//! options, while an earlier list is labelled like them. The last list may then be the steps of a worked solution, and
+//! the real options would end up in the stem.
 
 use std::collections::BTreeSet;
 
@@ -74,8 +74,8 @@ fn lists_in_text(split: &Split) -> Vec<Label> {
         .collect()
 }
 
-/// Returns whether the options mention several labels of the list that begins with `first`, as `Only a and c` does
-/// below a list of statements.
+/// Returns whether the options mention several labels of the list that begins with `first`. An example is the option
+/// `Only a and c` below a list of statements.
 fn refers_to(options: &[Choice], first: Label) -> bool {
     let texts: Vec<String> = options.iter().map(|option| text_of(&option.blocks)).collect();
     let words = texts.iter().flat_map(|text| {

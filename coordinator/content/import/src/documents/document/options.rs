@@ -121,8 +121,8 @@ pub(super) fn split(mut body: Vec<Block>) -> Result<Split, String> {
             ));
             continue;
         }
-        // Statements and options are often both numbered `1.`. With any other label, two such lists mean that a
-        // question has lost its number.
+        // Statements and options are often both numbered `1.`. With any other label style, two identically labelled
+        // lists suggest that the next question's number is missing.
         let is_usual = sequence == Sequence::Numbers && first.punctuation == Punctuation::Stop;
         if !is_usual
             && firsts
@@ -165,8 +165,8 @@ fn open_last_tables(body: &mut Vec<Block>) {
     body.extend(tail.into_iter().rev().flatten());
 }
 
-/// Returns the byte offset at which options begin within a line. They must follow the end of a sentence or a gap, as in
-/// `Which? (a) Tapi (b) Mula`.
+/// Returns the byte offset at which options begin within a line, as in `Which? (a) Tapi (b) Mula`. They must follow the
+/// end of a sentence, a tab or two spaces.
 pub(super) fn inline_start(text: &str) -> Option<usize> {
     let is_start = |(at, label): &(usize, Label)| {
         let before = &text[..*at];
@@ -209,12 +209,12 @@ fn is_gap(before: &str) -> bool {
             == 2
 }
 
-/// A possible label of the list of options.
+/// A label that may begin one of the options.
 struct Candidate {
     place: usize,
     position: Position,
-    /// Whether the label begins a line or follows a gap. If not, it may be part of an option's text, as in
-    /// `Both (a) and (b)`.
+    /// Whether the label begins a line, or follows a tab or two spaces. If not, it may be part of an option's text, as
+    /// in `Both (a) and (b)`.
     is_set_apart: bool,
 }
 

@@ -73,7 +73,8 @@ impl<'a> Outline<'a> {
         self.blocks[at].said() == Some(decision)
     }
 
-    /// Returns whether the setter decided that something new begins at block `at`.
+    /// Returns whether the setter marked block `at` with a role that ends the current question, such as a heading or a
+    /// key.
     fn is_boundary(&self, at: usize) -> bool {
         self.blocks[at]
             .said()
@@ -106,11 +107,11 @@ impl<'a> Outline<'a> {
 
     fn numbered(&self) -> Vec<Piece> {
         let mut pieces = Vec::new();
-        // `last` is the label of the latest question. `passed` is the latest number since then that did not begin a
-        // question.
+        // `last` is the label of the latest question. `passed` is the latest number since then that was passed over,
+        // because it did not begin a question.
         let (mut last, mut passed): (Option<Label>, Option<Label>) = (None, None);
-        // `run` is the block index and piece index at which the current run of passed numbers began. `missed` is a
-        // passed block that turned out to be a question.
+        // `run` is the (block index, piece index) at which the current run of passed-over numbers began. `missed` is a
+        // passed-over block that turned out to be a question.
         let (mut run, mut missed) = ((0, 0), None);
         let (mut at, mut awaits_key) = (0, false);
         let end = self.trailing_keys().unwrap_or(self.kinds.len());
@@ -171,7 +172,7 @@ impl<'a> Outline<'a> {
         let is_due = !is_in_list && last.is_some_and(|last| continues(label, last));
         let is_foreign = last.is_some_and(|last| !label.is_like(last) && is_in_list);
         let is_instruction = last.is_none() && is_in_list && self.is_instruction(at);
-        // The first question may have lost its first option.
+        // The first question's option `1` may be missing, so that its options begin at `2`.
         let is_second = |(next, second): (usize, Label)| {
             second.name == Name::Number(2)
                 && !second.is_like(label)
@@ -215,8 +216,8 @@ impl<'a> Outline<'a> {
         })
     }
 
-    /// Returns whether `label` begins a list: it is a `1.` whose `2.` follows with no options in between. A question's
-    /// number would have options in between.
+    /// Returns whether `label` begins a list, rather than a question: it is a `1.`, and its `2.` follows with no
+    /// options in between.
     fn begins_list(&self, at: usize, label: Label) -> bool {
         let is_second =
             |(second, next)| continues(next, label) && !self.holds_options[at..second].contains(&true);
@@ -229,8 +230,8 @@ impl<'a> Outline<'a> {
         let is_in_list = passed.is_some_and(|passed| continues(label, passed));
         let verdict = |(next, kind)| match kind {
             Kind::Labelled(other) if other.name.number().is_none() => Some(true),
-            // The last of several instructions is followed by question 1, which may in turn be followed by its own
-            // list.
+            // In a numbered list of instructions, the `1.` after the last entry is question 1, not that entry's first
+            // option.
             Kind::Labelled(other) => Some(
                 self.begins_list(next, other)
                     && !(is_in_list && other.is_like(label) && self.is_asking(next)),

@@ -40,7 +40,7 @@ pub(super) struct Question {
     pub(super) keys: Vec<Written>,
     /// The number of lines below the question that state a key.
     pub(super) key_lines: usize,
-    /// The key that the setter decided, which overrides all others.
+    /// The key that the setter chose by hand, which overrides all others.
     pub(super) decided: Option<Result<Answer, String>>,
     /// The blocks between the question's key and the next question, heading, passage or explanation.
     pub(super) below_key: Vec<Block>,
@@ -81,8 +81,8 @@ fn floats(blocks: &[Block]) -> bool {
         .any(|picture| picture.is_floating)
 }
 
-/// Preserves the indentation of code with non-breaking spaces. Labelled lines are skipped, because they are indented
-/// only for appearance. So is the first line, which follows a label.
+/// Preserves the indentation of code with non-breaking spaces. Skips labelled lines, which are indented only for
+/// appearance, and the first line, which follows a label.
 fn indented(blocks: &[Block]) -> Vec<Block> {
     let is_free = |line: &&Line| Label::at(&line.text).is_none();
     let below = || blocks.iter().skip(1).filter_map(Block::as_line).filter(is_free);

@@ -16,14 +16,14 @@ use crate::{
 /// Button texts that are always removed, however few questions have them.
 const BUTTONS: [&str; 4] = ["View Answer", "Show Answer", "View answer", "Show answer"];
 /// The minimum number of different last options that a text must follow to be removed, unless it is in [`BUTTONS`]. It
-/// must also occur in four of five questions.
+/// must also occur in at least four fifths of the questions with options.
 const REPEATS_MIN: usize = 3;
 /// The maximum number of words at the end of an option that are compared.
 const SUFFIX_WORDS_MAX: usize = 8;
 /// The maximum number of different texts that are removed from one document.
 const TEXTS_MAX: usize = 20;
 
-/// Returns the block's line, unless the setter made a decision on it or it contains something that cannot be shown.
+/// Returns the block's line, unless the setter overrode its role or it contains something that cannot be shown.
 fn undecided(block: &Block) -> Option<&Line> {
     block
         .as_line()
@@ -60,8 +60,8 @@ fn trailers(split: &Split) -> BTreeSet<&str> {
         .collect()
 }
 
-/// Returns the repeated texts, longest first. A text must follow several different options, which distinguishes it from
-/// the end of a common last option.
+/// Returns the texts to remove, longest first: the repeated ones and [`BUTTONS`]. A repeated text must follow several
+/// different last options; otherwise it may just be the end of a common last option.
 fn repeated(questions: &[&mut Question]) -> Vec<String> {
     let splits = questions.iter().filter_map(|question| question.split.as_ref());
     let (mut found, mut count) = (BTreeMap::<&str, Vec<String>>::new(), 0);

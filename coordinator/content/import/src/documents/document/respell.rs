@@ -54,8 +54,8 @@ fn loose_number(text: &str) -> Option<(u16, &str)> {
     Some((name.number()?, rest)).filter(|_| !rest.starts_with(char::is_numeric))
 }
 
-/// Rewrites a [`loose_number`] as `1. ` if it begins a question. It does if the previous question has ended, and
-/// options or a key follow before any other number.
+/// Rewrites each [`loose_number`] that begins a question in the usual form, `1. `. A number begins a question if the
+/// previous question has ended, and options or a key follow before any other number.
 fn numbers(blocks: &mut [Block]) {
     // `due` is the next expected question number. It is `None` below a key, where any number is accepted.
     let (mut due, mut is_in_stem) = (None, false);
@@ -152,7 +152,8 @@ fn unannounced_options(blocks: &[Block], at: usize) -> Option<usize> {
         .iter()
         .map(|(_, one)| Sequence::LATIN.place(one.name))
         .eq((0..INLINE_OPTIONS_MIN).map(Some));
-    // The labels in `Match (a), (b) and (c)` are not options, nor are labels that follow the parts of a sentence.
+    // The labels in `Match (a), (b) and (c)` are not options. Nor are labels placed after each part of a sentence, as
+    // in `He go (a) / to school (b)`.
     let has_text = |(at, one): &(usize, Label)| {
         let rest = own[at + one.length..].trim_start();
         !rest.is_empty() && !rest.starts_with([',', '/']) && Label::at(rest).is_none()

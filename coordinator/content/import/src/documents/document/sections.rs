@@ -31,9 +31,7 @@ use crate::{
     fault::excerpt,
 };
 
-/// The maximum number of sections in one document.
 const SECTIONS_MAX: usize = 200;
-/// The maximum number of lines quoted in the warning about lines that were assumed to be headings.
 const QUOTED_MAX: usize = 20;
 
 #[derive(Default)]
@@ -77,7 +75,7 @@ struct Reader<'a> {
     /// Whether the setter marked the pending text as an explanation, so that no warning is needed.
     is_quiet: bool,
     has_heading_styles: bool,
-    /// Prominent lines that were assumed to be headings.
+    /// Short lines that were assumed to be headings because they are bold or follow a blank line.
     assumed: Vec<&'a Line>,
     passage: Option<Rc<Stimulus>>,
     /// The question numbers that the current passage says it is for.
@@ -90,8 +88,8 @@ struct Reader<'a> {
 }
 
 impl Section {
-    /// Warns about questions with an unusual number of options, where one may have been lost or cut in two. Also warns
-    /// if only the heading mentions marks.
+    /// Warns about questions with an unusual number of options, where an option may have been lost or cut in two. Also
+    /// warns if the heading mentions marks but no question states any.
     fn check(&mut self) {
         let count = |question: &Question| question.split.as_ref().map_or(0, |split| split.options.len());
         let mut counts: Vec<usize> = self
@@ -201,7 +199,8 @@ impl Document {
         surplus
     }
 
-    /// Returns the emphasis that marks a single option in more than half of all such cases in the document.
+    /// Returns the emphasis, such as bold, that the document usually marks the right option with. It must account for
+    /// more than half of the cases in which exactly one option is emphasised.
     pub(super) fn emphasis(&self) -> Option<Style> {
         let splits = self.questions().filter_map(|question| question.split.as_ref());
         let all: Vec<Style> = splits
@@ -294,7 +293,7 @@ impl Reader<'_> {
         question.key_lines += 1;
         let Some(split) = &question.split else { return };
         let key = key_in(&line.text).unwrap_or_else(|| key::stated(&line.text));
-        // In `Ans:-5` the dash may be a sign.
+        // In `Ans:-5` the dash may be a minus sign.
         let before = line.text.strip_suffix(key).unwrap_or_default();
         let key = if split.options.is_empty()
             && before.ends_with(['-', '–', '—', '.'])

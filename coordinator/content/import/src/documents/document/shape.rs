@@ -1,5 +1,5 @@
-//! Classifies lines by their shape. Lines of the same shape share one warning when they are left out, and one decision
-//! can leave them all out.
+//! Classifies lines by their shape, so that similar lines can be grouped. Lines of the same shape share one warning
+//! when they are left out, and the paper setter can leave them all out at once.
 
 use super::{labels::Label, words};
 use crate::{
@@ -9,7 +9,6 @@ use crate::{
 
 /// The maximum number of words before the colon of a [`Shape::Field`].
 const CAPTION_WORDS_MAX: usize = 4;
-/// The maximum number of words in a line that names an exam.
 const EXAM_WORDS_MAX: usize = 10;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,7 +67,7 @@ impl Shape {
         }
     }
 
-    /// Returns whether the line is a note about a question rather than prose.
+    /// Returns whether the line is a note about a question (a field or an exam's name), rather than prose.
     pub(super) fn is_note(&self) -> bool {
         !matches!(self, Self::Words(_))
     }

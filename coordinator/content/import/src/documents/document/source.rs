@@ -17,19 +17,18 @@ use crate::documents::{
     decisions::{Decision, Decisions, LineId, Role},
 };
 
-/// The maximum number of characters of a line that are shown in a review.
 const SHOWN_CHARS_MAX: usize = 500;
-/// The number of blocks above a key line that are searched for an option which it repeats.
+/// How many blocks above a key line are searched for the option whose text the key repeats.
 const REPEAT_REACH: usize = 30;
 
 /// The lines of one file. The vectors are indexed by `Line::at`. A table counts as one line.
 #[derive(Default)]
 pub(crate) struct Source {
-    /// Empty, like `texts`, if nobody makes decisions or reviews the result.
+    /// Empty, like `texts`, for an import without interactive review.
     pub(crate) ids: Vec<LineId>,
     pub(crate) texts: Vec<String>,
     pub(crate) roles: Vec<Role>,
-    /// Decisions about whole questions that have not yet been applied to a question, by line index.
+    /// The setter's decisions about whole questions, by line index. Each is removed once it has been applied.
     pub(super) open: BTreeMap<usize, Vec<Decision>>,
     /// The lines that are left out only because they have the same [`Shape`] as a line that the setter left out.
     pub(super) alike: BTreeSet<usize>,
@@ -69,8 +68,8 @@ fn ids(blocks: &[Block], met: &mut Met) -> Vec<LineId> {
 }
 
 impl Source {
-    /// Applies `decisions` to `blocks`. Also returns the blocks that are not left out, each annotated with its index
-    /// and its decision.
+    /// Applies `decisions` to `blocks`. Returns the source and the blocks that are not left out, each annotated with
+    /// its index and its decision.
     pub(super) fn new(
         mut blocks: Vec<Block>,
         decisions: Option<&Decisions>,

@@ -19,14 +19,13 @@ use crate::documents::{
     decisions::{Decision, Role},
 };
 
-/// The maximum number of words in a note, and in all the prose below a key. A longer text may be a passage.
+/// The maximum number of words in a stray note, such as `QuestionID : 501`, and in all the prose below a key. A longer
+/// text may be a passage.
 const WORDS_MAX: usize = 20;
 /// The maximum number of lines of prose below a key. More lines may be a poem.
 const PROSE_LINES_MAX: usize = 2;
-/// The maximum number of kinds of stray lines that the warning quotes.
 const QUOTED_MAX: usize = 10;
 
-/// Statistics on the stray lines of the whole document.
 struct StrayStats {
     /// For each shape, the number of questions that have a stray line of that shape.
     shapes: BTreeMap<Shape, usize>,
@@ -52,7 +51,6 @@ fn is_note(block: &Block) -> bool {
         && text(block).split_whitespace().nth(WORDS_MAX).is_none()
 }
 
-/// Returns the shapes of the options' lines.
 fn shapes(split: &Split) -> BTreeSet<Option<Shape>> {
     split
         .options
@@ -62,8 +60,8 @@ fn shapes(split: &Split) -> BTreeSet<Option<Shape>> {
         .collect()
 }
 
-/// Returns a description of the real content that a stray line might be, wherever it appears. `None` if it resembles
-/// none.
+/// Returns what real content a stray line might be, such as "a key", judging by the line's text rather than its
+/// position. `None` if it resembles no such content.
 fn content(block: &Block, split: &Split) -> Option<&'static str> {
     let text = text(block);
     let mut tokens = text.split(words::is_separator).filter(|token| !token.is_empty());
@@ -115,8 +113,8 @@ impl StrayStats {
                 .is_some_and(|count| *count > 1)
     }
 
-    /// Classifies a line between the options and the key. There a note is left out only if other questions have it too
-    /// and no option resembles it.
+    /// Classifies a stray line between the options and the key. A note in that position, such as `QuestionID : 501`, is
+    /// left out only if other questions have one too and no option resembles it.
     fn above_key(
         &self,
         block: &Block,
@@ -147,8 +145,8 @@ impl StrayStats {
         }
     }
 
-    /// Joins lines to the last option if the setter decided so, if the other options wrap in the same way, or if the
-    /// line continues the option's sentence.
+    /// Joins the lines below the last option to it, in three cases: the setter marked them as a continuation, most
+    /// other options span as many lines, or a single line continues the option's sentence.
     fn join(&self, split: &mut Split, source: &mut Source, warnings: &mut Vec<String>) {
         let Some((last, others)) = split.options.split_last() else {
             // In a question without options, trailing notes have ended up in the stem. Move them out.

@@ -243,8 +243,8 @@ pub(super) fn cells_as_lines(row: Row) -> Vec<Block> {
     flat
 }
 
-/// Returns whether the table contains whole questions: it has a key, or its numbers are followed by options. In a table
-/// of two lists to be matched, at most the last number is.
+/// Returns whether the table contains whole questions: it has a key, or its numbers are followed by options. A table of
+/// two lists to be matched does not count, because at most its last number is followed by options.
 fn holds_questions(rows: &[Row]) -> bool {
     let mut found: Vec<Label> = Vec::new();
     let mut has_key = false;
@@ -301,7 +301,8 @@ pub(super) fn options(rows: &[Row]) -> Option<Vec<Block>> {
             return Some(lines);
         }
     }
-    // A table of answer codes, as in matching questions: each row is one option, perhaps below a header.
+    // A table of answer codes, such as `(a) 2 1 4 3` in matching questions: each row is one option, perhaps below a
+    // header.
     let joined = |row: &Row| {
         let mut joined = Line::default();
         for line in row

@@ -11,7 +11,7 @@ use crate::{
 pub(super) const QUESTION: &str =
     "questions|question|ques|que|qs|qn|q|प्रश्नों|प्रश्न|प्र|सवाल|سوالات|سوال|س|প্রশ্ন|પ્રશ્ન|પ્ર|ಪ್ರಶ್ನೆ|ప్రశ్న";
 pub(super) const NUMBER: &str = "numbers|number|nos|no|क्रमांक|क्र|संख्या|सं|نمبر|নং|નં|ಸಂಖ್ಯೆ|సంఖ్య";
-/// Further headers for a column of question numbers.
+/// Headers for a column of question numbers, besides those in [`QUESTION`] and [`NUMBER`].
 pub(super) const SERIAL: &str = "sr|sl|s|item|qno|#|अ.क्र|अ. क्र|अनुक्रमांक";
 pub(super) const ANSWER: &str = "answer|ans|key|answer key|correct|correct answer|correct ans|correct option|right answer|the correct answer is|\
     correct answer is|the answer is|correct option is|the correct option is|उत्तर|सही उत्तर|सही विकल्प|योग्य उत्तर|बरोबर उत्तर|अचूक उत्तर|योग्य पर्याय|अचूक पर्याय|जवाब|جواب|صحیح جواب|درست جواب|صحيح جواب|\
@@ -34,7 +34,7 @@ pub(super) const PASSAGE: &str = "passage|reading passage|comprehension|directio
 pub(super) const READ: &str = "read the following|read the passage|read the poem|read the text|read the given|read this passage|study the following|\
     खालील उतारा|पुढील उतारा|उतारा वाचा|उतारा वाचून|खालील कविता|निम्नलिखित गद्यांश|नीचे दिए गए गद्यांश|درج ذیل اقتباس|درج ذیل عبارت|مندرجہ ذیل اقتباس|مندرجہ ذیل عبارت";
 pub(super) const INSTRUCTIONS: &str = "instructions|instruction|general instructions|important instructions|सूचना|सामान्य सूचना|सामान्य निर्देश|ہدایات|ہدایت|هدايتون|নির্দেশাবলী|સૂચનાઓ|ಸೂಚನೆಗಳು|సూచనలు";
-/// Words that begin the lines of particulars below a paper's title.
+/// Words that begin the lines of details below a paper's title, such as `Time: 2 hours`.
 pub(super) const PARTICULARS: &str = "time|duration|date|total|max|maximum|marks|name|roll|class|subject|वेळ|समय|दिनांक|एकूण|गुण|पूर्णांक|नाव|विषय|وقت|کل نمبر";
 pub(super) const SECTION: &str =
     "section|part|विभाग|भाग|खंड|खण्ड|حصہ|سیکشن|حصو|ڀاڱو|বিভাগ|વિભાગ|ભાગ|ವಿಭಾಗ|ಭಾಗ|విభాగం|భాగం";
@@ -176,7 +176,6 @@ pub(super) fn mentions_marks(text: &str) -> bool {
     MARKS.split('|').any(|word| text.contains(word))
 }
 
-/// Returns whether `text` has a blank to fill in.
 pub(super) fn has_blank(text: &str) -> bool {
     ["___", "....", "……", "----"]
         .iter()

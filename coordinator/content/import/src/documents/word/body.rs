@@ -55,7 +55,6 @@ const DRAWN_FIELDS: [&str; 7] = [
     "LISTNUM",
     "FORMDROPDOWN",
 ];
-/// The maximum nesting depth of tables.
 const TABLE_DEPTH_MAX: usize = 5;
 /// Chosen so that a tab stop of 720 twips counts as four spaces.
 const TWIPS_PER_SPACE: usize = 180;
@@ -67,7 +66,7 @@ pub(super) struct Reader<'a> {
     lists: Lists,
     pictures: Pictures<'a>,
     fonts: &'a mut Fonts,
-    /// The lines of the current paragraph that a line break has ended. `line` is the line still being read.
+    /// The finished lines of the current paragraph, which line breaks separate. `line` is the line still being read.
     broken: Vec<Line>,
     line: Line,
     /// The floating pictures of the current paragraph. Word anchors them before the paragraph's number, so they are

@@ -1,6 +1,6 @@
-//! Decides whether to trust fonts that are on no list of known fonts. A legacy font from before Unicode draws other
-//! letters in place of Latin ones, so the characters typed in it do not form English. If a font's text in the document
-//! is English, the font must therefore draw what was typed.
+//! Decides whether to trust an unknown font. A pre-Unicode legacy font draws another script's letters in place of Latin
+//! ones, so its underlying text is gibberish. If the text in a font is English, the font can be trusted to draw what
+//! was typed.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

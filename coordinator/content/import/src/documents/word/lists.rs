@@ -30,7 +30,7 @@ struct Level {
     format: String,
     /// The template of the label, such as `Q.%1)`.
     pattern: String,
-    /// The level restarts after an item whose depth, counted from 0, is less than this value.
+    /// The level restarts after any list item whose depth, counted from 0, is less than this value.
     restart_after: usize,
 }
 
@@ -149,7 +149,7 @@ fn formatted(count: u32, format: &str) -> Option<String> {
             .chars()
             .map(|digit| char::from_u32(u32::from('०') + digit.to_digit(10)?))
             .collect(),
-        // The file format has these two names the wrong way round.
+        // OOXML has the names `hindiVowels` and `hindiConsonants` the wrong way round.
         "hindiVowels" => letter("कखगघङचछजझञ"),
         "hindiConsonants" => letter("अआइईउऊऋ"),
         "arabicAbjad" => letter("أبجدهوزح"),

@@ -1,5 +1,5 @@
-//! Finds the parts of a Word package through their relationships, and has accessors for their XML. Nothing outside the
-//! package is ever opened.
+//! Finds the parts of a Word package through their relationships, and provides accessors for their XML. Nothing outside
+//! the package is ever opened.
 
 use std::{collections::BTreeMap, str::FromStr};
 

@@ -10,7 +10,7 @@ use crate::{
     fault::excerpt,
 };
 
-/// The maximum length of a chain of styles that are based on each other. This also ends a cycle.
+/// The maximum length of a style inheritance chain. The limit also breaks cycles.
 const CHAIN_MAX: usize = 20;
 /// The minimum vertical shift, in half points, that counts as a superscript or subscript.
 const SHIFT_MIN: i32 = 6;
@@ -231,7 +231,7 @@ impl Styles {
             let mut properties =
                 Properties::of_run(style.first("rPr")).over(&Properties::of_paragraph(style.first("pPr")));
             properties.role = value(style, "name").and_then(role_named).or(properties.role);
-            // Word's style names have at most 253 characters.
+            // The limit on `basedOn` is safe, because Word's style names have at most 253 characters.
             own.insert(
                 id,
                 (

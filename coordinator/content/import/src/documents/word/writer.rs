@@ -34,7 +34,6 @@ pub(crate) fn paragraphs(text: &str) -> String {
     text.lines().map(one).collect()
 }
 
-/// Builds a `.docx` file from the XML of its body.
 pub(crate) fn document(body: &str) -> io::Result<Vec<u8>> {
     let namespaces = format!(
         r#"xmlns:w="{SCHEMAS}/wordprocessingml/2006/main" xmlns:m="{SCHEMAS}/officeDocument/2006/math""#

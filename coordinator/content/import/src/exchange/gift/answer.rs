@@ -1,4 +1,4 @@
-//! Parses the single answers of a GIFT question: their sign, weight, text and feedback.
+//! Parses each answer of a GIFT question: its sign (`=` or `~`), weight, text and feedback.
 
 use super::{
     passage,
@@ -10,7 +10,6 @@ use crate::{
     fault::excerpt,
 };
 
-/// One answer as written in the file.
 pub(super) struct Answer<'a> {
     /// The byte offset at which the answer begins, within the text of all answers.
     pub(super) place: usize,
@@ -22,7 +21,6 @@ pub(super) struct Answer<'a> {
     pub(super) feedback: &'a str,
 }
 
-/// Parses feedback. Returns `None` if it is empty.
 pub(super) fn feedback(text: &str, markup: Markup) -> Result<Option<Passage>, Reason> {
     let (markup, text) = rich(text, markup);
     if text.is_empty() {

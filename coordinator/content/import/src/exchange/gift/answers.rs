@@ -12,7 +12,6 @@ use crate::{
     fault::excerpt,
 };
 
-/// The answers, and the general feedback on the question.
 pub(super) struct Answers {
     pub(super) interaction: Interaction,
     pub(super) feedback: Option<Passage>,

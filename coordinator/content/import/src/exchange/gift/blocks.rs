@@ -9,7 +9,6 @@ use super::{
     starts::{after_category, begins_with_name, has_question},
 };
 
-/// One top-level entry of a GIFT file.
 pub(super) enum Entry {
     /// The category of the questions that follow.
     Category(String),
@@ -33,12 +32,10 @@ pub(super) struct Block {
     is_answered: bool,
 }
 
-/// The maximum number of tags kept for one question.
 const TAGS_MAX: usize = 50;
 /// The maximum length of a question's name in a message.
 const NAME_CHARS: usize = 60;
 
-/// Returns the categories and question blocks of a file, in order.
 pub(super) fn entries(text: &str) -> impl Iterator<Item = Entry> {
     // Concatenated files have a byte order mark where each of them began.
     let lines = text
@@ -52,7 +49,8 @@ pub(super) fn entries(text: &str) -> impl Iterator<Item = Entry> {
 
 struct Entries<'a, Lines: Iterator> {
     lines: Peekable<Lines>,
-    /// Pending comments. They belong to the question that has the next line, or else to the question that they follow.
+    /// Comments not yet assigned to a question. They go to the question on the next line or, if there is none, to the
+    /// question above them.
     comments: Vec<&'a str>,
 }
 
@@ -86,8 +84,8 @@ impl<'a, Lines: Iterator<Item = (u64, &'a str)>> Iterator for Entries<'a, Lines>
     }
 }
 
-/// Returns the category that `line` declares. Returns `None` if a question follows on the same line, which is then
-/// refused with that question.
+/// Returns the category that `line` declares, if any. A line that also contains a question is no category: it is parsed
+/// as a question, and refused.
 fn category_of(line: &str) -> Option<&str> {
     let line = line.trim();
     let name = after_category(line).or_else(|| line.strip_prefix("$CATEGORY "))?;

@@ -1,6 +1,6 @@
-//! Handles TeX in GIFT, where both give a meaning to braces, `=` and backslashes. Moodle's exports escape these
-//! characters (`\\frac\{1\}\{2\}`), but people mostly do not. Each formula is normalised to the escaped form before its
-//! line is parsed.
+//! Handles TeX formulas in GIFT, where braces, `=` and backslashes are special in both syntaxes. Moodle's exports
+//! escape these characters (`\\frac\{1\}\{2\}`), but people mostly do not. Each formula is normalised to the escaped
+//! form before its line is parsed.
 
 use super::{rich::unescaped, starts::opens_answers};
 use crate::markup::tex;
@@ -9,8 +9,8 @@ use crate::markup::tex;
 const BEFORE_SETS: &str = "left big Big bigg bigl in notin cup cap subset subseteq supset supseteq setminus times div cdot ne neq to \
     rightarrow min max quad";
 
-/// The maximum number of dollar signs and backslashes in a line that is searched for formulas. No question that can be
-/// shown has more.
+/// Lines with more dollar signs and backslashes than this are not searched for formulas. No displayable question has so
+/// many.
 const SIGNS_MAX: usize = 100_000;
 
 /// Returns `line` with GIFT's escapes added to its formulas.

@@ -11,11 +11,9 @@ pub(super) type LocatedFault = (usize, Reason);
 
 /// A question without its name, split around its answers.
 pub(super) struct Cut<'a> {
-    /// The stem before the answers.
     pub(super) before: &'a str,
     /// The byte offset of the answers and their text, without the braces.
     pub(super) answers: Option<(usize, &'a str)>,
-    /// The text after the answers.
     pub(super) after: &'a str,
 }
 

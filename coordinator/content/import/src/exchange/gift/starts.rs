@@ -48,7 +48,6 @@ pub(super) fn later_starts(text: &str) -> Vec<usize> {
     starts
 }
 
-/// Returns whether `line` begins with a `::name::`.
 pub(crate) fn begins_with_name(line: &str) -> bool {
     name_at(line.trim_start(), 0).is_some()
 }

@@ -13,7 +13,6 @@ use crate::{
     fault::excerpt,
 };
 
-/// Returns the child elements called `name`. Fails if there are more than [`ANSWERS_MAX`].
 fn listed<'a>(question: &'a Element, name: &'a str) -> Result<Vec<&'a Element>, Reason> {
     let found: Vec<&Element> = question.elements_named(name).take(ANSWERS_MAX + 1).collect();
     if found.len() > ANSWERS_MAX {
@@ -104,7 +103,7 @@ pub(super) fn numbers(question: &Element) -> Result<Interaction, Reason> {
     for answer in listed(question, "answer")? {
         let number = own_text(answer, "text");
         let fraction = fraction(answer)?;
-        // `*` matches every other number. It earns nothing, and exists only for its feedback.
+        // `*` matches any number that no other answer does. If it earns nothing, it exists only for its feedback.
         if number == "*" && fraction == Fraction::NONE {
             continue;
         }

@@ -9,9 +9,7 @@ use crate::{
     fault::excerpt,
 };
 
-/// The maximum size of one file embedded in a question.
 const FILE_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// The maximum number of files embedded in one question.
 const FILES_MAX: usize = 50;
 
 pub(super) fn of(language: &str, passage: Passage) -> Passages {
@@ -111,7 +109,6 @@ fn files_of(element: &Element, files: &mut Vec<AttachedFile>) -> Result<(), Reas
     Ok(())
 }
 
-/// Decodes base64, ignoring white space.
 fn decoded(text: &str) -> Option<Vec<u8>> {
     let packed: String = text.split_ascii_whitespace().collect();
     STANDARD.decode(packed).ok()

@@ -83,7 +83,7 @@ fn single(field: &Element, labels: &[&Element], rules: &Rules<'_>) -> Result<Vec
 }
 
 /// Returns each option's fraction for a multiple-response item. A single rule must require or forbid every option. An
-/// option that it left open could be chosen without effect, which a key cannot express.
+/// option that the rule omits could be chosen without effect, which an answer key cannot express.
 fn exact_set(field: &Element, labels: &[&Element], rules: &Rules<'_>) -> Result<Vec<Fraction>, Fault> {
     let rule = match rules.first_match()?[..] {
         [] => return Ok(vec![Fraction::NONE; labels.len()]),
@@ -140,8 +140,8 @@ pub(super) fn short_text(field: &Element, rules: &Rules<'_>) -> Result<Interacti
     })
 }
 
-/// Reads a matching question. Canvas writes one field for each prompt, all with the same options, and one rule for each
-/// that adds its share of the points.
+/// Reads a matching question. Canvas writes one response field per prompt, all with the same options, and one rule per
+/// prompt that adds an equal part of the points.
 pub(super) fn matching(rows: &[&Element], rules: &Rules<'_>) -> Result<Interaction, Fault> {
     if rows.len() > ANSWERS_MAX {
         return Err(TOO_MANY);
@@ -179,8 +179,8 @@ pub(super) fn matching(rows: &[&Element], rules: &Rules<'_>) -> Result<Interacti
     Ok(Interaction::Matching(pairs))
 }
 
-/// Returns the test of each pair. Canvas rounds the shares to two decimal places, and adds them up although its rules
-/// have no `continue`.
+/// Returns the comparison element that scores each of `rows` matching pairs. Canvas rounds each pair's percentage to
+/// two decimal places, and sums them although its rules have no `continue`.
 fn pair_tests<'a>(rows: usize, rules: &Rules<'a>) -> Result<Vec<&'a Element>, Fault> {
     let part = Decimal::ONE_HUNDRED / Decimal::from(rows.max(1));
     let mut tests = Vec::new();

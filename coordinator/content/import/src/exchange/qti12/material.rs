@@ -74,7 +74,7 @@ pub(super) fn written(elements: &[&Element]) -> Result<(Markup, String), Fault> 
         }
         [.., other] => return Err(Fault::element(other)),
     };
-    // HTML that is not escaped would lose its tags.
+    // Child elements are unescaped HTML, whose tags `Element::text` would drop.
     if let Some(inner) = element.elements().next() {
         return Err(Fault::element(inner));
     }

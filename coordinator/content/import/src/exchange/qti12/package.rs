@@ -1,4 +1,4 @@
-//! Reads the other files of a quiz in Canvas's package: its settings in the same folder, and its pictures one folder
+//! Reads the files that accompany a quiz in a Canvas package: its settings, and its pictures, which may be one folder
 //! above.
 
 use qti::xml::{self, Element};

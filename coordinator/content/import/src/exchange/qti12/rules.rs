@@ -6,7 +6,7 @@ use rust_decimal::Decimal;
 use super::fault::Fault;
 use crate::draft::Fraction;
 
-/// The number of decimal places kept in a percentage. It matches how Moodle writes a third.
+/// The number of decimal places kept in a percentage. Moodle writes a third as 33.33333.
 const PERCENT_PLACES: u32 = 5;
 
 pub(super) struct Rules<'a> {
@@ -69,8 +69,8 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// Returns the rules that decide the score, of which the first match counts. Fails if a later rule could change the
-    /// score of an earlier match.
+    /// Returns the rules that decide the score, in order: the first one that matches counts. Fails if a later rule
+    /// could change the score of an earlier match.
     pub(super) fn first_match(&self) -> Result<Vec<&Rule<'a>>, Fault> {
         let mut deciding: Vec<&Rule<'a>> = Vec::new();
         let mut is_open = false;
@@ -135,8 +135,8 @@ impl<'a> Rule<'a> {
     }
 }
 
-/// Returns the tests in `condition` of which any one must hold. Canvas lists accepted texts without an `or`, but they
-/// must be alternatives, because one answer cannot equal them all.
+/// Splits `condition` into alternatives, any one of which is enough. Canvas lists accepted texts without an `or`, but
+/// they must be alternatives, because one answer cannot equal them all.
 pub(super) fn alternatives(condition: &Element) -> Vec<&Element> {
     let is_list = match condition.name.as_str() {
         "or" => true,

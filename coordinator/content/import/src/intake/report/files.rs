@@ -102,7 +102,7 @@ pub fn check_with_options(
     )
 }
 
-/// Like [`check_with_options`], but applies the setter's decisions about the lines of a document.
+/// Like [`check_with_options`], but applies the setter's decisions on how to read the lines of a Word or text paper.
 pub fn check_with_decisions(
     path: &Path,
     mut file: impl Read,
@@ -152,7 +152,8 @@ pub fn refuse_if_skipped(files: &mut [CheckedFile]) {
     }
 }
 
-/// Marks the key files of a folder as skipped instead of refused, if its questions were read without them.
+/// Marks files that contain only answer keys as skipped instead of refused, provided that some file in `files` has
+/// questions.
 pub fn skip_unused_keys(files: &mut [CheckedFile]) {
     if files.iter().all(|file| file.report.items == 0) {
         return;
@@ -167,7 +168,7 @@ pub fn skip_unused_keys(files: &mut [CheckedFile]) {
 }
 
 /// If all reports under the path `paper` are good, runs `import` and adds its errors to them. The check therefore never
-/// passes a paper that the import refuses, even if their rules differ.
+/// passes a paper that the import refuses, even if the two apply different rules.
 pub fn confirm(
     files: &mut Vec<CheckedFile>,
     paper: &Path,

@@ -4,8 +4,8 @@
 const VARIANTS: &str = "bold italic bold-italic script bold-script fraktur double-struck bold-fraktur sans-serif bold-sans-serif \
     sans-serif-italic sans-serif-bold-italic monospace";
 
-/// The variant, plain letters and styled letters that Unicode had encoded before these alphabets. The alphabets have
-/// holes at their positions.
+/// Styled letters that Unicode encoded before its mathematical alphabets, which have holes in their place: (variant,
+/// plain letters, styled letters).
 const LETTERLIKE: [(&str, &str, &str); 4] = [
     ("italic", "h", "ℎ"),
     ("script", "BEFHILMRego", "ℬℰℱℋℐℒℳℛℯℊℴ"),

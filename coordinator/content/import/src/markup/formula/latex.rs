@@ -13,7 +13,6 @@ use super::{
 };
 use crate::fault::excerpt;
 
-/// The maximum length of one formula.
 const CHARS_MAX: usize = 1_000;
 /// The maximum number of commands, groups, superscripts and subscripts in one formula. The parser recurses at each, and
 /// has no limit of its own.
@@ -53,7 +52,7 @@ pub fn to_mathml(source: &str) -> Result<String, FormulaError> {
     mathml::to_core(&without_css(math)?)
 }
 
-/// Runs the converter on a stack that is large enough.
+/// Runs the TeX converter, in a thread with a larger stack if the formula could recurse deeply.
 fn convert(source: &str) -> Result<String, FormulaError> {
     let run = || match CONVERTER.convert_with_local_state(source, MathDisplay::Inline) {
         Ok(converted) => Ok(converted.mathml),
@@ -74,8 +73,8 @@ fn convert(source: &str) -> Result<String, FormulaError> {
     }
 }
 
-/// Escapes a `%` that follows a number, and refuses any other. In TeX `%` starts a comment, but whoever writes `$25%$`
-/// means per cent.
+/// Escapes a `%` that follows a digit or `}` in a one-line formula, and refuses any other unescaped `%`. In TeX it
+/// starts a comment, but whoever writes `$25%$` means per cent.
 fn escape_percent(source: &str) -> Result<String, FormulaError> {
     let mut escaped = String::new();
     let mut signs = source.chars();

@@ -16,7 +16,7 @@ const OPEN_ENDED: [&str; 7] = [
     "mmultiscripts",
 ];
 
-/// Appends the linear form of `math` to `text`.
+/// Appends `math` to `text` as one line of plain text.
 pub(crate) fn push(math: &Element, text: &mut String) {
     let formula = of_element(math);
     if text.ends_with(char::is_numeric) && formula.starts_with(char::is_numeric) {

@@ -17,7 +17,6 @@ const BARS: [&str; 8] = ["‾", "¯", "_", "―", "ˉ", "\u{304}", "\u{305}", "\
 const COMBINING: &str = "\u{300}\u{301}\u{302}\u{303}\u{306}\u{307}\u{308}\u{30a}\u{30c}\u{311}\u{20d0}\u{20d1}\u{20d6}\u{20d7}\u{20e1}";
 const SPACING: &str = "`´^~˘˙¨˚ˇ⌢↼⇀←→↔";
 
-/// Converts a `math` element to MathML Core markup.
 pub(crate) fn to_core(math: &Element) -> Result<String, FormulaError> {
     tree::check_size(math)?;
     let mut markup = String::new();
@@ -118,7 +117,7 @@ fn reduce_layout(source: &Element, children: Vec<Element>) -> Result<Element, Fo
     match name {
         _ if !is_complete => Err(FormulaError::malformed(name)),
         "mover" | "munder" => Ok(accented(name, children)),
-        // A phantom often contains the answer for a blank. Replace it with zeros of about the same width.
+        // An invisible `mphantom` often contains the answer for a blank. Replace it with zeros of about the same width.
         "mphantom" => Ok(element(
             name,
             [token("mn", &"0".repeat(row(children).text().chars().count()))],
@@ -138,7 +137,7 @@ fn enclosed(notation: &str, children: Vec<Element>) -> Result<Element, FormulaEr
 }
 
 /// Builds an `mover` or `munder`. A bar gets a `notation` attribute, which makes the exam page draw it as a border. Few
-/// fonts stretch the bar character, and its length shows which digits recur.
+/// fonts stretch the bar character, and in a recurring decimal its length shows which digits recur.
 fn accented(name: &str, mut children: Vec<Element>) -> Element {
     let Some(mark) = children.last_mut().filter(|mark| mark.name == "mo") else {
         return element(name, children);

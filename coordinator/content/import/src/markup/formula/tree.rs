@@ -9,7 +9,6 @@ use super::error::FormulaError;
 const DEPTH_MAX: usize = 64;
 /// The maximum number of elements of a formula in its source file. Word needs about ten for each letter.
 const ELEMENTS_MAX: usize = 20_000;
-/// The maximum total size of a formula's text.
 const TEXT_BYTES_MAX: usize = 20_000;
 
 pub(super) fn check_size(root: &Element) -> Result<(), FormulaError> {
@@ -42,7 +41,6 @@ pub(super) fn element(name: &str, children: impl IntoIterator<Item = Element>) -
     }
 }
 
-/// Creates a token element, such as `mi`, that contains `text`.
 pub(super) fn token(name: &str, text: &str) -> Element {
     Element {
         children: vec![Node::Text(text.to_owned())],

@@ -14,7 +14,6 @@ use crate::{
     markup::entities,
 };
 
-/// The maximum nesting depth of a formula's elements.
 const DEPTH_MAX: usize = 64;
 const ATTRIBUTES_MAX: usize = 64;
 
@@ -28,7 +27,6 @@ const FALLBACKS: [(&str, &str); 2] = [
     ("<!--[if !msEquation]-->", "<!--[endif]-->"),
 ];
 
-/// Rewrites every formula in `html` as MathML Core.
 pub(super) fn rewrite(html: &str) -> Result<String, Loss> {
     rewrite_elements(&uncomment_equations(html))
 }

@@ -22,7 +22,6 @@ const VOID: [&str; 3] = ["br", "hr", "img"];
 /// Elements in which white space between the children has no meaning.
 const WITHOUT_TEXT: [&str; 8] = ["table", "thead", "tbody", "tfoot", "tr", "ul", "ol", "dl"];
 
-/// An element whose closing tag has not been read yet.
 struct Open {
     element: Element,
     keeps_spaces: bool,

@@ -1,12 +1,10 @@
 //! A simple scanner for HTML tags. It is enough to count tags, to name them and to read an attribute of a sanitised
 //! tag. It never decides what is safe.
 
-/// One opening or closing tag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Tag<'a> {
     /// The tag's name as written, in its original case.
     pub(super) name: &'a str,
-    /// Whether this is a closing tag, `</name>`.
     pub(super) is_closing: bool,
     /// The raw text between the name and the `>`.
     pub(super) attributes: &'a str,

@@ -71,7 +71,7 @@ pub(super) fn parse(written: &str) -> Option<Element> {
     Some(body)
 }
 
-/// Appends the children of `parent` to `html`.
+/// Appends the children of `parent` to `html`, without its own tags.
 pub(super) fn write(parent: &Element, html: &mut String) {
     for node in &parent.children {
         match node {
@@ -81,7 +81,6 @@ pub(super) fn write(parent: &Element, html: &mut String) {
     }
 }
 
-/// Appends `element` with its tags to `html`.
 pub(crate) fn write_element(element: &Element, html: &mut String) {
     html.extend(["<", &element.name]);
     for attribute in &element.attributes {

@@ -18,7 +18,6 @@ pub(super) fn is_around_text(name: &str) -> bool {
     is_smart_tag || AROUND_TEXT.contains(&name)
 }
 
-/// Returns the CSS of all `style` elements.
 pub(super) fn css(html: &str) -> String {
     let styles = tags(html).filter(|tag| !tag.is_closing && tag.name.eq_ignore_ascii_case("style"));
     let mut css = String::new();
@@ -36,7 +35,7 @@ pub(super) fn css(html: &str) -> String {
 /// Refuses equations, drawings, and conditional comments with content. An equation or drawing in a comment is accepted
 /// if a picture is next to it, as Word writes them. Everybody sees that picture, so nothing is lost.
 pub(super) fn check(html: &str) -> Result<(), Loss> {
-    // Both refer to the markup since the last visible text.
+    // `loss` and `has_picture` cover the markup since the last visible text.
     let (mut loss, mut has_picture) = (None, false);
     let mut from = 0;
     for tag in tags(html).map(Some).chain([None]) {

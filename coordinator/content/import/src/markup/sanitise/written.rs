@@ -3,7 +3,8 @@
 
 use super::tags::{Tag, tags};
 
-/// Limits the total scanning for the ends of tags to this multiple of the text's length. In real texts a tag ends soon.
+/// The most bytes that are scanned for the ends of tags, as a multiple of the text's length. In real texts a tag ends
+/// soon.
 const LOOKS_MAX: usize = 50;
 
 /// Escapes each `<` that is a less-than sign rather than the start of a tag.
@@ -30,8 +31,8 @@ pub(super) fn meant(written: &str) -> String {
     meant
 }
 
-/// Returns whether the `<` of an apparent tag is a less-than sign. It is if the tag never ends, contains another `<`,
-/// or looks like `<b and c>` or `$a<b$`.
+/// Returns whether the `<` of an apparent tag is a less-than sign: the tag never ends, contains another `<`, or looks
+/// like `<b and c>` or `$a<b$`.
 fn is_sign(tag: &Tag<'_>, written: &str) -> bool {
     let attributes = tag.attributes.trim().trim_end_matches('/');
     let is_open = tag.name.contains(['<', '$', '\\', '^', '+'])

@@ -6,7 +6,6 @@ use std::ops::Range;
 
 use super::{has_operands, has_prose, is_formula, is_in, is_pattern, is_word};
 
-/// One formula in a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Span<'a> {
     /// The formula's byte range, including the delimiters.
@@ -17,7 +16,6 @@ pub(crate) struct Span<'a> {
     pub(crate) is_displayed: bool,
 }
 
-/// Returns the formulas of `text`, in order.
 pub(crate) fn spans(text: &str) -> Vec<Span<'_>> {
     let delimiters = delimiters(text);
     let has_tex = delimiters.len() > 1 && is_in(text);
@@ -86,7 +84,7 @@ fn delimiters(text: &str) -> Vec<(usize, u8)> {
 fn is_inline(before: &str, inside: &str, after: &str) -> Option<bool> {
     let (before, after) = neighbours(before, after);
     let bare = outside_braces(inside);
-    // As in `H$_2$O` and `3$\times$4`.
+    // Such a formula may touch a letter or digit, as in `H$_2$O` and `3$\times$4`.
     let is_attached = inside.starts_with(['_', '^', '\\']);
     let is_currency =
         before.ends_with(|last: char| last.is_ascii_alphanumeric()) || after.starts_with(char::is_numeric);
@@ -96,7 +94,7 @@ fn is_inline(before: &str, inside: &str, after: &str) -> Option<bool> {
     let is_apart = !after.starts_with(|first: char| first.is_ascii_alphanumeric());
     if inside.trim() != inside {
         let is_operator = !inside.contains('\\') && has_operands(before, after);
-        // As in `$x + 2 $`.
+        // Tolerate one stray space inside the dollar signs, as in `$x + 2 $`.
         let has_stray_space = inside.len() == inside.trim().len() + 1 && inside.contains(['=', '+', '_']);
         let inside = if has_stray_space { inside.trim() } else { inside };
         return (is_apart && !is_operator && !has_prose(&bare) && is_formula(before, inside, after))
@@ -110,7 +108,7 @@ fn is_inline(before: &str, inside: &str, after: &str) -> Option<bool> {
         inside.contains(['#', '@', '&', '"']) || inside.starts_with(['\'', '’', '”', ')', ',', '/']);
     let is_price = inside.starts_with(char::is_numeric) && has_prose(inside);
     let is_whole = is_apart || inside.ends_with(char::is_alphanumeric);
-    // As in `$V = lbh$` and `$<$`.
+    // A relation is a formula, as in `$V = lbh$` and `$<$`.
     let is_relation =
         inside.contains(['=', '<', '>']) && (inside.len() == 1 || inside.contains(char::is_alphanumeric));
     (is_whole && !is_code && !is_currency)
@@ -133,7 +131,8 @@ fn neighbours<'a>(before: &'a str, after: &'a str) -> (&'a str, &'a str) {
     )
 }
 
-/// Returns whether `text` has two consecutive natural-language words. A single one may be a product, as in `V = lbh`.
+/// Returns whether `text` has two consecutive natural-language words. A single one may be a product of variables, as in
+/// `V = lbh`.
 fn is_sentence(text: &str) -> bool {
     let words = text.split_whitespace().map(is_word);
     words.clone().zip(words.skip(1)).any(|(one, next)| one && next)

@@ -16,7 +16,6 @@ pub(super) enum Pictures {
     Translatable,
 }
 
-/// Returns all languages in which any of `drafts` has a stem.
 pub(super) fn all<'a>(drafts: impl Iterator<Item = &'a Draft>) -> BTreeSet<String> {
     drafts.flat_map(|draft| draft.stem.keys().cloned()).collect()
 }
@@ -90,8 +89,8 @@ fn of_text(
     found
 }
 
-/// Returns whether two languages show the same picture in different positions. That cannot be a translation, and among
-/// options it changes the key.
+/// Returns whether two languages show the same picture in different places, such as in different options. That cannot
+/// be a translation, and among options it changes the right answer.
 fn has_moved_picture(draft: &Draft) -> bool {
     let mut places: BTreeMap<String, BTreeMap<String, Vec<_>>> = BTreeMap::new();
     for (part, (_, texts)) in draft.shown().into_iter().enumerate() {

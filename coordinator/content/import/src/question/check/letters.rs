@@ -6,7 +6,8 @@ use crate::{
     text::order::names_letters,
 };
 
-/// Returns a warning for each option of `draft` that has such an unclear reference.
+/// Returns a warning for each option of `draft` that refers to others by letter, as in `Both A and B`, where it is
+/// unclear what the letters mean.
 pub(super) fn letters(draft: &Draft) -> Vec<Finding> {
     let (Interaction::Choice(options) | Interaction::Choices(options, _)) = &draft.interaction else {
         return Vec::new();

@@ -32,8 +32,8 @@ pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Findi
     found
 }
 
-/// Warns about a common question that directly follows an elective's question in the same section. The author may have
-/// named the elective only in its first row.
+/// Warns about a question without an elective that directly follows one with an elective in the same section. The
+/// author may have named the elective only in its first row.
 pub(super) fn electives<'a>(drafts: impl Iterator<Item = &'a Draft> + Clone) -> Vec<Finding> {
     let finding = |(draft, next): (&Draft, &Draft)| {
         let elective = draft.elective.as_ref()?;

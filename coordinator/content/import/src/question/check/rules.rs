@@ -15,7 +15,6 @@ use rust_decimal::Decimal;
 use super::{Finding, Severity};
 use crate::draft::Draft;
 
-/// Creates a warning about the whole file.
 fn warning(problem: String) -> Finding {
     Finding {
         severity: Severity::Warns,
@@ -24,7 +23,7 @@ fn warning(problem: String) -> Finding {
     }
 }
 
-/// Returns a message if `max`, the most that a section can earn, is less than its minimum.
+/// Returns a message if `max`, the most marks that a section can earn, is less than its pass `minimum`.
 fn unreachable(section: &str, minimum: Marks, max: Decimal) -> Option<String> {
     (max < minimum.decimal()).then(|| {
         format!(

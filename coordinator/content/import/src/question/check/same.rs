@@ -7,7 +7,7 @@ use protocol::choices::Elective;
 use super::Finding;
 use crate::draft::{Draft, Interaction, Passages, option_name};
 
-/// Returns the [`Passage::sense`](crate::draft::Passage::sense) of a text in each language.
+/// Returns a text's form for comparison ([`Passage::sense`](crate::draft::Passage::sense)) in each language.
 fn sense(texts: &Passages) -> BTreeMap<&str, String> {
     texts
         .iter()

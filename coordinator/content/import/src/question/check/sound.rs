@@ -47,7 +47,7 @@ fn lists_of<Parts>(kind: &KindOf<Parts>) -> Vec<&[Choice]> {
 }
 
 /// Returns each spoken text that different-looking options share, with its language. Options that also look the same,
-/// such as a word that a sentence needs twice, put nobody at a disadvantage.
+/// such as a word offered twice for two gaps, put nobody at a disadvantage.
 fn homophones(options: &[Choice]) -> Vec<(String, &str)> {
     let mut first: HashMap<(String, &str), Vec<Node>> = HashMap::new();
     let mut twice = Vec::new();

@@ -160,7 +160,8 @@ fn of_formula(element: &Element) -> String {
     }
 }
 
-/// Speaks the alternating subscripts and superscripts of an `mmultiscripts`, starting with those on the right.
+/// Returns the words for the alternating subscripts and superscripts of an `mmultiscripts`, those to the right of the
+/// base first.
 fn scripts(said: &[String]) -> String {
     let of_side = |side: &[String]| -> String {
         let names = ["subscript", "superscript"].into_iter().cycle();
@@ -198,7 +199,6 @@ fn group(said: &str) -> String {
     }
 }
 
-/// Returns whether `said` is a single number or a single character.
 fn is_one(said: &str) -> bool {
     said.chars().count() == 1 || said.chars().all(|sign| sign.is_numeric() || sign == '.')
 }

@@ -32,7 +32,6 @@ use crate::{
     text::order::may_refer_to_others,
 };
 
-/// The height of the input field for a long text, in lines.
 pub(crate) const LONG_TEXT_LINES: u8 = 10;
 
 /// Why a draft cannot become an item.
@@ -180,8 +179,8 @@ pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<De
     }
     let key = ItemKey::new(key, draft.marks, penalty);
     let mut options = kind.options().iter().flat_map(|option| option.text.values());
-    // Only choice questions keep the file's order for this reason. In an ordering question, the file's order may be the
-    // solution.
+    // Options that refer to each other keep the file's order only in choice questions. In an ordering question, the
+    // file's order may be the solution.
     let is_chosen = matches!(
         draft.interaction,
         Interaction::Choice(_) | Interaction::Choices(..)
@@ -218,8 +217,8 @@ fn check_other_texts(draft: &Draft, topic: Topic) -> Result<(), Undeliverable> {
     checked.map_err(|raw| Undeliverable::raw("an answer", &raw))
 }
 
-/// Derives a section's name from a Moodle category path. If the part that a person named is too long, its beginning and
-/// its last level are kept.
+/// Derives a section's name from a Moodle category path, without Moodle's generated prefixes. A name that is too long
+/// is shortened to its beginning and its last level.
 fn section_of(category: &str) -> String {
     let name = crate::question::tags::named_path(category);
     if name.chars().count() <= SECTION_CHARS_MAX {
@@ -289,7 +288,6 @@ fn short_text() -> ItemKind {
     })
 }
 
-/// Returns the input field for an essay.
 fn long_text() -> ItemKind {
     ItemKind::Text(TextField {
         lines: LONG_TEXT_LINES,

@@ -4,7 +4,7 @@
 use super::{Draft, DraftOption, Passage, Passages, Shown};
 use crate::text::order::{may_refer_to_others, named, names_letters};
 
-/// The sequences that options are labelled in.
+/// The alphabets and numberings with which options are labelled.
 const ALPHABETS: [&str; 11] = [
     "a b c d e f g h",
     "1 2 3 4 5 6 7 8",
@@ -37,7 +37,8 @@ pub(super) fn option_texts(draft: &Draft, options: &[DraftOption]) -> Vec<Passag
     all
 }
 
-/// Returns a label for each option, if one option unambiguously refers to earlier options by their labels.
+/// Returns a label for each option, if one option unambiguously refers to earlier ones by their labels, as in
+/// `Both (a) and (b)`. Otherwise `None`.
 pub(crate) fn labels(draft: &Draft, options: &[DraftOption], language: &str) -> Option<Vec<String>> {
     let texts = options.iter().map(|option| option.text.get(language).map(plain));
     let texts: Vec<String> = texts.collect::<Option<_>>()?;

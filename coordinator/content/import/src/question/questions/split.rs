@@ -10,8 +10,8 @@ use crate::question::{draft::Delivered, limits::PICTURES_BYTES_MAX};
 
 impl Collected {
     /// Splits the questions into as many parts as the limits of a paper require. The first part has the errors and
-    /// warnings. If there are several parts, the minimums and instructions are dropped, because they refer to the whole
-    /// file.
+    /// warnings. If there are several parts, the sections' minimum marks and the instructions are dropped, because they
+    /// refer to the whole file.
     pub(crate) fn split(mut self) -> Vec<Self> {
         let all = &mut self.questions;
         if all.delivered.len() <= ITEMS_MAX {

@@ -71,7 +71,7 @@ impl Classifier {
     }
 }
 
-/// Returns the unit in a sheet's name, such as `Unit 2` for `Unit-2 (1 mark)`.
+/// Returns the syllabus unit in a sheet's name, such as `Unit 2` for `Unit-2 (1 mark)`.
 pub(crate) fn unit_in(name: &str) -> Option<String> {
     let all = words(name);
     let pair = all

@@ -24,7 +24,7 @@ const NO_OPTIONS: [&str; 5] = ["q_no", "q_id", "q_num", "q_ans", "s_no"];
 /// The letters that papers in Marathi and in Hindi give to options, in their order.
 pub(crate) const DEVANAGARI: [&str; 3] = ["अबकडइफ", "कखगघङच", "अबसद"];
 
-/// How keys identify options.
+/// How the cells of the key column name the right option.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum KeyStyle {
     /// By letter or by number from 1, such as `B` or `2`.
@@ -35,14 +35,13 @@ pub(crate) enum KeyStyle {
     Texts,
 }
 
-/// A parsed column header.
 pub(super) struct Name {
     pub(super) meaning: Meaning,
     /// The column's canonical name, such as `key` or `a_mr`.
     pub(super) own: String,
     /// Whether the column is an option that the header identifies by number.
     pub(super) is_numbered: bool,
-    /// How keys identify options, if this is a key column whose header says so.
+    /// How the column's cells name the right option, if this is a key column whose header says so.
     pub(super) key_style: Option<KeyStyle>,
 }
 
@@ -137,7 +136,6 @@ pub(super) fn alphabet_of(header: &[String]) -> Option<&'static str> {
     alphabet(labels.collect::<Vec<_>>().iter().map(String::as_str))
 }
 
-/// Returns the code of the language called `name`.
 pub(crate) fn language_code(name: &str) -> Option<&'static str> {
     Language::named(name).map(|language| language.code)
 }
@@ -165,7 +163,7 @@ fn option_label(words: &[String]) -> Option<String> {
     let mut prefixes = OPTION.iter().map(|word| word.trim_end()).chain(["answer", "ans"]);
     let is_letter = |label: &str| label.chars().count() == 1 && label.chars().all(char::is_alphabetic);
     let label = match words[..] {
-        // `Q.` is the question, and `Answer(s)` the key.
+        // These are not options: `Q.` heads the question's column, and `Answer(s)` the key's.
         ["q"] | ["answer" | "ans", "s"] => None,
         [label] if is_letter(label) => Some(label),
         [word] => prefixes

@@ -85,7 +85,8 @@ const RULES: &[Rule] = &[
     ("only", "only", ""),
     ("tags", "tag", ""),
     ("passage", "passage", "text"),
-    // A bank's own ids are skipped rather than used as item numbers, because they may begin at 0 or not be numbers.
+    // A question bank's own ids are skipped rather than used as item numbers, because they may begin at 0 or not be
+    // numbers.
     (SKIP, "id", "question item no"),
     (SKIP, "note", "name no id level answer"),
 ];

@@ -13,7 +13,6 @@ use protocol::{
 
 use super::paper;
 
-/// Builds an attempt with a single response, to `item`.
 pub(crate) fn attempt(item: ItemNo, response: Response) -> MergedAttempt {
     let mut attempt = MergedAttempt::default();
     attempt.apply(&Record {

@@ -12,10 +12,12 @@ use crate::{
     question::questions::electives::section_name,
 };
 
-/// For each elective of a section, its first question that has a minimum, or else its first question.
+/// For each elective of a section, the first question that states the section's minimum marks, or else the first
+/// question.
 type ByElective<'a> = BTreeMap<Option<Elective>, &'a Draft>;
 
-/// Returns the minimums, keyed by every name that their sections may get in the paper.
+/// Returns each section's minimum marks. They are keyed by the section's name, and also by the name that each
+/// elective's part of it may get, such as `Language I (urdu)`.
 pub(super) fn of_drafts<'a>(
     drafts: impl Iterator<Item = &'a Draft>,
     errors: &mut ImportErrors,

@@ -129,7 +129,6 @@ fn any_row() -> impl Strategy<Value = (&'static str, String, &'static str, Strin
     )
 }
 
-/// Returns sample responses to an item of this kind.
 fn responses(kind: &str) -> Vec<Response> {
     let several = |bits: u8| {
         let chosen = (0..5).filter(|option| bits & (1 << option) != 0);

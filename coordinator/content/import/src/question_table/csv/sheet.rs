@@ -1,5 +1,5 @@
-//! Reads the default marks and the unit of a sheet's questions from its name and title rows. A total is never taken for
-//! the marks of one question.
+//! Reads the default marks and the syllabus unit of a sheet's questions from its name and title rows. A total is never
+//! taken for the marks of one question.
 
 use qti::marks::Marks;
 use rust_decimal::Decimal;
@@ -19,7 +19,7 @@ const TOTALS: &str = "total max maximum out negative wrong test quiz एकू�
 /// Words which show that an amount is meant for every question.
 const EACH: &str = "each per प्रत्येकी प्रत्येक";
 const QUESTIONS: &str = "question questions mcq mc mcqs प्रश्न";
-/// The greatest amount that is accepted without a word such as `each`. A greater one may be the sheet's total.
+/// The most marks that are taken to be per question without a word such as `each`. More may be the sheet's total.
 const LIKELY_MARKS_MAX: u8 = 8;
 
 fn mentions(text: &str, list: &str) -> bool {
@@ -94,15 +94,15 @@ pub(super) fn marks_warning(table: &Table) -> Option<String> {
     }
 }
 
-/// Returns whether a sheet's name gives marks or a unit. That makes it one part of a bank, rather than a draft or a
-/// copy of another sheet.
+/// Returns whether a sheet's name gives marks or a syllabus unit. That makes it one part of a question bank, rather
+/// than a draft or a copy of another sheet.
 pub(super) fn names_part(name: &str) -> bool {
     amount(name).is_some()
         || mentions(name, "mark marks") && name.starts_with(char::is_numeric)
         || unit_in(name).is_some()
 }
 
-/// Returns whether there are several sheets, and each has its own marks or unit.
+/// Returns whether there are several sheets, and each has its own marks or syllabus unit.
 pub(super) fn are_parts(tables: &[Table]) -> bool {
     let is_named = |table: &Table| table.sheet.as_deref().is_some_and(names_part);
     let has_own_marks = |table: &Table| {
@@ -111,7 +111,7 @@ pub(super) fn are_parts(tables: &[Table]) -> bool {
     tables.len() > 1 && tables.iter().all(|table| is_named(table) || has_own_marks(table))
 }
 
-/// Adds the sheet's name to a question's tags, and also the sheet's unit unless the row has its own.
+/// Adds the sheet's name to a question's tags (`own`), and also the sheet's syllabus unit unless the question has one.
 pub(super) fn add_tags(table: &Table, own: &mut Tags) {
     if own.iter().all(|(kind, _)| kind != "unit") {
         own.extend(tags::of_kind("unit", table.sheet.as_deref().and_then(unit_in)));

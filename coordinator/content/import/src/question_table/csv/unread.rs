@@ -1,5 +1,5 @@
-//! Warns about marks and units that a person would see in a sheet but the importer does not apply. Each warning is
-//! given once for each sheet.
+//! Warns about marks and syllabus units that a person would see in a sheet but the importer does not apply. Each
+//! warning is given once for each sheet.
 
 use crate::{
     fault::{ImportErrors, Problem},

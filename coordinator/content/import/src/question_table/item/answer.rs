@@ -16,13 +16,12 @@ use crate::{
 /// The name of a column, and the fault in it.
 type LocatedFault = (&'static str, Problem);
 
-/// The names of the option columns.
 const OPTIONS: [&str; 26] = [
     "a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", "n", "o", "p", "q", "r", "s", "t", "u",
     "v", "w", "x", "y", "z",
 ];
 
-/// Parses the cells `key` and `also`. `options` are the contents of the columns from `a` on, in every language.
+/// Parses the cells `key` and `also`. `options` are the contents of the option columns `a` to `z`, in every language.
 pub(super) fn read(
     kind: Kind,
     key: &str,

@@ -49,7 +49,8 @@ pub(crate) enum KeyFault {
     NotFromZero(String),
 }
 
-/// The evidence on how a file's keys are meant. Only keys that have a single possible reading count.
+/// The evidence on whether a file's keys are option positions or option texts. Only keys that have a single possible
+/// reading count.
 #[derive(Default)]
 pub(crate) struct KeyEvidence {
     /// The number of keys that can only be texts.
@@ -99,7 +100,8 @@ impl KeyEvidence {
                 }
             }
         }
-        // One mistyped option must not turn a whole file of small numeric answers into positions.
+        // Among numeric options, a number that matches no option may be a typing mistake. Such keys count as positions
+        // only if they outnumber the keys that fit both readings.
         if doubtful.len() > fit_both {
             evidence.notations.extend(doubtful);
         }
@@ -170,7 +172,8 @@ impl KeyEvidence {
         }
     }
 
-    /// Returns how a key in this notation is meant, provided that no key in the file contradicts it.
+    /// Returns whether keys in this `notation` are positions or texts. `None` if the file's other keys conflict or give
+    /// no evidence.
     fn style_of(&self, notation: Notation) -> Option<KeyStyle> {
         if self.texts == 0 {
             self.notations.contains(&notation).then_some(KeyStyle::Positions)

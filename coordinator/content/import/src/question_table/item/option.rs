@@ -89,7 +89,7 @@ pub(super) fn lettered(key: &str, has_numbers: bool, letters: Option<&str>) -> S
 }
 
 /// Returns the indices of the options that look like fractions which Excel turned into dates, such as `01-Feb`. Returns
-/// none if any day is above 12, because then they are all real dates.
+/// none if any day is above 12, because they are then all taken for real dates.
 pub(super) fn accidental_dates(options: &[String]) -> Vec<usize> {
     let dates = options.iter().enumerate().filter_map(|(place, text)| {
         Some((

@@ -10,7 +10,8 @@ use crate::{
 /// The arrows as they are typed, as autocorrection rewrites them, and as HTML escapes them.
 const ARROWS: [&str; 8] = ["-->", "->", "=>", "→", "⇒", "--&gt;", "-&gt;", "=&gt;"];
 
-/// Builds the interaction from the cells from `a` on, each in every language. An error includes the index of its cell.
+/// Builds a matching interaction from the option cells, each in every language. An error includes the index of its
+/// cell.
 pub(super) fn matched(cells: &[Passages]) -> Result<Interaction, (usize, Problem)> {
     let line = |(place, cell)| halves(cell).map_err(|problem| (place, problem));
     let lines: Vec<(Option<Passages>, Passages)> =
@@ -76,7 +77,6 @@ fn at_arrow(text: &str) -> Option<(&str, &str)> {
     Some((text[..place].trim(), text[place + arrow.len()..].trim()))
 }
 
-/// Creates a passage from `written`, with the same markup as the passage `of`.
 fn part(of: &Passage, written: &str) -> Result<Passage, Problem> {
     match of.markup() {
         Markup::Plain => Ok(Passage::of_cell(written.to_owned())),

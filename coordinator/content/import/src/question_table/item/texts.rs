@@ -30,7 +30,6 @@ impl<'a> Reading<'a> {
         Err(())
     }
 
-    /// Reads the question's own text, without its options.
     pub(super) fn stem(&mut self, only: Option<&str>) -> Passages {
         let main = only.unwrap_or(&self.columns.main).to_owned();
         let stem = self.in_each_language("stem", |texts| texts.stem, only);
@@ -103,7 +102,6 @@ impl<'a> Reading<'a> {
             .collect()
     }
 
-    /// Reads the options in every language.
     pub(super) fn options(&mut self, kind: Kind, only: Option<&str>) -> Vec<Passages> {
         let columns = self.columns;
         let main = only.unwrap_or(&columns.main);
@@ -207,8 +205,8 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Returns the pictures anchored to a text's cell. Pictures on the main language's cell also apply to the other
-    /// languages. Pictures that are on no text cell belong to the stem.
+    /// Returns the pictures anchored to the cell of a stem or passage in `language`, or else to the main language's
+    /// cell. Pictures that are on no text cell belong to the stem.
     fn laid(&self, language: &str, base: &str, column_of: ColumnOf) -> Vec<&'a AnchoredPicture> {
         let (row, columns) = (self.row, self.columns);
         let of = |language: &str| columns.texts.get(language).and_then(column_of);
@@ -220,7 +218,6 @@ impl<'a> Reading<'a> {
         laid
     }
 
-    /// Converts a cell's text to a passage, with its formatting and pictures.
     fn passage(
         &mut self,
         name: &str,
@@ -275,7 +272,8 @@ impl<'a> Reading<'a> {
         text
     }
 
-    /// Records a fault if `text` has markup that candidates would see raw or would have to type.
+    /// Records a fault if `text` has TeX, HTML or font-specific characters that candidates would see raw or would have
+    /// to type.
     pub(super) fn check_raw(&mut self, name: &str, text: &str) {
         if let Err(raw) = self.topic.check(text).and_then(|()| self.topic.check_html(text)) {
             self.fault(name, &Problem::Message(raw.to_string()));

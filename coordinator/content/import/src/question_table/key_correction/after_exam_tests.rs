@@ -1,5 +1,5 @@
-//! Tests of corrections as boards write them after an exam, each next to its ordinary case. The resulting key is
-//! compared in the question's own words.
+//! Tests of key corrections as boards write them after an exam. The resulting key is compared in the question's own
+//! words.
 
 mod places;
 mod sections;

@@ -1,5 +1,6 @@
-//! Checks the values `spread` and `attempted` after all rows are applied. Each medium's key is corrected with its own
-//! list of cancellations, but a paper stores only one list.
+//! Checks the cancellations `spread` (a dropped question's marks go to the rest of its section) and `attempted` (a
+//! bonus only for those who attempted it) after all rows are applied. Each medium's key is corrected with its own list
+//! of cancellations, but a paper stores only one list.
 
 use papers::{AnswerKey, Cancellation, Cancellations, KeyRules, answer_key::ItemStatus};
 use protocol::ids::ItemNo;
@@ -7,8 +8,8 @@ use protocol::ids::ItemNo;
 use super::Correction;
 use crate::fault::{ImportErrors, Problem};
 
-/// Merges the cancellations of a paper's keys. Adds an error for each question on which they disagree, or that cannot
-/// be spread.
+/// Merges the `spread` and `attempted` cancellations of all mediums' keys. Adds an error for each question on which the
+/// keys disagree, or whose marks cannot be spread because nothing else in its section counts.
 pub(super) fn merged(all: &[&Correction<'_>], errors: &mut ImportErrors) -> Cancellations {
     let mut merged = Cancellations::default();
     for (no, rule) in all.iter().flat_map(|one| rules(one).items()) {
@@ -19,7 +20,8 @@ pub(super) fn merged(all: &[&Correction<'_>], errors: &mut ImportErrors) -> Canc
     for no in merged.spread.union(&merged.attempted) {
         if let Some((column, why)) = all.iter().find_map(|one| fault(rules(one), &merged, *no)) {
             let own = all.iter().filter_map(|one| one.item_lines.get(no)).max();
-            // No row may name the question, if an earlier file spread it and this one dropped the rest of its section.
+            // This file may have no row for the question: an earlier file spread its marks, and this one drops the rest
+            // of its section. The error then goes to the last row that names a question.
             let line = own.or_else(|| all.iter().flat_map(|one| one.item_lines.values()).max());
             let problem = Problem::Message(format!("question {no} {why}"));
             errors.add(line.copied().unwrap_or_default(), column, &problem);

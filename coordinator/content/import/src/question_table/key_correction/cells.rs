@@ -54,7 +54,7 @@ impl<'a> Cells<'a> {
         self.text(column).eq_ignore_ascii_case("none")
     }
 
-    /// Returns the cancellation that the row requests, with the name of its column.
+    /// Returns the cancellation that the row requests (`spread` or `attempted`), with the name of its column.
     pub(super) fn cancellation(&self) -> Option<(&'static str, Cancellation)> {
         ["dropped", "bonus"]
             .into_iter()

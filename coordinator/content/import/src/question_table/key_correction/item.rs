@@ -28,7 +28,7 @@ use crate::{
     tables::names::compared,
 };
 
-/// The phrases with which boards' final keys say that a question has no key, as normalised by [`compared`].
+/// The phrases with which a board's final answer key says that a question has no key, as normalised by [`compared`].
 const NO_KEY: [&str; 10] = [
     "none",
     "nil",
@@ -42,7 +42,7 @@ const NO_KEY: [&str; 10] = [
     "marked by people",
 ];
 
-/// The phrases with which final keys say that a question is dropped or a bonus.
+/// The phrases with which a board's final answer key says that a question is dropped or a bonus.
 const CANCELLED: [&str; 11] = [
     "cancelled",
     "canceled",
@@ -57,7 +57,7 @@ const CANCELLED: [&str; 11] = [
     "निरस्त",
 ];
 
-/// The phrases that final keys have instead of a key for an essay.
+/// The phrases that a board's final answer key has in place of an essay's answer.
 const ESSAY: [&str; 7] = [
     "essay",
     "long",
@@ -105,7 +105,6 @@ impl Question<'_> {
         Ok(item)
     }
 
-    /// Parses the key in the cell `column`.
     fn read(
         &self,
         row: &Cells<'_>,
@@ -197,7 +196,7 @@ impl Question<'_> {
         is_position && others.any(|option| option.text.values().any(|text| text.trim() == cell))
     }
 
-    /// Returns a warning if the row's cell `key`, which was parsed as `key`, may have been meant differently.
+    /// Returns a warning if the row's `key` cell may have been meant differently from how it was parsed.
     fn doubt(&self, row: &Cells<'_>, key: &Key) -> Option<String> {
         let cell = row.text("key");
         let is_text = matches!(self.outline.kind, KindOf::Text { .. });
@@ -246,7 +245,7 @@ impl Question<'_> {
                 excerpt(cell)
             ));
         }
-        // QTI items have a `Key::Named` and are skipped here, because a line in them may rightly have no pair or
+        // QTI items have a `Key::Named` and are skipped here, because their prompts may rightly have no answer or
         // several.
         let (Key::Pairs(right), &KindOf::Pairs { from, .. }) = (key, &self.outline.kind) else {
             return None;
@@ -261,7 +260,7 @@ impl Question<'_> {
     }
 }
 
-/// If the row gives no texts of its own, applies `case` to all texts that the item accepts.
+/// If the row gives no accepted texts of its own, applies `is_case_sensitive` to all texts that the item accepts.
 fn set_case(row: &Cells<'_>, is_case_sensitive: bool, item: &mut ItemKey) {
     if !row.text("key").is_empty() || !matches!(row.text("also"), "" | "none") {
         return;
@@ -285,8 +284,8 @@ fn penalty_of(rules: &ProgramKey, item: &ItemOutline) -> Option<Marks> {
     rounded(only.abs()).normalize().to_string().parse().ok()
 }
 
-/// Applies a row to an essay, which accepts no key. A cell that says that it has none removes any key that an earlier
-/// version allowed.
+/// Applies a row to an essay, which cannot have a key. A `key` cell such as `none` or a dash removes any key that an
+/// earlier release allowed.
 fn essay(row: &Cells<'_>, mut item: ItemKey) -> Result<ItemKey, Fault> {
     for column in ["key", "also"] {
         let cell = row.text(column);

@@ -1,5 +1,6 @@
-//! Handles the column `mediums`, which selects the keys of a set that a row corrects. A medium's key never differs from
-//! the common key in an item's marks or in whether people mark it, because markers' marks are shared by all mediums.
+//! Handles the column `mediums`, which limits a row to the answer keys of some mediums (languages). A medium's key
+//! never differs from the common key in an item's marks or in whether it is marked manually, because markers' marks are
+//! shared by all mediums.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +22,8 @@ pub(super) const MEDIUMS_MAX: usize = 32;
 /// Words in a list of mediums that are ignored.
 const FILLERS: [&str; 4] = ["", "and", "medium", "माध्यम"];
 
-/// The state of all keys of a set while a file's rows are applied. The rows for everybody must be applied first.
+/// The common key and each medium's key while a file's rows are applied. Rows that name no medium must be applied
+/// first.
 pub(super) struct Corrections<'a> {
     common: Correction<'a>,
     mediums: BTreeMap<String, Correction<'a>>,
@@ -63,7 +65,7 @@ pub(super) fn of_row(row: &Cells<'_>) -> Result<BTreeSet<String>, Fault> {
     Ok(codes)
 }
 
-/// Refuses a row with mediums that changes whether people mark its item.
+/// Refuses a row that switches an item to or from manual marking for only some mediums.
 pub(super) fn check_marking(row: &Cells<'_>, held: &ItemKey, corrected: &ItemKey) -> Result<(), Fault> {
     if row.text("mediums").is_empty() || (held.key == Key::ByHand) == (corrected.key == Key::ByHand) {
         return Ok(());
@@ -96,8 +98,8 @@ impl<'a> Corrections<'a> {
         }
     }
 
-    /// Applies a row to the keys in `codes`, or to all keys if that is empty. Returns whether any key changed. Only the
-    /// first key's warnings are kept, because the others would repeat them.
+    /// Applies a row to the keys of the mediums in `codes`, or to all keys if that is empty. Returns whether any key
+    /// changed. Only the first key's warnings are kept, because the others would repeat them.
     pub(super) fn apply(&mut self, row: &Cells<'_>, codes: &BTreeSet<String>) -> Result<bool, Fault> {
         for code in codes {
             self.name(row, code)?;
@@ -117,7 +119,8 @@ impl<'a> Corrections<'a> {
         Ok(is_changed)
     }
 
-    /// Prepares a medium's key for its own rows, which may name an item that a row for everybody has already named.
+    /// When a row first names the medium `code`, gives it its own key if it has none. Also resets its duplicate
+    /// detection, because its rows may repeat an item from a row for everybody.
     fn name(&mut self, row: &Cells<'_>, code: &str) -> Result<(), Fault> {
         if self.named.contains(code) {
             return Ok(());

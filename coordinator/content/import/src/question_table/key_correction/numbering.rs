@@ -12,7 +12,6 @@ use crate::{
     question_table::section_numbers::bare,
 };
 
-/// The maximum number of sections that an error lists.
 const SECTIONS_LISTED_MAX: usize = 12;
 
 pub(super) struct Numbering<'a> {
@@ -41,7 +40,8 @@ fn number(row: &Cells<'_>) -> String {
 }
 
 impl<'a> Numbering<'a> {
-    /// Determines from all rows which numbering they use. Warns if both numberings fit and identify different items.
+    /// Determines whether `rows` number the items through the whole paper or within each section. Warns if both
+    /// numberings fit and identify different items.
     pub(super) fn of_file(
         key: &'a AnswerKey,
         paper: Option<&'a Paper>,

@@ -162,8 +162,8 @@ pub(super) fn application(row: &Row, place: usize, faults: &mut Faults) -> Strin
     cells::one_line("application", &cell, SHORT_CHARS_MAX, faults).to_ascii_uppercase()
 }
 
-/// Like `cells::one_line`, but also refuses the question marks that remain of Marathi in a file not saved as UTF-8.
-/// Otherwise a meaning might be stored for such a value.
+/// Like `cells::one_line`, but also refuses the question marks that replace Marathi letters in a file not saved as
+/// UTF-8. Otherwise a value such as `???` might be stored as the name of a district or subject.
 pub(super) fn legible(column: &'static str, cell: &str, max: usize, faults: &mut Faults) -> String {
     let text = cells::one_line(column, cell, max, faults);
     if has_lost_letters(&text) {

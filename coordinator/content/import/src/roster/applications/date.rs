@@ -22,7 +22,7 @@ const MONTHS: [&str; 12] = [
     "december",
 ];
 
-/// A date that can only be month-first is treated as a typing error if this many other dates can only be day-first.
+/// One month-first date is tolerated as a typing error for every this many dates that can only be day-first.
 const DATES_PER_SLIP: usize = 20;
 
 type Date = (u16, u8, u8);
@@ -75,8 +75,8 @@ impl DateOrder {
     }
 }
 
-/// Parses a date cell into the form `1980-01-31`. Returns an empty string if there is no date or it is invalid, which
-/// is added to `faults`.
+/// Parses a date cell into the form `1980-01-31`. Returns an empty string if the date is missing or invalid. An invalid
+/// date also adds to `faults`.
 pub(super) fn read(column: &'static str, row: &Row, place: usize, faults: &mut Faults) -> String {
     let (cell, stored) = (row.cell(place), stored(row, place));
     if stored.is_none() && needs::is_nothing(cell) {

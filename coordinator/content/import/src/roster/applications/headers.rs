@@ -44,7 +44,6 @@ pub const COLUMNS: [&str; 24] = [
 /// The column name for dates of birth that have the month before the day.
 pub const MONTH_FIRST: &str = "date_of_birth_mdy";
 
-/// Every canonical column name, with its meaning.
 pub(super) const FIELDS: [(&str, Field); 30] = [
     ("application", Field::Application),
     ("number", Field::Number),
@@ -78,7 +77,7 @@ pub(super) const FIELDS: [(&str, Field); 30] = [
     ("seat", Field::Seat),
 ];
 
-/// Further synonyms. They override a roster's meaning of the same words.
+/// Synonyms in addition to a roster's. If a word is in both lists, this one wins.
 const MORE_SYNONYMS: &[Synonyms] = &[
     ("exam", "पेपर"),
     ("applied", "applying opted chosen selected"),

@@ -1,5 +1,5 @@
-//! Reads lists that name people without registering them: the candidates of an order, and debarred people. Each list is
-//! accepted whole or not at all.
+//! Reads lists that name people without registering them: debarred people, and the candidates affected by an order,
+//! such as a court's. Each list is accepted whole or not at all.
 
 use protocol::ids::CandidateId;
 use qti::marks::Marks;
@@ -56,7 +56,7 @@ const FOR_LIFE: &[&str] = &[
     "مستقل",
 ];
 
-/// The number of rows that are searched for a header without a number column.
+/// How many rows are searched for the header, to report that it lacks a number column.
 const HEADER_ROWS_MAX: usize = 10;
 
 const USUAL: [Usual; 5] = [
@@ -122,7 +122,7 @@ pub struct Person {
     pub until: String,
     /// Why the person is debarred.
     pub reason: String,
-    /// The marks that an award gives, if its list has that column.
+    /// The marks that an order awards to this person, if the list has a `marks` column.
     pub marks: Option<Marks>,
     place: String,
 }
@@ -134,8 +134,8 @@ enum List {
     Debarred,
 }
 
-/// Reads the candidates of an order. Each row has a candidate number or an application number. The file may have any
-/// other columns, or consist of bare numbers.
+/// Reads the candidates affected by an order, such as a court's. Each row has a candidate number or an application
+/// number. The file may have any other columns, or consist of bare numbers.
 pub fn ordered(bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<Person>, Vec<RowError>> {
     List::Order.read(bytes, mapping)
 }
@@ -213,8 +213,8 @@ impl List {
         Ok(all)
     }
 
-    /// Returns whether a fault in `column` refuses the file. The names in an order's list serve only to cross-check its
-    /// numbers.
+    /// Returns whether a fault in `column` refuses the file. Faulty names matter only in a list of debarred people: the
+    /// other lists use names just to cross-check numbers.
     fn needs(self, column: &str) -> bool {
         KIND.keys.contains(&column)
             || match self {
@@ -233,8 +233,8 @@ impl List {
             if header.names[place].is_some() || header.given(place).is_some() {
                 continue;
             }
-            // A sitting's exports call the number column `candidate`. If there is another number column, it contains
-            // names instead.
+            // A sitting's exports call the number column `candidate`. If there is another number column, `candidate`
+            // contains names instead.
             if !has_key && cell.eq_ignore_ascii_case("candidate") {
                 header.names[place] = Some("number".into());
             } else if self != Self::Debarred {

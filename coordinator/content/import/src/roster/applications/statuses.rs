@@ -9,7 +9,7 @@ use crate::{
     tables::{header::Header, names::compared, table::Row, vocabulary::words},
 };
 
-/// Words at the start or end of a cell that suggest an invalid application.
+/// Words that suggest an invalid application when a cell starts or ends with one.
 const ADVERSE: &str = "fail,failed,failure,reject,rejected,cancelled,canceled,declined,withdrawn,refunded,unsuccessful,unpaid,not paid,\
                        ineligible,not eligible,pending,incomplete,aborted,initiated,timeout,timed out,\
                        अपात्र,अयशस्वी,असफल,अस्वीकृत,नामंजूर,रद्द";
@@ -24,10 +24,10 @@ const REQUIREMENTS: [&str; 5] = ["paid", "payment", "verified", "approved", "भ
 /// The maximum number of distinct values tracked for one column, separately for adverse and other values.
 const VALUES_MAX: usize = 5;
 
-/// The maximum length of an adverse value. A longer cell is an address or a sentence.
+/// The maximum length of an adverse value such as `Failed`. A longer cell is an address or a sentence.
 const VALUE_BYTES_MAX: usize = 60;
 
-/// The value by which a filter refers to an empty cell.
+/// The word that stands for an empty cell in a `--where` condition.
 const EMPTY: &str = "none";
 
 /// The values that a skipped column has in the accepted rows.
@@ -44,7 +44,7 @@ pub struct Status {
 pub(super) struct Filter {
     /// For each column named in a condition, its index and the accepted values.
     wanted: Vec<(usize, Vec<String>)>,
-    /// The other skipped columns, each with its index and its name as `--column` accepts it.
+    /// The skipped columns that no condition names, each with its index and its name as `--column` accepts it.
     watched: Vec<(usize, String)>,
 }
 

@@ -12,7 +12,6 @@ use crate::{
 /// The maximum number of cells on a line: a roll number and a name in three parts. A wider table needs a header.
 const BARE_CELLS_MAX: usize = 4;
 
-/// One line of the list.
 pub(super) struct Person {
     pub(super) line: u64,
     pub(super) name: String,
@@ -37,7 +36,7 @@ pub(super) fn people(rows: &[Row], errors: &mut ImportErrors) -> Vec<Person> {
     people
 }
 
-/// Returns whether a few values are repeated on many lines, as batch names are. Roll numbers that restart in each
+/// Returns whether `values` look like batch names: a few values, each on many lines. Roll numbers that restart in each
 /// division are instead many values on a few lines each.
 pub(super) fn are_shared(values: &[&str]) -> bool {
     let distinct = values.iter().collect::<BTreeSet<_>>().len();
@@ -47,7 +46,8 @@ pub(super) fn are_shared(values: &[&str]) -> bool {
         && (distinct * distinct < values.len() || have_letters && distinct * distinct <= values.len() * 3)
 }
 
-/// Moves numbers that many lines share into `batch`. Only lines with the usual count of numbers are considered.
+/// Moves the numbers that recur on many lines from `numbers` into `batch`. Only lines with the median count of numbers
+/// are considered.
 fn take_batches(people: &mut [Person]) {
     let mut counts: Vec<usize> = people.iter().map(|one| one.numbers.len()).collect();
     counts.sort_unstable();

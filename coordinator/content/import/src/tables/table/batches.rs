@@ -21,7 +21,6 @@ pub(crate) struct Batches<'a> {
 }
 
 impl<'a> Batches<'a> {
-    /// The number of rows in one batch.
     pub(crate) const ROWS: usize = 10_000;
 
     /// Reads the first batch of a decoded text, starting at its header. `rows_max` does not count the header.

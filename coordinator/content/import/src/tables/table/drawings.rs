@@ -26,7 +26,6 @@ const ROW_PART_MIN: f64 = 0.75;
 /// Drawings are measured in units of 1/12,700 of a point.
 const UNITS_A_POINT: f64 = 12_700.0;
 
-/// All objects on one sheet.
 #[derive(Default)]
 pub(super) struct Drawings {
     pub(super) on_cells: Vec<Drawing>,
@@ -50,7 +49,6 @@ pub(super) enum DrawingKind {
         words: String,
         ending: String,
     },
-    /// An object that cannot be imported.
     Other(Problem),
 }
 
@@ -144,7 +142,6 @@ fn relations(archive: &Archive, part: &str) -> Result<BTreeMap<String, String>, 
     Ok(list.elements().filter_map(relation).collect())
 }
 
-/// Resolves a relationship's `target` relative to `folder`.
 fn resolved(folder: &str, target: &str) -> String {
     let mut path: Vec<&str> = match target.strip_prefix('/') {
         Some(_) => Vec::new(),

@@ -13,7 +13,7 @@ const WRONG_LETTERS: [&str; 10] = ["à¤", "à¥", "à¦", "àª", "à°", "à²
 /// The characters that UTF-8 continuation bytes become in Windows-1252, other than U+00A0 to U+00BF.
 const WRONG_SIGNS: &str = "€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ";
 
-/// The name prefixes of fonts that draw Indian scripts, Greek or symbols in place of Latin letters.
+/// The name prefixes of legacy fonts, which draw Indian scripts, Greek or symbols in place of Latin letters.
 const LEGACY_FONTS: [&str; 34] = [
     "symbol",
     "wingdings",
@@ -51,8 +51,8 @@ const LEGACY_FONTS: [&str; 34] = [
     "nudi akshar",
 ];
 
-/// Character sequences that are common in text for such fonts, but rare in any Latin-script language. Most are a half
-/// letter followed by its vertical stem.
+/// Character sequences that are common in text typed for [`LEGACY_FONTS`], but rare in any Latin-script language. Most
+/// are a half letter followed by its vertical stem.
 const LEGACY_PIECES: [&str; 14] = [
     "'k", "/k", ";k", "[k", "{k", "?k", "\"k", "Hk", "Fk", "kS", "fn", "Zk", "D;", "bZ",
 ];
@@ -110,8 +110,8 @@ pub(super) fn is_legacy(font: &str) -> bool {
     LEGACY_FONTS.iter().any(|legacy| font.starts_with(legacy))
 }
 
-/// Returns the indices of the texts that seem to be typed for a legacy font. `texts` are one column or one language. If
-/// enough of its Latin-only texts have [`LEGACY_PIECES`], all of them are returned, and otherwise none.
+/// Returns the indices of the texts that seem to be typed for a legacy font. `texts` come from one column or one
+/// language. If enough of the ASCII texts contain [`LEGACY_PIECES`], all ASCII texts are returned, and otherwise none.
 pub(crate) fn legacy_font<'a>(texts: impl Iterator<Item = &'a str> + Clone) -> Vec<usize> {
     let is_latin = |text: &str| text.is_ascii() && text.contains(|letter: char| letter.is_ascii_alphabetic());
     let is_sure = |text: &&str| LEGACY_PIECES.iter().any(|piece| text.contains(piece));
@@ -145,8 +145,9 @@ pub(crate) fn accidental_date(text: &str) -> Option<u8> {
     day.parse().ok().filter(|_| is_date)
 }
 
-/// Like [`accidental_date`], but for LibreOffice's form `01/02/26`. Which part is the day depends on the computer, so the
-/// greater is returned. Use it only where no real value looks like this, as a roll number might.
+/// Like [`accidental_date`], but for LibreOffice's form `01/02/26`. Which part is the day depends on the computer, so
+/// the greater of the first two is returned. Do not use it where a real value, such as a roll number, might look like
+/// this.
 pub(crate) fn accidental_short_date(text: &str) -> Option<u8> {
     let parts: Vec<u8> = text
         .split('/')

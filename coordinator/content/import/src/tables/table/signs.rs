@@ -30,7 +30,6 @@ const HIDDEN_COLUMNS: char = '\u{e0fb}';
 /// The whole text of a cell whose formula has no stored result.
 const NO_RESULT: &str = "\u{e0fc}";
 
-/// The characters that have a superscript form in Unicode, with that form.
 const ABOVE: [(char, char); 15] = [
     ('0', '⁰'),
     ('1', '¹'),
@@ -65,7 +64,6 @@ const BELOW: [(char, char); 14] = [
     (')', '₎'),
 ];
 
-/// A cell's text, and its HTML if it has formatting.
 pub(super) struct Formatted {
     pub(super) text: String,
     pub(super) html: Option<String>,
@@ -115,7 +113,6 @@ pub(super) fn written(path: &str, part: &[u8]) -> Option<Vec<u8>> {
     }
 }
 
-/// The parser's state within a part.
 #[derive(Default)]
 struct State {
     /// The markers for the run of text that is being read.
@@ -128,7 +125,6 @@ struct State {
     cell: Cell,
 }
 
-/// What is known about the cell that is being read.
 #[derive(Default)]
 enum Cell {
     /// The cell has a value, or is allowed to be empty.
@@ -146,7 +142,7 @@ impl State {
             "r" | "si" | "is" => self.signs.clear(),
             "rPr" => self.is_in_format = true,
             "row" => self.is_row_hidden = is_on(start, "hidden", false),
-            // A cell with a type may legitimately have an empty text as its result.
+            // A cell with a type attribute may legitimately have an empty text as its result.
             "c" if value(start, "t").is_some() => self.cell = Cell::Whole,
             "c" => self.cell = Cell::Empty,
             "f" => self.take_formula(),
@@ -225,7 +221,6 @@ fn is_on(start: &BytesStart<'_>, name: &str, when_absent: bool) -> bool {
     value(start, name).map_or(when_absent, |value| value == "1" || value == "true")
 }
 
-/// Returns whether `text` is the marker of a hidden row.
 pub(super) fn is_hidden_row_marker(text: &str) -> bool {
     text == HIDDEN_ROW
 }

@@ -7,7 +7,7 @@ use csv::{ByteRecord, ReaderBuilder};
 use super::{IMPORT_BYTES_MAX, IsHeader, ROW_CELLS_MAX, Row, TITLE_ROWS_MAX, Table, bounded_text, width};
 use crate::fault::{ImportErrors, Problem};
 
-/// The possible separators, the most common first.
+/// The most common separator comes first.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 
 /// The number of bytes at the start of a file that are searched for the header.
@@ -29,7 +29,6 @@ fn separator(text: &[u8], is_header: IsHeader<'_>) -> Option<u8> {
     })
 }
 
-/// Reads a whole text file as a table.
 pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Result<Table, ImportErrors> {
     let text = decoded(bytes, IMPORT_BYTES_MAX).map_err(|problem| ImportErrors::only(1, &problem))?;
     let mut table = Table::default();

@@ -3,8 +3,8 @@
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
-/// The maximum number of cells in a row that is still parsed. Up to this width, an overlong row is refused alone
-/// instead of with its file.
+/// The maximum number of cells in a row that is still parsed. A wider row refuses the whole file. Between
+/// `ROW_CELLS_MAX` and this limit, only the row is refused.
 const CELLS_MAX: usize = 50_000;
 
 /// A file with fewer separators than this cannot have a row that is too wide.
@@ -13,7 +13,6 @@ const SEPARATORS_FREE: usize = CELLS_MAX;
 /// The size of the scratch buffer into which cells are read and discarded.
 const CELL_BYTES: usize = 8 * 1024;
 
-/// A row that is too wide to be read.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct TooWide {
     /// The line on which the limit was exceeded.

@@ -26,7 +26,7 @@ const OPEN_DOCUMENT: &str = "META-INF/manifest.xml";
 /// The highest row index that a sheet may use. Blank rows count, because nobody creates that many on purpose.
 const ROW_MAX: u32 = 1_000_000;
 
-/// Reads the only visible sheet that has the header.
+/// Reads the visible sheet that has the header, or else the first non-empty one. Fails if several have the header.
 pub(crate) fn read(
     archive: Archive,
     rows_max: usize,
@@ -35,7 +35,8 @@ pub(crate) fn read(
     checked(select_sheet(all(archive, rows_max, is_header)?)?, rows_max)
 }
 
-/// Reads every visible sheet that has the header, and returns the names of the other non-empty sheets.
+/// Reads every visible sheet that has the header, or else the first non-empty one. Also returns the names of the other
+/// non-empty sheets.
 pub(crate) fn read_sheets(
     archive: Archive,
     rows_max: usize,
@@ -110,7 +111,7 @@ fn other(archive: &Archive) -> Problem {
     }
 }
 
-/// A sheet, and whether it has the header with rows below it.
+/// A sheet, and whether it has both the header and at least one row below it.
 type Found = (Table, bool);
 
 fn tables(
@@ -342,7 +343,8 @@ fn number(value: f64, code: &str) -> Result<Shown, Problem> {
     let text = number_format::number(value, code)?;
     let is_plain = |letter: char| letter.is_ascii_digit() || matches!(letter, ',' | '.' | '-');
     let is_number = code != "General" && text.chars().all(is_plain);
-    // Use the displayed digits, because those that the format hides are not seen and so not meant.
+    // Parse the displayed digits, because the author does not see, and so does not mean, the digits that the format
+    // hides.
     let number = is_number
         .then(|| text.replace(',', "").parse::<Decimal>().ok())
         .flatten();

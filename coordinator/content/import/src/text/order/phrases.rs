@@ -1,5 +1,5 @@
-//! The words by which [`super`] recognises texts that depend on an order, in the state's nine mediums. No native
-//! speaker has checked those in Urdu, Sindhi, Bengali, Gujarati, Kannada and Telugu.
+//! The words by which [`super`] recognises texts that depend on the order of options or questions, in the state's nine
+//! exam languages. No native speaker has checked those in Urdu, Sindhi, Bengali, Gujarati, Kannada and Telugu.
 
 use std::sync::LazyLock;
 

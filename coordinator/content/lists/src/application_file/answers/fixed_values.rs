@@ -14,8 +14,8 @@ use ops_api::prepare::exams::ExamRow;
 use super::{Glossary, Question};
 use crate::application_file::suggest;
 
-/// The maximum number of doubts that are raised at once. A column with more distinct values than this is not checked
-/// for second spellings.
+/// The maximum number of optional questions that are raised at once. A column with more unresolved distinct values than
+/// this is not checked for variant spellings.
 const DOUBTS_MAX: usize = 100;
 
 /// The centre's limit on the length of a category or gender.
@@ -28,7 +28,7 @@ struct Tally<'a> {
     rows: usize,
 }
 
-/// Returns the topic of `column` if unknown values in that column are errors.
+/// Returns the topic of a column in which an unknown value is an error. `None` for any other column.
 pub(super) fn topic_of(column: &str) -> Option<Topic> {
     match column {
         "disability" => Some(Topic::Disability),
@@ -58,7 +58,8 @@ pub(super) fn sittings(exam: &ExamRow) -> BTreeSet<String> {
 }
 
 impl Glossary<'_> {
-    /// Resolves a value that the importer does not recognise, or else records a doubt; see [`values::Explain`].
+    /// Resolves a value that the importer does not recognise, or else records an optional question about it. See
+    /// [`values::Explain`].
     pub(crate) fn explain(&mut self, column: &'static str, value: &str, line: u64) -> Option<String> {
         let topic = topic_of(column)?;
         let means = self.word(topic, "", value, |means| values::is_known(column, means));
@@ -68,8 +69,8 @@ impl Glossary<'_> {
         means
     }
 
-    /// Resolves `value` to a sitting's number or title. Returns `None` if it needs no translation, or if it is unknown,
-    /// in which case a doubt is recorded.
+    /// Resolves `value` to a sitting's number or title. Returns `None` if it needs no translation, or if it is unknown.
+    /// An unknown value is recorded as an optional question.
     pub(crate) fn sitting(&mut self, value: &str, exam: &ExamRow, line: u64) -> Option<String> {
         let is_sitting = |text: &str| {
             let mut names = exam.sittings.iter().flat_map(|row| [&row.title, &row.label]);
@@ -85,9 +86,10 @@ impl Glossary<'_> {
         means
     }
 
-    /// Maps the folded values of a category or gender column to the board's spellings. `cells` yields each cell with
-    /// its line. Records a doubt for every other value that looks like a second spelling. Values are compared within
-    /// this file and with the board's remembered answers, but not with earlier registrations.
+    /// Maps the folded values of a category or gender column to the spellings that the board chose in its answers.
+    /// `cells` yields each cell with its line. Records an optional question for each remaining value that looks like a
+    /// variant spelling. Values are compared within this file and with the board's remembered answers, but not with
+    /// earlier registrations.
     pub(crate) fn spellings<'c>(
         &mut self,
         topic: Topic,
@@ -123,16 +125,16 @@ impl Glossary<'_> {
         meant
     }
 
-    /// Returns the doubts recorded so far, sorted by topic and line.
+    /// Returns the optional questions recorded so far, sorted by topic and line.
     pub(crate) fn doubts(&self) -> Vec<Question> {
         let mut all: Vec<Question> = self.doubts.values().cloned().collect();
         all.sort_by_key(|question| (question.topic, question.line));
         all
     }
 
-    /// Records a doubt for each value in `open` that looks like a second spelling. `choices` starts as the spellings
-    /// that the board has agreed to. From each new group of similar values, the plainest and then the most frequent is
-    /// added to it.
+    /// Records an optional question for each value in `open` that looks like a variant spelling of another. `choices`
+    /// starts as the spellings that the board has agreed to. Each new group of similar values adds one: the plainest,
+    /// or on a tie the most frequent.
     fn doubt_spellings(&mut self, topic: Topic, mut open: Vec<Tally<'_>>, mut choices: Vec<String>) {
         open.sort_by_key(|one| {
             (

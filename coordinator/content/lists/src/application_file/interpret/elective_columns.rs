@@ -8,9 +8,8 @@ use super::Interpreter;
 use crate::application_file::suggest;
 
 impl Interpreter<'_> {
-    /// Excludes a column of electives from the exams that it evidently does not apply to. An application form asks for
-    /// a subject only from those who applied for the paper that has subjects, which includes those who applied for both
-    /// papers.
+    /// Excludes a column of electives from the exams that it evidently does not apply to. For example, if only paper 2
+    /// has subjects, the application form leaves the subject empty for everybody who applied for paper 1 alone.
     pub(super) fn infer_electives(&mut self) {
         let list = self.list;
         let is_open = |column: &Column| column.field == Field::Electives && column.only.is_empty();

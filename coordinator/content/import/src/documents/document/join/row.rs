@@ -27,7 +27,7 @@ pub(crate) struct Version {
     pub(crate) name: String,
     pub(crate) language: String,
     pub(in crate::documents::document) document: Document,
-    /// The emphasis with which most of the document's questions mark a single option.
+    /// The emphasis, such as bold, that most of the document's questions use to mark the right option.
     pub(crate) emphasis: Option<Style>,
 }
 
@@ -84,8 +84,8 @@ impl Member<'_> {
 }
 
 impl Row<'_> {
-    /// Refuses a question that is missing from a file, or whose number of options, marks or use of a passage differs
-    /// between files. Numbers and pictures within the texts are compared later, by `check`.
+    /// Refuses a question that is missing from one language's file, or that differs between files in its option count,
+    /// its marks or whether it has a passage. Numbers and pictures within the texts are compared later, by `check`.
     pub(super) fn compare(&self, group: &Group<'_>) -> Result<(), Note> {
         let shape = |member: &Member<'_>| {
             let question = member.question;
@@ -127,7 +127,7 @@ impl Row<'_> {
         }
     }
 
-    /// Returns the key that the setter decided in any language. Fails if the decisions disagree.
+    /// Returns the key that the setter chose by hand, in any language's file. Fails if such choices disagree.
     fn decided(&self) -> Result<Option<Answer>, Note> {
         let mut found = None;
         for member in &self.members {

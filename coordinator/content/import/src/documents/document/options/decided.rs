@@ -55,13 +55,14 @@ pub(super) fn options(body: &[Block]) -> Option<(usize, Sequence, Vec<Position>)
             }
         }
     }
-    // This limit is far above what a question may have, so a truncated question is still refused.
+    // The limit is far above what a question may have, so a question that is truncated here is still refused later.
     positions.truncate(ANSWERS_MAX);
     Some((start, sequence, positions))
 }
 
-/// Returns the index of the block where the options begin. A list that starts above the first marked line is included,
-/// unless the options below that line are labelled differently or not at all.
+/// Returns the index of the block where the options begin. That is the first line that the setter marked as an option,
+/// or the start of a labelled list above it. The list is ignored if the options below the marked line are labelled
+/// differently or not at all.
 fn start(body: &[Block]) -> Option<usize> {
     let said = (1..body.len()).find(|at| is_said(&body[*at]))?;
     let begins = |at: usize| {

@@ -35,11 +35,11 @@ impl Outline<'_> {
                     .is_some_and(|(next, _)| next == at + 1 && self.is_question(next))
             };
             self.kinds[at] = match (self.kinds[at], blocks[at].as_line().map(|line| line.role)) {
-                // A line is not a heading if it is directly above a key, or if a line of its shape follows most keys.
+                // A line is not a heading if it is directly above a key, or if similar-looking lines follow most keys.
                 (Kind::Prominent, _) if self.kinds.get(at + 1) == Some(&Kind::Key) || is_usual() => {
                     Kind::Text
                 }
-                // `Solutions` above a question may be the title of a chemistry section.
+                // `Solutions` above a question may be the title of a chemistry section, not of a list of keys.
                 (Kind::KeyHeading, Some(Role::Heading(level))) if is_above_question() => Kind::Heading(level),
                 (kind @ Kind::Heading(..UNSTYLED), _) if !has_marker(self.text(at)) => {
                     self.question_in_style(at).unwrap_or(kind)
@@ -67,8 +67,8 @@ impl Outline<'_> {
         }
     }
 
-    /// Returns whether a prominent line below the last option may be that option's second line, because it begins in
-    /// lower case or continues the option's bold text.
+    /// Returns whether the heading-like line at `at`, below the last option, may be that option's second line. That is
+    /// so if it begins in lower case or continues the option's bold text.
     pub(super) fn may_end_option(&self, at: usize) -> bool {
         let is_bold = |line: &Line| line.styles().last().is_some_and(|style| style.has(Style::BOLD));
         let ends_bold = |at: usize| self.blocks[at].as_line().is_some_and(is_bold);

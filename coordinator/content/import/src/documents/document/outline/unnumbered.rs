@@ -74,7 +74,7 @@ impl Outline<'_> {
         })
     }
 
-    /// Returns whether the next numbered question after block `at` skips one number after `last`.
+    /// Returns whether exactly one number is missing between `last` and the next numbered question after block `at`.
     pub(super) fn is_before_gap(&self, at: usize, last: Option<Label>) -> bool {
         let is_question = |(next, kind)| match kind {
             Kind::Labelled(label)
@@ -116,8 +116,9 @@ impl Outline<'_> {
         None
     }
 
-    /// Returns whether line `at` begins a question although it has no number. One sign is a key below it while no
-    /// earlier question awaits a key.
+    /// Returns whether line `at` begins a question although it has no number. The evidence is a gap in the numbering,
+    /// or a key below it that no earlier question needs. `awaits_key` is whether the previous question still lacks its
+    /// key.
     pub(super) fn has_lost_its_number(&self, at: usize, last: Option<Label>, awaits_key: bool) -> bool {
         if !matches!(self.kinds[at], Kind::Text | Kind::Prominent) || self.blocks[at].said().is_some() {
             return false;
@@ -146,8 +147,8 @@ impl Outline<'_> {
             && (!awaits_key && end.is_some_and(|(_, kind)| kind == Kind::Key) || self.is_due(at, last))
     }
 
-    /// Returns whether line `at`, within the question labelled `own`, begins an unnumbered question whose options start
-    /// again at `first`.
+    /// Returns whether line `at`, within the question labelled `own`, begins a new, unnumbered question. The sign is
+    /// that the option labels restart at `first` below it.
     pub(super) fn begins_again(&self, at: usize, own: Label, first: Label) -> bool {
         let is_again = matches!(self.kinds.get(at + 1), Some(Kind::Labelled(next)) if next.name == first.name && next.is_like(first));
         is_again && self.has_lost_its_number(at, Some(own), true)

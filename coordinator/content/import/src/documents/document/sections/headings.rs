@@ -15,12 +15,12 @@ use crate::{
     question::limits::SECTION_CHARS_MAX,
 };
 
-/// In a script without capitals, the maximum number of words in a heading that only its formatting distinguishes from
-/// the end of an explanation.
+/// The maximum number of words in a line in a caseless script, such as Devanagari, for it to count as a section's name
+/// rather than the end of an explanation.
 const NAME_WORDS_MAX: usize = 2;
 
-/// Returns whether `line` is formatted like the earlier `heading`, and either begins with the same word or is just a
-/// name.
+/// Returns whether `line` looks like a sibling of the earlier `heading`. It must be formatted alike, and either begin
+/// with the same word or be a bare name, such as `Social Studies`.
 fn is_like(line: &Line, heading: &Line) -> bool {
     let is_capitals =
         |line: &Line| line.text.contains(char::is_uppercase) && !line.text.contains(char::is_lowercase);
@@ -40,8 +40,8 @@ fn is_like(line: &Line, heading: &Line) -> bool {
 }
 
 impl Reader<'_> {
-    /// Returns whether a prominent line is a heading. Within an explanation the evidence must be stronger, because
-    /// candidates see a section's name.
+    /// Returns whether a line that might be a heading (short, and bold or after a blank line) really is one. Within an
+    /// explanation the evidence must be stronger, because candidates see a section's name.
     pub(super) fn is_heading(&self, at: usize, line: &Line) -> bool {
         let is_last = matches!(
             self.outline.kinds.get(at + 1),

@@ -14,7 +14,7 @@ use crate::{
     draft::PASSAGE_CHARS_MAX,
 };
 
-/// Phrases that begin instructions which have no caption from [`words::INSTRUCTIONS`].
+/// Phrases that begin a paper's instructions when there is no caption from [`words::INSTRUCTIONS`].
 const OPENINGS: &str = "n.b|nb|attempt|answer all|answer any|all questions|all the questions|each question|read the following instructions|सर्व प्रश्न|सभी प्रश्न";
 const ANY: &str = "attempt any|answer any|solve any|write any|do any|any one of|any two|any three|any four|any five|कोणतेही|कोणतीही|कोणत्याही|किन्हीं|कोई दो|कोई तीन";
 

@@ -42,8 +42,8 @@ impl Reader<'_> {
         };
         let mut shown = line.clone();
         if let Some((range, bytes)) = words::question_range(&line.text) {
-            // If the setter marked this line and its range does not fit, ignore the range. The mismatch is why they had
-            // to decide.
+            // If the setter marked this line as a passage and its question range does not fit, ignore the range. The
+            // mismatch is presumably why they marked it.
             let is_due = [1, self.numbers[0].saturating_add(1)].contains(range.start());
             self.range = Some(range).filter(|_| is_due || line.said.is_none());
             // Remove the range from the text, because candidates see the questions under other numbers.

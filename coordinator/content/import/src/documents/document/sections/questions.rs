@@ -1,4 +1,4 @@
-//! Builds a question from its own lines and from the setter's decisions about it.
+//! Builds a question from its own lines and from the paper setter's manual overrides.
 
 use std::ops::Range;
 
@@ -18,7 +18,7 @@ use crate::{
     drafts::{DRAFTS_MAX, Reason},
 };
 
-/// Returns the key that the setter chose, by a decision on the question or on an option's line.
+/// Returns the key that the setter chose by hand, either for the question as a whole or by marking an option's line.
 fn decided_key(decisions: &[Decision], split: &Split) -> Option<Result<Answer, String>> {
     let given = decisions.iter().find_map(|decision| match decision {
         Decision::Right(place) => Some(
@@ -113,7 +113,7 @@ impl Reader<'_> {
             let bare = bare.map_or(0, |(_, rest)| first.text.len() - rest.len());
             *first = first.after(label.map_or(bare, |label| label.length));
         }
-        // Report content that cannot be shown before any other fault, because it may be why no options were found.
+        // Unsupported content may be why no options were found, so report it first.
         let loss = lines(&body).iter().find_map(|line| line.loss.clone());
         let split = if decisions
             .iter()
@@ -184,8 +184,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Checks that the question's number continues the sequence. A wrong or missing number on the previous question is
-    /// not held against it.
+    /// Checks that the question's number continues the sequence. It is not blamed for a wrong or missing number on the
+    /// previous question.
     fn check_number(&mut self, question: &mut Question) {
         let (number, [before, earlier]) = (question.number, self.numbers);
         let is_due = number == before.saturating_add(1)

@@ -39,7 +39,8 @@ impl<'a> Properties<'a> {
         self.switch(name) == Some(true)
     }
 
-    /// Returns whether the run is hidden or deleted. For a structure, this applies to its own line or brackets.
+    /// Returns whether the element is hidden or deleted. For a structure such as a fraction, this concerns its own bar
+    /// or brackets, not its operands.
     pub(super) fn is_removed(self) -> bool {
         ["vanish", "specVanish", "del", "moveFrom"]
             .iter()

@@ -22,7 +22,6 @@ const UNDRAWN: [(&str, &str); 6] = [
     ("vertAlign", "text that is raised or lowered by its font"),
 ];
 
-/// Facts about the enclosing equation that affect how a run is converted.
 #[derive(Clone, Copy)]
 pub(super) struct Context {
     is_all_bold: bool,
@@ -35,7 +34,8 @@ impl Context {
         let mut runs = Vec::new();
         visible_runs(equation, &mut runs);
         let styles: Vec<_> = runs.iter().map(|run| Properties::of(run).value("sty")).collect();
-        // Word's Bold button writes `bi`. Letters that are only `b`, upright bold, are vectors rather than emphasis.
+        // Word's Bold button sets the style `bi` (bold italic). Letters with only `b` (upright bold) are vectors rather
+        // than emphasis.
         let is_emphasis = styles.contains(&Some("bi")) || !equation.text().contains(char::is_alphabetic);
         Self {
             is_all_bold: is_emphasis && styles.iter().all(|style| matches!(style, Some("b" | "bi"))),
@@ -69,7 +69,6 @@ pub(super) fn has_text(structure: &Element) -> bool {
     !runs.is_empty()
 }
 
-/// Appends the tokens of `run` to `row`.
 pub(super) fn push(run: &Element, context: Context, row: &mut Vec<Element>) -> Result<(), FormulaError> {
     let properties = Properties::of(run);
     if properties.is_removed() {

@@ -40,16 +40,17 @@ impl Content {
     }
 }
 
-/// State that is shared by all questions of a file.
+/// The picture cache and the running MathML size, shared by all questions of a file.
 #[derive(Default)]
 pub(crate) struct Seen {
-    /// A cache by the address of a file's content, so that a picture which many questions show is processed once.
+    /// Processed pictures, keyed by the memory address of the file's content, so that a picture which many questions
+    /// show is processed once.
     pictures: BTreeMap<usize, (Arc<[u8]>, String, Picture)>,
     mathml_bytes: usize,
 }
 
 impl Seen {
-    /// Returns the paper's name and picture for a file's content.
+    /// Converts a picture file's `content`. Returns the name that the picture has in the paper, and the picture.
     fn picture(&mut self, content: &Arc<[u8]>) -> Result<(&str, &Picture), NotAPicture> {
         // The cache keeps the `Arc` alive, so no other file can get the same address.
         let address = Arc::as_ptr(content).cast::<u8>().addr();
@@ -123,7 +124,6 @@ impl<'a> Writer<'a> {
         Ok(Content { text, body })
     }
 
-    /// Converts a text to the option numbered `id`.
     pub(super) fn choice(
         &mut self,
         id: u8,

@@ -17,7 +17,8 @@ use crate::{
     question::limits::SHORT_TEXT_CHARS_MAX,
 };
 
-/// A key, and the penalty for a wrong response in addition to any negative shares in the key.
+/// An answer key, and the penalty for a wrong response. The penalty comes on top of any negative percentages in the
+/// key.
 pub(super) type Rule = (Key, Marks);
 
 /// Returns the options' ids and fractions. The number of options is checked elsewhere.
@@ -30,7 +31,7 @@ fn share(fraction: Fraction) -> Result<Share, Undeliverable> {
     Share::of_percent(fraction.percent()).map_err(|_| Undeliverable::Fraction(fraction))
 }
 
-/// Returns each option's share, leaving out the options that earn nothing.
+/// Returns each option's percentage of the marks, leaving out the options that earn nothing.
 fn shares(options: &[DraftOption]) -> Result<BTreeMap<OptionId, Share>, Undeliverable> {
     with_ids(options)
         .filter(|(_, fraction)| *fraction != Fraction::NONE)
@@ -38,8 +39,8 @@ fn shares(options: &[DraftOption]) -> Result<BTreeMap<OptionId, Share>, Undelive
         .collect()
 }
 
-/// Builds the key of a single-choice question. It is a plain key if one option is right and all others cost the same.
-/// Otherwise each option has its own share.
+/// Builds the key of a single-choice question. It is a plain key if one option is right and all others have the same
+/// penalty. Otherwise each option has its own percentage of the marks.
 pub(super) fn of_choice(options: &[DraftOption], draft: &Draft) -> Result<Rule, Undeliverable> {
     let (right, others): (Vec<_>, Vec<_>) = with_ids(options).partition(|(_, one)| earns_full_marks(*one));
     if right.is_empty() {
@@ -49,7 +50,7 @@ pub(super) fn of_choice(options: &[DraftOption], draft: &Draft) -> Result<Rule, 
     let taken = others.iter().map(|(_, one)| Ok(-share(*one)?.exact()));
     let taken: BTreeSet<Decimal> = taken.collect::<Result<_, Undeliverable>>()?;
     let most = taken.last().copied().unwrap_or_default().max(Decimal::ZERO);
-    // This is exact: it is at most 100 % of at most 1000 marks, with few decimal places.
+    // `Decimal` does not round here: the penalty is at most 100 % of 1000 marks, with few decimal places.
     let penalty = (Share::of(most, draft.marks) + draft.penalty.decimal()).normalize();
     if let ([(only, _)], true, Ok(penalty)) = (
         right.as_slice(),
@@ -61,8 +62,8 @@ pub(super) fn of_choice(options: &[DraftOption], draft: &Draft) -> Result<Rule, 
     Ok((Key::Shares(shares(options)?), draft.penalty))
 }
 
-/// Builds the key of a multiple-choice question: all or nothing, or a sum of shares. A sum becomes all or nothing if
-/// one option earns 100 % and every other costs 100 %.
+/// Builds the key of a multiple-response question: all or nothing, or a sum of the options' percentages. A sum becomes
+/// all or nothing if one option earns 100 % and every other costs 100 %.
 pub(super) fn of_choices(
     options: &[DraftOption],
     rule: ChoicesRule,

@@ -83,14 +83,14 @@ pub(super) fn in_file_order(interaction: &Interaction) -> Vec<PairLine> {
     lines.iter().filter_map(line).collect()
 }
 
-/// Returns a text's content in all its languages, with spacing normalised.
+/// Returns a text's form for comparison: all its languages joined, with spacing normalised.
 fn sense(passages: &Passages) -> String {
     let senses: Vec<String> = passages.values().map(Passage::sense).collect();
     senses.join("\n")
 }
 
-/// Returns the English version of a text, or else its first language. Texts that are equal in one language must be
-/// equal in all.
+/// Returns a text's form for comparison in English, or else in its first language. One language is enough, because
+/// answers that are equal in one must be equal in all.
 fn main(passages: &Passages) -> String {
     let main = passages.get("en").or_else(|| passages.values().next());
     main.map(Passage::sense).unwrap_or_default()

@@ -15,7 +15,7 @@ use crate::{
 /// letter of TeX takes hundreds of bytes in memory.
 const MATHML_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// Typesets one text.
+/// Converts the TeX in one text to MathML.
 pub(super) struct Typesetter<'a> {
     /// The size of the MathML generated for the file so far.
     mathml_bytes: &'a mut usize,
@@ -72,7 +72,7 @@ impl<'a> Typesetter<'a> {
     }
 
     fn text(&mut self, text: &str, depth: usize) -> Result<Vec<Node>, String> {
-        // `of_plain` drops one final line end.
+        // Append a line end, because `of_plain` drops a final one.
         let lines = |text: &str| of_plain(&(text.replace("\\$", "$") + "\n"));
         self.prose.push_str(&tex::without_formulas(text));
         let mut nodes = Vec::new();
@@ -83,7 +83,8 @@ impl<'a> Typesetter<'a> {
                 .formula(&span, depth)
                 .map_err(|why| format!("in `{}`, {why}", excerpt(whole)))?;
             if span.is_displayed {
-                // An option that consists of one formula must stay on the line of its letter.
+                // An option that is a single formula must stay on the same line as its label, so it is not made a
+                // block.
                 let (name, value) = if whole == text.trim() {
                     ("displaystyle", "true")
                 } else {

@@ -30,8 +30,8 @@ pub(super) struct Readings {
     pub(super) is_last: bool,
 }
 
-/// The indices of the selected options, each with its share as written (`=50%`) or an empty string. Sorted, except for
-/// ordering questions.
+/// The indices of the selected options, each with its percentage as written (`=50%`) or an empty string. Sorted, except
+/// for ordering questions.
 #[derive(PartialEq, Eq)]
 pub(super) struct Selection(Vec<(usize, String)>);
 
@@ -55,7 +55,7 @@ pub(super) enum Numerals {
     Devanagari,
 }
 
-/// The text that identifies one option in a key, and its share.
+/// One entry of a key: the text that identifies an option, and its percentage as written (`=50%`) or an empty string.
 type Piece<'a> = (&'a str, &'a str);
 
 impl Selection {
@@ -74,7 +74,8 @@ impl Selection {
         self.0.iter().map(piece).collect::<Vec<_>>().join(";")
     }
 
-    /// Resolves every piece to a different option, or returns `None`. An ordering must name all `count` options.
+    /// Resolves each of `pieces` to an option. `None` if a piece names no option, if two name the same, or if an
+    /// ordering does not name all `count` options.
     fn of(
         pieces: &[Piece<'_>],
         kind: Kind,
@@ -194,15 +195,15 @@ fn option_texts(row: &Row, columns: &Columns) -> Vec<Vec<String>> {
     options
 }
 
-/// Interprets `name` as a position, and returns its index and notation. This accepts more than a file may use as a key,
-/// because a key that may be a position must not be taken for a text.
+/// Interprets `name` as an option's position, and returns the index and the notation. It accepts more forms than a key
+/// may use, so that a key which might be a position is never taken for a text.
 fn position_of(name: &str, columns: &Columns, count: usize) -> Option<(usize, Notation)> {
     let name = name.trim();
     let bare = bare_option(name).trim_matches(['(', ')', '.', ' ']);
     if columns.key_style == Some(KeyStyle::FromZero)
         && let Ok(place) = digits::plain(bare).parse::<usize>()
     {
-        // `Option 2` refers to a column, which could be counted from 0 or from 1.
+        // With keys counted from 0, `Option 2` is refused: it names a column, which could be counted from 0 or from 1.
         return (place < count && bare_option(name) == name)
             .then_some((place, Notation::Bare(Numerals::Digits)));
     }
@@ -255,7 +256,7 @@ fn looks_the_same(key: &str, text: &str) -> bool {
     comparable(key) == comparable(text)
 }
 
-/// Returns the index of the only option that has the text `name`, compared by `is_same`.
+/// Returns the index of the option that has the text `name`, compared by `is_same`. `None` unless exactly one does.
 pub(crate) fn place_of_text(
     name: &str,
     options: &[Vec<String>],

@@ -12,8 +12,8 @@ const MEANINGLESS: [&str; 9] = [
     "Note", "Button", "Checkbox", "Radio", "Drop", "List", "Spin", "Scroll", "GBox",
 ];
 
-/// The objects and legacy shapes of one sheet that have not yet been matched with its drawing. They are keyed by the
-/// shape id that all parts share.
+/// The objects and legacy shapes of one sheet that have not yet been matched with its drawing. They are keyed by shape
+/// id, which is the same in the sheet, the drawing and the VML.
 pub(super) struct Objects {
     /// A description of each embedded object, for messages.
     embedded: BTreeMap<String, &'static str>,
@@ -101,7 +101,6 @@ impl Objects {
     }
 }
 
-/// The words that messages use for an equation object.
 pub(super) const EQUATION: &str = "an equation";
 
 impl Shape {

@@ -28,7 +28,6 @@ const DAYS: [&str; 7] = [
     "Friday",
 ];
 
-/// A piece of a date format, such as literal text or a run of one letter.
 enum Piece {
     Text(String),
     Letters(char, usize),
@@ -96,7 +95,8 @@ fn padded(number: u8, width: usize) -> String {
     format!("{number:0width$}")
 }
 
-/// Shortens a name by the width of its code: three letters for 3, the initial for 5, and otherwise the whole name.
+/// Shortens a month's or weekday's name by the width of its format code: to three letters for `mmm`, and to the initial
+/// for `mmmmm`. Other widths keep the whole name.
 fn shortened(name: &str, width: usize) -> String {
     let letters = match width {
         3 => 3,

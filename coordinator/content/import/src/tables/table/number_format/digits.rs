@@ -4,7 +4,6 @@ use rust_decimal::{Decimal, RoundingStrategy};
 
 use super::pieces::Piece;
 
-/// The maximum number of decimal places that a format may have.
 const PLACES_MAX: usize = 20;
 
 pub(super) fn shown(value: Decimal, pieces: &[Piece]) -> Option<String> {
@@ -59,7 +58,6 @@ pub(super) fn shown(value: Decimal, pieces: &[Piece]) -> Option<String> {
     Some(format!("{sign}{whole}{decimals}"))
 }
 
-/// How digits before the point are grouped.
 #[derive(Clone, Copy)]
 struct Groups {
     are_shown: bool,

@@ -4,22 +4,18 @@ use rust_decimal::Decimal;
 
 use super::Section;
 
-/// A piece of a section.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Piece {
-    /// Literal text.
     Text(String),
     /// The unformatted number.
     General,
     /// A digit placeholder: `0`, `#` or `?`.
     Digit(char),
-    /// The decimal point.
     Point,
     /// Between placeholders it groups the digits. After them it divides the value by a thousand.
     Comma,
     /// Multiplies the value by 100, and shows `%`.
     Percent,
-    /// The slash of a fraction.
     Slash,
     /// `E+` or `E-`.
     Exponent {
@@ -30,7 +26,7 @@ pub(super) enum Piece {
     Indian,
 }
 
-/// Parses `code` into its sections. `None` if it contains something unsupported.
+/// Returns `None` if `code` contains something unsupported.
 pub(super) fn pieces(code: &str) -> Option<Vec<Section>> {
     let mut sections = vec![Section::default()];
     let mut rest = code;

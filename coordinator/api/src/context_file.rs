@@ -8,13 +8,11 @@ use std::{io, path::Path};
 use serde::{Deserialize, Serialize};
 use store::whole_file;
 
-/// The name of the context file in a data directory.
 pub const CONTEXT_FILE: &str = "ops.json";
 
 /// Where `pariksha-coordinator setup` puts a copy, and where `parikshactl` looks last.
 pub const INSTALLED_CONTEXT: &str = "/etc/pariksha/ops.json";
 
-/// Where the cluster is, and what a client needs to call it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContextFile {
     /// The ops API's addresses, one for each coordinator that is known; the client tries them in order.

@@ -10,7 +10,7 @@ pub const CSV: &str = "text/csv; charset=utf-8";
 pub const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 /// One JSON document.
 pub const JSON: &str = "application/json";
-/// One JSON object a line.
+/// One JSON object per line.
 pub const NDJSON: &str = "application/x-ndjson";
 /// Pariksha's own file formats.
 pub const BINARY: &str = "application/octet-stream";
@@ -20,7 +20,6 @@ pub const TEXT: &str = "text/plain; charset=utf-8";
 /// Metrics for Prometheus.
 pub const OPENMETRICS: &str = "application/openmetrics-text";
 
-/// An error in producing a chunk of a [`Download`].
 pub type ChunkError = Box<dyn std::error::Error + Send + Sync>;
 
 /// A file that may be too large for memory, and is streamed while it is generated.
@@ -49,7 +48,6 @@ impl Document {
 }
 
 impl Download {
-    /// Creates a download without warnings.
     pub fn new(
         media_type: &'static str,
         chunks: impl Iterator<Item = Result<Vec<u8>, ChunkError>> + Send + 'static,

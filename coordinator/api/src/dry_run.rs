@@ -1,7 +1,7 @@
 //! Dry runs of the operations that cannot be undone and have no preview of their own.
 //!
-//! A dry run is the operation's own request, sent to its path with [`SEGMENT`] added. It is no header or query parameter, because an
-//! older coordinator would ignore that and carry the operation out.
+//! A dry run is the operation's own request, sent to its path with [`SEGMENT`] added. It is not a header or query
+//! parameter, because an older coordinator would ignore those and carry the operation out.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! Checks that every instant in a request is plausible. A time in the wrong unit would otherwise be stored, and some
 //! times can never be moved back.
 //!
-//! The service checks each request before its handler runs. A test sends wrong units to every instant that the OpenAPI
-//! document has.
+//! The service checks each request before its handler runs. A test sends a value in the wrong unit for every instant in
+//! the OpenAPI document.
 
 use protocol::time::Instant;
 

@@ -1,4 +1,5 @@
-//! The cluster as its engineer runs it: districts, nodes and coordinators, their TLS certificates and logs, upgrades, and one PC.
+//! Operations for the cluster's engineer: districts, nodes and coordinators, their TLS certificates and logs, upgrades,
+//! and one-PC installations.
 
 pub mod backups;
 pub mod districts;

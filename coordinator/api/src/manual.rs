@@ -221,7 +221,8 @@ fn an_operation_whose_json_has_personal_data_declares_it() {
         };
         !is_declared && has_personal_data(&document, described, &mut BTreeSet::new())
     });
-    // The list of requests has the type of one request, but leaves the previews empty.
+    // `ListRequests` returns the same type as a single approval request, but leaves the previews with personal data
+    // empty.
     assert_eq!(
         undeclared.map(|spec| spec.name).collect::<Vec<_>>(),
         ["ListRequests"]

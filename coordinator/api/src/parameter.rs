@@ -31,7 +31,7 @@ pub trait Parameter: Sized {
 }
 
 impl Parameters {
-    /// Adds a parameter, unless its value is to be left out.
+    /// Adds a parameter, unless [`Parameter::format`] returns `None` for its value.
     pub fn set(&mut self, name: &str, value: impl Parameter) {
         self.0.extend(value.format().map(|text| (name.to_owned(), text)));
     }

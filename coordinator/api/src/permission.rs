@@ -20,20 +20,21 @@ pub enum Permission {
     Monitor,
     /// Looking up one candidate. The role `district` finds only its own.
     Candidates,
-    /// Downloading a district's feed as a file.
+    /// Downloading a site's feed as a file.
     Bundles,
     /// Getting the codes with which invigilators sign in. The role `district` gets only those of its own districts.
     Halls,
     /// Getting the unused invitations for the nodes of exam centres. The role `district` gets only those of its own
     /// districts.
     Invitations,
-    /// Claiming a problem in the overview. The role `district` may do so only in its own districts.
+    /// Taking responsibility for a problem that the overview lists. The role `district` may do so only in its own
+    /// districts.
     Respond,
     /// Uploading and checking papers.
     Content,
-    /// Reading the objections to questions, without who made them.
+    /// Reading the objections to questions, without the objectors' identities.
     Objections,
-    /// Reading scripts and giving marks. A marker does so only under their own name.
+    /// Reading anonymous answers and marking them. A marker does so only under their own name.
     Marking,
     /// Reading rosters, answers, accounts and the audit log.
     Records,
@@ -41,13 +42,14 @@ pub enum Permission {
     Results,
     /// Computing scores, and deciding which answers are right.
     Scoring,
-    /// Operations that one officer carries out without a second approval.
+    /// Operations that one officer normally carries out alone. In an exam, some need a second officer's
+    /// countersignature.
     Manage,
     /// Operations that either an engineer or an officer may have to carry out.
     Recover,
     /// Adding, renewing and removing machines.
     Machines,
-    /// Operations that need two officers, once officers have been added.
+    /// Operations that need two officers, once officers have been added, and those of a sole officer on one PC.
     Officers,
     /// Operations for callers who can read the private key of the coordinator that they call. No role has this
     /// permission.
@@ -86,7 +88,8 @@ impl Permission {
     }
 
     /// Returns whether a coordinator that has lost its quorum still serves this permission to accounts and tokens. Such
-    /// a coordinator would not know that one was removed, so it shows only what people need to find the fault.
+    /// a coordinator would not learn that an account or token was revoked, so it shows only what people need to find
+    /// the fault.
     pub fn works_without_majority(self) -> bool {
         matches!(
             self,

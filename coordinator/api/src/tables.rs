@@ -12,7 +12,6 @@ pub enum Column {
     Decimal(u8),
 }
 
-/// The type of every column that contains marks.
 const MARKS_COLUMN: Column = Decimal(4);
 
 /// The name and columns of one exported table.

@@ -17,7 +17,7 @@ use clap::Parser;
 #[derive(Debug, Parser)]
 #[command(name = "pariksha-cards", version)]
 struct Arguments {
-    /// The PDF to write; of many cards, cards-001.pdf and so on. For cards by venue or by person, a new folder
+    /// The PDF to write; several become cards-001.pdf and so on. A new folder, if by exam centre or person
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     /// Cards in one file

@@ -126,7 +126,8 @@ impl CentreClock {
         reading.wall.since_ms(reading.time)
     }
 
-    /// Returns the coordinators, including this one, whose machines' clocks contradict this coordinator's time.
+    /// Returns the coordinators, including this one, whose machines' clocks contradict this coordinator's time. Returns
+    /// none until that time is confirmed.
     pub fn doubts(&self) -> Vec<ClockDoubt> {
         let (now_ms, wall) = self.machine();
         let mut rules = self.lock();

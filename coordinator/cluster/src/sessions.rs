@@ -310,8 +310,9 @@ impl Drop for LinkOpen {
     }
 }
 
-/// Reduces sessions from all coordinators to one per node: the most recently heard, preferring one that has a report.
-/// Its `links` is the sum over all the node's sessions.
+/// Reduces sessions from all coordinators to one per node: the most recently heard, except that a session without a
+/// report never replaces an earlier item of `all` that has one. The result's `links` is the sum over all the node's
+/// sessions.
 pub fn freshest(all: impl IntoIterator<Item = NodeSession>) -> BTreeMap<NodeId, NodeSession> {
     let mut freshest: BTreeMap<NodeId, NodeSession> = BTreeMap::new();
     for session in all {

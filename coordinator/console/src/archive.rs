@@ -14,8 +14,8 @@ use zip::{
     write::{SimpleFileOptions, StreamWriter},
 };
 
-/// A buffer for the bytes that the ZIP writer has produced and that are not sent yet. It is shared because the writer
-/// gives no access to its output.
+/// A buffer for the bytes that the ZIP writer has produced and that are not sent yet. It is behind an `Arc` because the
+/// writer gives no access to its output.
 #[derive(Clone, Default)]
 struct Output(Arc<Mutex<Vec<u8>>>);
 

@@ -5,14 +5,14 @@ use std::{borrow::Borrow, collections::BTreeMap};
 /// The maximum number of columns in a chart. More would be too thin to point at.
 const COLUMNS_MAX: i64 = 60;
 
-/// A part of a bar, in per cent of its length.
+/// A part of a bar. `start` and `length` are percentages of the bar's length.
 pub(crate) struct Segment {
     pub(crate) class: &'static str,
     pub(crate) start: f32,
     pub(crate) length: f32,
 }
 
-/// Columns side by side, each of stacked segments.
+/// A stacked column chart.
 pub(crate) struct Chart {
     pub(crate) columns: Vec<(String, Vec<Segment>)>,
     pub(crate) max: u64,

@@ -25,8 +25,8 @@ impl Context {
         self.service.call(self.caller.clone(), request).await
     }
 
-    /// Calls an operation for an optional part of a page. Returns `None` if the caller lacks the permission, if it
-    /// needs a leader and there is none, or if the call fails.
+    /// Calls an operation for an optional part of a page. Returns `None` if the caller lacks the permission, if the
+    /// operation needs a Raft leader and there is none, or if the call fails.
     pub(crate) async fn call_if_allowed<O: Handler>(&self, request: O) -> Option<O::Output> {
         let permission = O::SPEC.permission;
         if !self.may(permission) || !(permission.works_without_majority() || self.has_leader()) {
@@ -45,7 +45,6 @@ impl Context {
         self.caller.profile().map_or("", |profile| &profile.name)
     }
 
-    /// Returns the caller's name as the audit log records it.
     pub(crate) fn audit_name(&self) -> String {
         self.caller.audit_name()
     }
@@ -54,7 +53,8 @@ impl Context {
         self.service.now().0
     }
 
-    /// Returns whether the installation uses sittings by batch. Only then may a page mention rosters and batches.
+    /// Returns whether the installation has a roster, or sittings outside any exam ("by batch"). Only then may a page
+    /// mention rosters and batches.
     pub(crate) fn has_batches(&self) -> bool {
         self.service.has_batches()
     }

@@ -11,7 +11,8 @@ pub(crate) struct Counts {
     pub(crate) sitting: u64,
     pub(crate) handed_in: u64,
     pub(crate) waiting: u64,
-    /// The number who have not signed in, and still can. Nobody counts as absent before the sitting closes.
+    /// The number of candidates who have not signed in, and still can. Nobody counts as absent before the sitting
+    /// closes.
     pub(crate) not_begun: u64,
     pub(crate) absent: u64,
     pub(crate) not_known: u64,
@@ -30,8 +31,8 @@ impl Counts {
         if terms.is_some_and(|terms| terms.cancelled.is_some()) {
             return;
         }
-        // `sitting.closes` is the close of the last district, so the planned close is derived by undoing any one
-        // change.
+        // `sitting.closes` is the latest closing time of any district. To get the planned closing time, take any
+        // changed district or venue and undo its shift.
         let planned = sitting
             .changed
             .iter()
@@ -61,8 +62,8 @@ impl Counts {
         } else {
             old_part(overview, sitting, district)
         };
-        // A site can be both undelivered and stale, so leave the undelivered out of both counts. Saturate, because the
-        // two counts may have been made a moment apart.
+        // A site can have undelivered answers and stale counts at once, so subtract its undelivered candidates from
+        // both `counts` and `old`. Saturate, because the two may have been counted a moment apart.
         let delivered = |of: SittingCounts| {
             (
                 of.open - of.open_undelivered,
@@ -96,8 +97,8 @@ impl Counts {
     }
 }
 
-/// Returns the stale part of a district's counts: that of its exam centres that are out of contact while others are
-/// connected.
+/// Returns the stale part of a district's counts, which comes from exam centres that are out of contact while others
+/// are connected.
 fn old_part(overview: &Overview, sitting: &SittingRow, district: &str) -> SittingCounts {
     let found = overview.status.districts.iter().find(|one| one.name == district);
     let mut rows = overview.old_counts.iter();

@@ -38,7 +38,7 @@ const IDLE: HeaderName = HeaderName::from_static("pariksha-idle");
 
 /// The one page that keeps updating in an idle session, because it is shown on the wall of a control room.
 const WATCHED_PATH: &str = "/today";
-/// The script loads this path by itself after a poll, so like a poll it does not count as user activity.
+/// The console's script loads this path automatically after a poll, so like a poll it does not count as user activity.
 const OUTCOME_PATH: &str = "/requests/outcome";
 
 /// One listener of the console.
@@ -263,7 +263,7 @@ impl Site {
     }
 
     /// Returns the session cookie's name. Browsers share cookies between ports, so the name for plain HTTP includes the
-    /// port. One browser can then be signed in as two officers of a local system.
+    /// port. One browser can then be signed in as two officers, on two local ports.
     fn cookie_name(&self) -> String {
         self.plain_port
             .map_or_else(|| "__Host-pariksha".into(), |port| format!("pariksha-{port}"))

@@ -23,7 +23,7 @@ pub(crate) struct Form {
     files: Vec<(String, Bytes)>,
     /// The name of the field that each of `files` came in.
     file_fields: Vec<String>,
-    /// The raw body. Keeping it alive keeps an upload's permit for as long as the form exists.
+    /// The raw body. It owns an upload's concurrency permit, which is thus held for as long as the form exists.
     _body: Bytes,
 }
 
@@ -116,7 +116,6 @@ impl Form {
         })
     }
 
-    /// Returns all values of a field, such as those of a group of checkboxes.
     pub(crate) fn all(&self, name: &str) -> Vec<String> {
         self.fields
             .iter()
@@ -157,7 +156,7 @@ impl Form {
         filled.filter_map(move |(key, value)| Some((key.strip_prefix(prefix)?, value.as_str())))
     }
 
-    /// Returns the names and contents of all uploaded files.
+    /// Returns the uploaded files, as pairs of file name and content.
     pub(crate) fn files(&self) -> &[(String, Bytes)] {
         &self.files
     }

@@ -97,8 +97,8 @@ impl Millis for u32 {}
 impl Millis for u64 {}
 
 pub(crate) trait Words: AsRef<str> {
-    /// Returns the label for the name of a changed field. The names are stored and signed in the code's terms, so
-    /// `venue` is translated here.
+    /// Returns the display label for the name of a changed field. Stored and signed records use the code's terms, so
+    /// `venue` and `centre` are translated here.
     fn field_label(&self) -> String {
         match self.as_ref() {
             "venue" | "centre" => t("candidates.exam_centre").into(),
@@ -142,7 +142,7 @@ pub(crate) trait Words: AsRef<str> {
 
 impl Words for str {}
 
-/// Returns the heading for the changes during an exam that have this `attention`.
+/// Returns the heading for one category (`attention`) of the changes that were made during an exam.
 pub(crate) fn attention_title(attention: impl std::borrow::Borrow<Attention>) -> crate::texts::Text {
     match attention.borrow() {
         Attention::AfterStart => t("differences.count_after_start"),
@@ -158,7 +158,7 @@ pub(crate) fn gigabytes(bytes: impl std::borrow::Borrow<u64>) -> String {
     format!("{:.1} GB", *bytes.borrow() as f64 / 1e9)
 }
 
-/// Describes how up to date a continuous backup is.
+/// Describes how up to date a continuous backup is, such as "backed up 5 seconds ago".
 pub(crate) fn backed_up(
     backup: &ops_api::machines::backups::BackupStatus,
     now: impl std::borrow::Borrow<i64>,

@@ -25,7 +25,6 @@ mod texts;
 
 pub use listeners::{ConsoleSettings, start};
 
-/// What every page and its templates use.
 mod prelude {
     pub(crate) use askama::Template;
     pub(crate) use ops_api::Permission;

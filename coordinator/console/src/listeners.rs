@@ -21,7 +21,7 @@ use crate::{
 const PORT: u16 = 7501;
 const READ_CERTIFICATE_EVERY: Duration = Duration::from_secs(2);
 
-/// The console's settings.
+/// The console's listening addresses, certificate and connection limit.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct ConsoleSettings {
@@ -113,8 +113,8 @@ pub fn start(
     }
 }
 
-/// Returns a TLS source that serves the last valid version of the configured certificate, and the coordinator's `own`
-/// certificate until one has been loaded.
+/// Returns a TLS source that serves the last valid version of the configured certificate. Until one has been loaded, it
+/// serves the coordinator's `own` certificate.
 fn certificate(settings: ConsoleSettings, own: InUse, tasks: &Tasks) -> TlsSource {
     let (sender, trusted) = watch::channel(None::<Arc<ServerConfig>>);
     if !settings.certificate_file.as_os_str().is_empty() {

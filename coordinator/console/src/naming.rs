@@ -1,4 +1,5 @@
-//! What the console calls the statuses, orders and stages of an exam's result, the grounds of objections, and the halls' cases. Several pages share these words.
+//! Display labels that several pages share: for result statuses, orders, publication stages, grounds of objections, and
+//! kinds of case.
 
 use ops_api::{
     exam_day::{cases::CaseKind, halls::Door},
@@ -115,7 +116,7 @@ impl Named for Ground {
     }
 }
 
-/// Returns each status that anybody has in `before` or `after`, with both counts.
+/// Returns `(status, count before, count after)` for each status that any candidate has in `before` or `after`.
 pub(crate) fn compared(before: &Counts, after: &Counts) -> Vec<(Status, u32, u32)> {
     let count = |counts: &Counts, status| counts.get(&status).copied().unwrap_or_default();
     let all = Status::ALL.map(|status| (status, count(before, status), count(after, status)));
@@ -140,8 +141,8 @@ pub(crate) fn crossings(effect: &EquatingEffect) -> [(Text, &[protocol::ids::Can
     ]
 }
 
-/// Returns the link at which the blocker or warning `finding` can be fixed, as the last segment of an exam's path and a
-/// label. It matches on words in the message.
+/// Returns a link to the page on which the blocker or warning `finding` can be fixed, as
+/// `(segment after /exams/NAME/, label)`. It matches on words in the message.
 pub(crate) fn remedy(finding: &str) -> Option<(&'static str, Text)> {
     let by_word = [
         ("open case", "cases", t("cases.see_them")),

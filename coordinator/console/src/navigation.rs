@@ -42,8 +42,8 @@ pub(crate) fn batches_or_exams(cx: &Context) -> &'static str {
 }
 
 impl Position {
-    /// Finds the position of the page at `address`. Pass `sitting` for a page that belongs to a sitting that its
-    /// address does not name.
+    /// Finds the position of the page at `address`. Pass `sitting` if the page belongs to a sitting, but its address
+    /// does not name it.
     pub(crate) async fn of(cx: &Context, address: &Uri, sitting: Option<u32>) -> Self {
         let parts: Vec<_> = address.path().split('/').skip(1).collect();
         let Query(query) = Query::<HashMap<String, String>>::try_from_uri(address).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! The pages, grouped by an exam's life. Each handler is a function from a `Context` to a `Reply`.
+//! The pages, grouped by the phase of an exam. Each handler is a function from a `Context` to a `Reply`.
 
 #![allow(clippy::unused_async, reason = "all handlers have one signature")]
 

@@ -10,11 +10,11 @@ pub(crate) type PageResult = Result<Reply, ServiceError>;
 
 pub(crate) enum Reply {
     Page(Page),
-    /// HTML that the script inserts into the element that the form names, or into a part of the page that is loaded
+    /// HTML for the console's script to insert into the current page: a form's response, or a part that is loaded
     /// later.
     Fragment(String),
     Redirect(&'static str),
-    /// A redirect from an older address to the page's current address.
+    /// A redirect from an outdated URL to the page's current one.
     Moved(String),
     /// The browser opens `to` and shows the message there. An empty `to` means the current page.
     Done {
@@ -30,7 +30,7 @@ pub(crate) enum Reply {
 pub(crate) struct Page {
     pub(crate) title: String,
     pub(crate) html: String,
-    /// The sitting that the page belongs to, if its address does not name it.
+    /// The sitting that the page belongs to, if its URL does not name it.
     pub(crate) sitting: Option<u32>,
 }
 
@@ -55,7 +55,7 @@ impl Reply {
     }
 
     pub(crate) fn decided(to: impl Into<String>, decided: &Decided) -> Self {
-        // A pending request needs no message, because it appears at the top of every page.
+        // A request that awaits approval needs no message, because it appears at the top of every page.
         Self::done(
             to,
             if decided.done {

@@ -7,16 +7,16 @@ use papers::plural;
 
 static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| parse(include_str!("../texts/en.toml")));
 
-/// The texts that override some of `TEXTS` while one officer approves alone.
+/// The texts that override some of `TEXTS` when approvals need no second officer.
 static ALONE: LazyLock<HashMap<String, String>> =
     LazyLock::new(|| parse(include_str!("../texts/alone.toml")));
 
 tokio::task_local! {
-    /// Whether one officer approves alone. It is set for each request, and selects the texts as a language would.
+    /// Whether approvals need no second officer. It is set for each request, and selects the wording of the texts.
     pub(crate) static IS_ALONE: bool;
 }
 
-/// Whether one officer approves alone in the installation that serves this request.
+/// Whether approvals need no second officer in the installation that serves this request.
 pub(crate) fn is_alone() -> bool {
     IS_ALONE.try_with(|is_alone| *is_alone).unwrap_or_default()
 }
@@ -54,7 +54,6 @@ impl Text {
         self
     }
 
-    /// Sets the value of the placeholder `{count}`.
     pub(crate) fn count(self, count: impl fmt::Display) -> Self {
         self.with("count", count)
     }
@@ -165,7 +164,7 @@ mod tests {
         );
     }
 
-    /// The placeholders that are names and not counts, so that a word ending in -s after them is not a counted noun.
+    /// The placeholders that are not counts. A word ending in -s after one of them is not a plural that must agree.
     const NOT_COUNTS: &str =
         "account district folder header item name number officer paper place sitting sittings url";
 

@@ -37,10 +37,8 @@ const SILENCE_MAX: Duration = Duration::from_mins(10);
 /// A pooled connection is dropped after being idle this long. The centre closes idle connections after a minute, and a
 /// write that races with that close has an unknown outcome.
 const IDLE_MAX: Duration = Duration::from_secs(5);
-/// The maximum size of a JSON response.
 const ANSWER_BYTES_MAX: usize = 256 * 1024 * 1024;
 
-/// A client for one cluster's ops API.
 #[derive(Clone)]
 pub(super) struct Client {
     http: reqwest::Client,
@@ -79,7 +77,6 @@ impl Client {
         })
     }
 
-    /// Returns what the calls so far have revealed about the coordinators.
     pub(super) fn discovery(&self) -> Discovery {
         self.lock().clone()
     }
@@ -125,7 +122,7 @@ impl Client {
         self.send_to(request, None).await
     }
 
-    /// Asks the centre to check one of [`dry_run::OPERATIONS`] without carrying it out.
+    /// Asks the centre to check `request` without carrying it out. It must be one of [`dry_run::OPERATIONS`].
     pub(super) async fn dry_run(&self, request: impl Operation) -> Result<Forecast, Failure> {
         decode(self.send_to(request, Some(dry_run::SEGMENT)).await?).await
     }
@@ -279,7 +276,6 @@ async fn refused(response: Response) -> ProblemBody {
 
 async fn decode<T: DeserializeOwned>(response: Response) -> Result<T, Failure> {
     let bytes = bounded(response, ANSWER_BYTES_MAX).await?;
-    // Treat an empty body as JSON `null`.
     let text: &[u8] = if bytes.is_empty() { b"null" } else { &bytes };
     serde_json::from_slice(text).map_err(|error| {
         Failure::Other(format!(

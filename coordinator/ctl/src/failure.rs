@@ -3,7 +3,6 @@
 use import::ImportErrors;
 use ops_api::{InputError, ProblemBody, input_errors};
 
-/// The exit code for a wrong command line.
 pub(super) const USAGE: u8 = 2;
 
 /// Shown at the end of `--help`.
@@ -20,7 +19,6 @@ pub(super) const EXIT_CODES: &str = "Exit codes:
      incomplete, or from another installation
   8  an exam centre is not ready";
 
-/// Why a command failed.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Failure {
     /// Any failure that has no exit code of its own.
@@ -32,18 +30,15 @@ pub(super) enum Failure {
     /// No coordinator could be reached, or the centre is unavailable.
     #[error("{0}")]
     Unreachable(String),
-    /// The centre refused the request.
     #[error("{}: {}", .0.title, .0.detail)]
     Refused(Box<ProblemBody>),
-    /// The input has errors.
     #[error("{message}")]
     Input {
         /// A sentence that says what was not done.
         message: String,
-        /// The errors in the input's lines.
         errors: Vec<InputError>,
     },
-    /// The lines are well-formed, but the centre would refuse them.
+    /// The input file's lines are well-formed, but the centre would refuse them.
     #[error("{message}")]
     LinesRefused {
         /// A sentence that says what was not done.
@@ -51,7 +46,8 @@ pub(super) enum Failure {
         /// The centre's reason for each line.
         errors: Vec<InputError>,
     },
-    /// A sitting's reconciliation has this many differences. The report has been printed.
+    /// A sitting's reconciliation, which accounts for every candidate and answer, found this many differences. The
+    /// report has been printed.
     #[error("the reconciliation does not balance: see the differences in the report ({0})")]
     Unbalanced(usize),
     /// This many venues are not ready. The report has been printed.
@@ -94,7 +90,6 @@ impl Failure {
         }
     }
 
-    /// Converts the API's error response into a failure, according to its HTTP status.
     pub(super) fn from_problem(problem: ProblemBody) -> Self {
         match problem.status {
             422 if !problem.errors.is_empty() => Self::Input {
@@ -127,7 +122,6 @@ impl Failure {
         Self::Input { message, errors }
     }
 
-    /// Creates the failure for a local file that could not be read or written.
     pub(super) fn file(path: &std::path::Path, error: &std::io::Error) -> Self {
         let path = path.display();
         Self::Other(match error.kind() {

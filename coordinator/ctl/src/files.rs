@@ -39,8 +39,8 @@ pub(super) fn read_input(path: &Path) -> Result<Vec<u8>, Failure> {
     Ok(bytes)
 }
 
-/// Returns the marks in a marker's file, by script. The file may be as `marks export` wrote it, or resaved with other
-/// separators, in UTF-16, or without its header. The map is empty for any other file.
+/// Returns the marks in a marker's file, by answer script. The file may be as `marks export` wrote it, or resaved with
+/// other separators, in UTF-16, or without its header. The map is empty for any other file.
 fn marks_in(path: &Path) -> BTreeMap<String, String> {
     let text = text_of(&read_input(path).unwrap_or_default());
     let read = |separator| {
@@ -81,7 +81,8 @@ fn marks_in(path: &Path) -> BTreeMap<String, String> {
 const SCRIPT_COLUMN: usize = 3;
 const MARKS_COLUMN: usize = 4;
 
-/// Decodes a file as UTF-8 or, if it has that byte order mark, as the UTF-16 that spreadsheets call "Unicode text".
+/// Decodes `bytes` as UTF-8, or as UTF-16 if they start with its byte order mark. Spreadsheets call the latter "Unicode
+/// text".
 pub(super) fn text_of(bytes: &[u8]) -> String {
     let units = |read: fn([u8; 2]) -> u16| -> Vec<u16> {
         bytes[2..]
@@ -184,7 +185,6 @@ impl<'a> NewFile<'a> {
             .map_err(|error| Failure::file(&self.beside, &error))
     }
 
-    /// Writes `bytes` and finishes the file.
     pub(super) fn save(mut self, bytes: &[u8]) -> Result<(), Failure> {
         self.write(bytes)?;
         self.finish()
@@ -219,7 +219,6 @@ impl<'a> NewFile<'a> {
     }
 }
 
-/// For writers that need `std::io::Write`.
 impl Write for NewFile<'_> {
     fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
         self.file.write(bytes)

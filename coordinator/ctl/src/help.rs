@@ -88,7 +88,6 @@ const OLDER_WAYS: [(&str, &str); 25] = [
     ("exam adopt", "sitting create --exam"),
 ];
 
-/// Builds the clap command with all of its help.
 pub(crate) fn program() -> Command {
     let program = mark_older_ways(Arguments::command(), "");
     let mut screen = program.get_about().map(ToString::to_string).unwrap_or_default();
@@ -102,8 +101,8 @@ pub(crate) fn program() -> Command {
     upkeep::examples::attach(program, EXAMPLES).override_help(format!("{screen}\n{FOOTER}"))
 }
 
-/// Hides the commands in [`OLDER_WAYS`], and adds a pointer to their replacements. The subcommands of a hidden command
-/// stay listed under it.
+/// Hides the commands in [`OLDER_WAYS`], and names their replacements in their help. The subcommands of a hidden
+/// command stay listed under it.
 fn mark_older_ways(parent: Command, prefix: &str) -> Command {
     let is_listed = !parent.is_hide_set();
     parent.mut_subcommands(|mut command| {

@@ -17,7 +17,6 @@ const TICK: Duration = Duration::from_millis(120);
 /// The maximum number of input errors printed as text. `--json` prints all of them.
 const ERRORS_SHOWN_MAX: usize = 50;
 
-/// Writes to stdout and stderr, as text or as JSON.
 pub(super) struct Output {
     json: bool,
 }
@@ -108,8 +107,8 @@ impl Output {
         }
     }
 
-    /// Prints all questions that a command left out, under `heading`. The list is never shortened, because the command
-    /// has succeeded and nobody will run it again.
+    /// Prints all of `errors` under `heading`: the questions that a command skipped. The list is never shortened,
+    /// because the command has succeeded and nobody will run it again.
     pub(super) fn left_out(&self, heading: &str, errors: &[InputError]) {
         if !errors.is_empty() {
             self.note(heading);

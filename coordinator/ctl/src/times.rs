@@ -6,9 +6,8 @@ use protocol::india;
 /// A time as it is given on the command line, possibly relative to a reference time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Moment {
-    /// A duration after the reference time, which is now for an opening, and the opening for a close.
+    /// A duration after the reference time. The reference is usually now; for a sitting's close, it is the opening.
     After(SignedDuration),
-    /// The current time on this machine's clock.
     Now,
     /// A time of day in India, on the day of the reference time.
     OfDay(Time),
@@ -59,7 +58,6 @@ pub(super) fn duration_ms(text: &str) -> Result<u32, String> {
     }
 }
 
-/// Parses a duration into whole seconds.
 pub(super) fn seconds(text: &str) -> Result<u32, String> {
     Ok(u32::try_from(duration(text)?.as_secs()).unwrap_or(u32::MAX))
 }
@@ -103,7 +101,6 @@ fn in_india(ms: i64) -> Option<Zoned> {
     )
 }
 
-/// The number of milliseconds since the epoch, by this machine's clock.
 pub(super) fn now_ms() -> i64 {
     use daemon::Clock;
     daemon::SystemClock.wall_ms()

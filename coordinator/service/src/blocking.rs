@@ -18,7 +18,6 @@ pub async fn run<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -
     daemon::blocking::spawn(work).await.map_err(ServiceError::fault)
 }
 
-/// Splits `list` into chunks of at most `at_once` elements.
 pub(crate) fn split<T>(list: Vec<T>, at_once: usize) -> impl Iterator<Item = Vec<T>> {
     let mut rest = list.into_iter();
     iter::from_fn(move || {

@@ -1,5 +1,5 @@
-//! Features that only the older sittings by batch use: the roster, merit lists, and versions of stored scores. New
-//! features do not belong here.
+//! Features of the older sittings by batch, which select their candidates from the roster by its batch label. The
+//! features are the roster itself, merit lists, and versions of stored scores. New features do not belong here.
 
 pub(crate) mod merit_list;
 pub(crate) mod name_corrections;

@@ -34,8 +34,8 @@ use state::{HallRoll, Reconciliation, ScoreSetKey, State};
 use self::slow_value::SlowValue;
 use crate::{Service, ServiceError, blocking};
 
-/// The lifetime of cached live values. Together with the computation and the transfer to the browser, a change appears
-/// within two seconds. A [`SlowValue`] adds up to three more.
+/// The lifetime of cached live values. Allowing for computation and transfer, a change reaches the browser within two
+/// seconds. A [`SlowValue`] adds up to three more.
 const TICK_MS: u64 = 1_500;
 
 /// The number of keys above which a cache also evicts entries that are still current.
@@ -60,8 +60,8 @@ pub(crate) struct Caches {
     pub(crate) overview: Cache<(), (Arc<Overview>, Arc<ReadinessReport>)>,
     /// The end of each node's log when it was last read, and the time of its last record.
     pub(crate) last_records: Mutex<BTreeMap<NodeId, (Watermark, Instant)>>,
-    /// Each node's last web certificate check, with the hash of the host, certificate request and chain that were
-    /// checked. The result is whether the request matches the host, and the period in which the chain is valid for the
+    /// Each node's last web certificate check. The hash covers the inputs: host, certificate request and chain.
+    /// [`WebCheck`] is whether the request matches the host, and the period in which the chain is valid for the
     /// request.
     pub(crate) web_checks: Mutex<BTreeMap<NodeId, (Hash, WebCheck)>>,
     pub(crate) slow_overview: SlowValue<(Arc<Overview>, Arc<ReadinessReport>)>,
@@ -78,7 +78,7 @@ pub(crate) struct Caches {
     pub(crate) closings: Cache<ExamId, ClosingPreview>,
     pub(crate) resit_changes: Cache<ExamId, Vec<String>>,
     pub(crate) arrivals: Cache<ExamId, Arrivals>,
-    /// Previews of exceptions, each with the answer sheets that the exception would write.
+    /// Previews of exceptions (changes to a closed exam), each with the answer sheets that the exception would write.
     pub(crate) exceptions: Cache<Hash, (ExceptionPreview, results::Table)>,
     pub(crate) reviews: Cache<SittingId, Vec<ReviewRow>>,
     pub(crate) portal_problems: Mutex<BTreeMap<(String, PortalTask), Vec<String>>>,
@@ -158,7 +158,6 @@ impl Service {
         (self.centre.read(State::revision).0, 0)
     }
 
-    /// Returns the warnings that a reader of a set of scores must see. They are cached.
     pub(crate) async fn score_warnings(&self, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, ServiceError> {
         let staleness = self.staleness.clone();
         let checked = async { Ok(blocking::run(move || staleness.warnings(set)).await??) };

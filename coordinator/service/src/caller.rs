@@ -9,16 +9,13 @@ use state::{Actor, Profile};
 /// The name under which the operators' token appears, for example in the audit log.
 pub(crate) const OPS: &str = "ops";
 
-/// The identity behind a request, as established by its credentials.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Caller {
-    /// An unauthenticated caller at this address.
     Anonymous(IpAddr),
     /// The holder of the operators' token, outside strict mode.
     Operator,
     /// The holder of both the operators' token and the named officer's secret.
     Officer(String),
-    /// A person who is signed in to this account.
     Person(Profile),
     /// The holder of a named token, or of the operators' token in strict mode.
     Program(Profile),
@@ -84,7 +81,6 @@ impl Caller {
         }
     }
 
-    /// Returns the caller's name as it appears in commands and in the audit log.
     pub fn audit_name(&self) -> String {
         match self {
             Self::Anonymous(address) => format!("unknown at {address}"),

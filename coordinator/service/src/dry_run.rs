@@ -1,5 +1,5 @@
-//! Dry runs. The operation's own handler runs until it proposes a command, and the state checks that command without applying it.
-//! So a dry run has no rules of its own, and is refused in the same words as the operation.
+//! Dry runs. The operation's own handler runs until it proposes a command, and the state checks that command without
+//! applying it. So a dry run has no rules of its own, and fails with the same errors as the operation.
 
 use std::sync::{Arc, OnceLock};
 

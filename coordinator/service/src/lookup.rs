@@ -24,7 +24,6 @@ pub(crate) fn exam_in<'a>(state: &'a State, name: &str) -> Result<&'a Exam, Serv
         .map_err(|why| ServiceError::not_found(why.to_string()).remedy(Remedy::ListExams))
 }
 
-/// Returns `sitting` if it exists, and a not-found error otherwise.
 pub(crate) fn known_sitting(service: &Service, sitting: SittingId) -> Result<SittingId, ServiceError> {
     let is_known = service.centre.read(|state| state.sitting(sitting).is_some());
     is_known
@@ -40,7 +39,8 @@ pub(crate) fn unknown_paper(paper: PaperRef) -> ServiceError {
     ServiceError::not_found(format!("there is no paper {paper}")).remedy(Remedy::ListPapers)
 }
 
-/// Looks up an exam by name, and fails unless it is a class test, whose candidates have slips.
+/// Looks up an exam by name, and fails unless it is a class test: an exam made from a class list, whose candidates get
+/// printed sign-in slips.
 pub(crate) fn class_test(service: &Service, name: &str) -> Result<Exam, ServiceError> {
     let found = exam(service, name)?;
     if service

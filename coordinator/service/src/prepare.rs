@@ -1,6 +1,7 @@
 //! Before the exam: exams and their registrations, venues, papers, sittings and admit cards.
 //!
-//! `namesakes` matches people across exams and against the debarred by name and date of birth. Staff are in [`crate::access`].
+//! `namesakes` matches people by name and date of birth, across exams and against the list of debarred people. Staff
+//! accounts are in [`crate::access`].
 
 pub(crate) mod banks;
 pub(crate) mod board;

@@ -1,4 +1,5 @@
-//! An exam's result, its rules, orders and publications (`results`), the portals that show it, and the objections that come back.
+//! Publishing an exam's results: their rules, the board's orders and the publications (`results`), the portals that
+//! show them, and candidates' objections.
 
 pub(crate) mod objections;
 pub(crate) mod portal;

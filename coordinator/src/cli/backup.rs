@@ -73,7 +73,7 @@ pub(super) struct Restore {
     /// With --data: the TCP address of the ops API
     #[arg(long, value_name = "IP:PORT", requires = "data")]
     ops_address: Option<String>,
-    /// With --data: how others reach the link, where that is another address than it is bound to
+    /// With --data: the address at which others reach the link, if not --link-address
     #[arg(long, value_name = "HOST:PORT", requires = "data")]
     advertise_link_address: Option<String>,
 }

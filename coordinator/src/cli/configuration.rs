@@ -13,7 +13,7 @@ pub(super) struct Set {
     run: Run,
     /// The setting, as `config show` names it
     key: String,
-    /// Its value; '' gives it its default back
+    /// Its value; '' restores the default
     value: String,
 }
 

@@ -21,7 +21,7 @@ pub(super) struct MachineArguments {
     /// The UDP address for exam servers and the main server's other machines
     #[arg(long, value_name = "IP:PORT")]
     pub(super) link_address: String,
-    /// How others reach the link, where that is another address than it is bound to (a name, a NAT)
+    /// The address at which others reach the link, if not --link-address (a name, a NAT)
     #[arg(long, value_name = "HOST:PORT")]
     pub(super) advertise_link_address: Option<String>,
     /// The TCP address of the ops API

@@ -71,7 +71,7 @@ pub(super) struct Reached {
     /// The host name by which districts reach this machine. With a name, another machine can take its place unnoticed
     #[arg(long = "host", alias = "name", value_name = "HOST")]
     name: Option<String>,
-    /// Without a name: its address, where it has several
+    /// Without --host: its IP, if it has several
     #[arg(long, value_name = "IP", conflicts_with = "name")]
     address: Option<IpAddr>,
 }

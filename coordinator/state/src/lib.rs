@@ -95,35 +95,34 @@ pub use tables::{
     tally::{NodeTally, Stages},
 };
 
-/// A command of one of the subjects. Each subject numbers its own commands from 0.
+/// A command of one of the subjects, which are the feature modules under `subjects`. Each subject numbers its own
+/// commands from 0.
 #[numbered::numbered]
 #[derive(Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum SubjectCommand {
     /// Changes which incidents need attention.
     Incidents(incidents::IncidentCommand) = 0,
-    /// Changes venues and their halls.
     Venues(venues::VenueCommand) = 1,
-    /// Changes an exam or its registrations.
     Exam(exam::ExamCommand) = 2,
     /// Replaces the plan of a sitting.
     Plans(plans::PlanCommand) = 3,
     /// Closes an exam, or changes its answer sheets.
     Closing(closings::ClosingCommand) = 4,
-    /// Records that an answer key was viewed.
+    /// Opens the answer key of a paper outside any exam, or records that a file was compared with a key.
     Keys(keys::KeyCommand) = 5,
     /// Wraps a command that needs two officers' approval because it affects an exam.
     Countersigned(countersigned::Countersigned) = 6,
-    /// Records attempts to enter a secret, and reads of personal data.
+    /// Records sign-in attempts, and reads of personal data.
     Access(access::AccessCommand) = 7,
-    /// Splits a paper's key into shares for accounts, or records that an account fetched its share.
+    /// Splits a paper's key into key shares for accounts, or records that an account fetched its share.
     Shares(shares::ShareCommand) = 8,
-    /// Removes the last node of a district during an exam.
+    /// Removes the last node of a site during an exam.
     Departures(departures::DepartureCommand) = 9,
     /// Records a decision about an exam's result, or publishes the result.
     Results(results::ResultCommand) = 10,
     /// Changes what the portals show, and records the objections that they accept.
     Portal(portal::PortalCommand) = 11,
-    /// Dismisses cases that the halls have reported.
+    /// Opens cases for screening leads, or dismisses cases (suspected irregularities and other incidents).
     Cases(cases::CaseCommand) = 12,
     /// Replaces the code by which a hall's invigilators sign in.
     HallCodes(hall_codes::HallCodeCommand) = 13,
@@ -133,13 +132,13 @@ pub enum SubjectCommand {
     Retirement(retirement::RetirementCommand) = 15,
     /// Sets whether an exam requires locked computers.
     Locks(locks::LockCommand) = 16,
-    /// Confirms what sites have delivered of a sitting, or writes it off.
+    /// Confirms that sites have delivered a sitting's answers, or writes missing answers off.
     Deliveries(deliveries::DeliveryCommand) = 17,
     /// Sets up an installation on one PC, or records events that occur only in such an installation.
     OnePc(one_pc::OnePcCommand) = 18,
     /// Records how an installation in a single local network is reached.
     Lan(lan::LanCommand) = 19,
-    /// Gives an exam slips instead of seats and admit cards.
+    /// Makes an exam use sign-in slips instead of seats and admit cards, renews a slip's code, or hides an exam.
     Slips(slips::SlipCommand) = 20,
     /// Records a draw of seats for several exams.
     JointDraws(joint_draws::JointDrawCommand) = 21,
@@ -147,9 +146,9 @@ pub enum SubjectCommand {
     Debarments(debarments::DebarmentCommand) = 22,
     /// Records a sealed paper's languages for the halls.
     Languages(languages::LanguageCommand) = 23,
-    /// Chooses an exam's venues, or schedules all its releases.
+    /// Chooses an exam's venues, or schedules the release of all its papers.
     Shifts(shifts::ShiftCommand) = 24,
-    /// Draws papers from a bank.
+    /// Draws new papers from a question bank.
     Banks(banks::BankCommand) = 25,
 }
 
@@ -187,7 +186,6 @@ impl SubjectCommand {
 }
 
 storage::any_table::tables! {
-    /// The tables of the subjects.
     struct Subjects {
         incidents: incidents::Incidents = incidents::Incidents::new(),
         venues: venues::Venues = venues::Venues::new(),

@@ -88,7 +88,8 @@ impl State {
         self.registry.former_names(id)
     }
 
-    /// Returns a node whether it is planned, joined or removed, so that the owner of any log can be found.
+    /// Returns a node whether it is planned, joined or removed, so that the owner of any log can be found. A node that
+    /// was removed before it joined is forgotten.
     pub fn node(&self, id: NodeId) -> Option<&NodeRow> {
         self.registry.nodes.get(&id)
     }
@@ -99,7 +100,6 @@ impl State {
             .filter(|row| row.contact.is_some() && !self.has_left(id))
     }
 
-    /// Whether a node was removed.
     pub fn has_left(&self, id: NodeId) -> bool {
         self.registry.left.contains(&id)
     }
@@ -112,12 +112,11 @@ impl State {
             .map(|(id, row)| (*id, row))
     }
 
-    /// Returns all coordinators that were ever in the directory, including removed ones.
+    /// Returns all coordinators that the cluster has ever had, including removed ones.
     pub fn coordinators(&self) -> impl Iterator<Item = (CoordinatorId, &CoordinatorRow)> {
         self.registry.coordinators.iter().map(|(id, row)| (*id, row))
     }
 
-    /// Returns the record of a machine's join token.
     pub fn join(&self, newcomer: Newcomer) -> Option<&JoinRow> {
         self.registry.joins.get(&newcomer)
     }
@@ -132,7 +131,7 @@ impl State {
         self.registry.candidates.get(&id).map(|row| &row.candidate)
     }
 
-    /// How many candidates are registered, those of past years included.
+    /// How many candidates are on the roster, those of past years included. Exams' registrations do not count.
     pub fn candidate_count(&self) -> usize {
         self.registry.candidates.len()
     }
@@ -147,7 +146,7 @@ impl State {
         self.registry.cohorts.iter()
     }
 
-    /// Returns the cohorts that a sitting admits in the district of `terms`.
+    /// Returns the groups of candidates (cohorts) that a sitting admits in the district of `terms`.
     pub fn cohorts_admitted<'a>(&'a self, terms: &'a crate::Terms<'_>) -> impl Iterator<Item = Cohort<'a>> {
         self.registry
             .cohorts
@@ -155,7 +154,7 @@ impl State {
             .filter(|one| terms.admits(one.group))
     }
 
-    /// Returns the candidates with a number greater than `id`, in ascending order, for pagination.
+    /// Returns the roster's candidates with a number greater than `id`, in ascending order, for pagination.
     pub fn candidates_after(&self, id: CandidateId) -> impl Iterator<Item = &Candidate> {
         let after = (Bound::Excluded(id), Bound::Unbounded);
         self.registry
@@ -178,13 +177,14 @@ impl State {
         self.registry.gates.versions.get(&sitting)
     }
 
-    /// Returns the gate of a sitting that is currently in a site's feed.
+    /// Returns a sitting's gate as it now appears in a site's feed: the data and program version that nodes need to
+    /// serve it.
     pub fn gate(&self, sitting: SittingId, site: Site) -> Option<&SittingGate> {
         Some(&self.registry.gate(sitting, site)?.gate)
     }
 
-    /// Computes the gate that a sitting should now have at a site. Returns `None` if the site's feed already has that
-    /// gate, or if the sitting does not exist.
+    /// Computes a sitting's gate at a site: the data and program version that nodes need to serve it. Returns `None` if
+    /// the site's feed already has that gate, or if the sitting does not exist.
     pub fn due_gate(&self, sitting: SittingId, site: impl Into<Site>) -> Option<SittingGate> {
         let (registry, site) = (&self.registry, site.into());
         let planned = &registry.sittings.get(&sitting)?.sitting;
@@ -210,7 +210,7 @@ impl State {
         self.registry.sittings.get(&id).map(|row| &row.sitting)
     }
 
-    /// Whether this sitting number is taken, by an existing sitting or by a lost one.
+    /// Whether this sitting number is taken, by an existing sitting or by one that was lost in a restore from backup.
     pub fn has_number(&self, id: SittingId) -> bool {
         self.registry.has_number(id)
     }
@@ -225,7 +225,8 @@ impl State {
         self.blobs.bytes(hash)
     }
 
-    /// The cluster's keys for endorsements and exported logs; `None` before the first coordinator has made them.
+    /// The cluster's keys for signing nodes' public keys and for decrypting exported logs; `None` before the first
+    /// coordinator has made them.
     pub fn evidence_keys(&self) -> Option<&EvidenceKeys> {
         self.evidence.keys.get(&())
     }

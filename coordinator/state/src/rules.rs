@@ -1,5 +1,5 @@
-//! The trait by which a subject defines its commands. The state machine, the rule of two and the audit log use a
-//! subject only through this trait.
+//! The trait by which a subject (a feature module under `subjects`) defines its commands. The state machine,
+//! two-officer approval and the audit log check, apply and describe them through this trait.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -16,7 +16,7 @@ use crate::{
     state::State,
 };
 
-/// The first level whose coordinators can decode a [`SubjectCommand`].
+/// The first cluster level whose coordinators can decode a [`SubjectCommand`].
 const SUBJECTS_LEVEL: u16 = 9;
 
 /// Values for the audit log as text, keyed by their owner (such as `candidate 7`) and then by field.
@@ -25,9 +25,8 @@ pub(crate) type Values = BTreeMap<Owner, BTreeMap<&'static str, String>>;
 /// The rules of a subject's commands. Each subject's command enum implements it, with matches that have no wildcard.
 ///
 /// Every coordinator must decide and describe a command identically, so changing a released rule or text needs a new
-/// level.
+/// cluster level.
 pub(crate) trait Rules {
-    /// Returns the command's name and level, and whether it is idempotent and audited.
     fn spec(&self) -> CommandSpec;
 
     /// Whether, in the current state, the command is accepted only inside [`crate::Act::Subject`], with two officers'
@@ -74,7 +73,7 @@ impl SubjectCommand {
     }
 }
 
-/// Prints only the command's name, because commands may carry secrets, as [`crate::Command`] does.
+/// Prints only the command's name, because commands may carry secrets.
 impl fmt::Debug for SubjectCommand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "SubjectCommand({})", self.spec().name)

@@ -14,7 +14,6 @@ use crate::{
     },
 };
 
-/// The centre's whole replicated state.
 #[derive(Debug, Clone, PartialEq)]
 pub struct State {
     pub(crate) registry: Registry,
@@ -40,7 +39,6 @@ impl Default for State {
 }
 
 impl State {
-    /// Creates the empty state of a cluster that is not yet initialised.
     pub fn new() -> Self {
         Self {
             registry: Registry::new(),

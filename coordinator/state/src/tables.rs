@@ -1,4 +1,5 @@
-//! The tables that the variants of [`crate::Command`] change directly. A new table belongs to one of the subjects instead.
+//! The tables that the variants of [`crate::Command`] change directly. A new table belongs in a module under `subjects`
+//! instead.
 
 pub(crate) mod attempt;
 pub(crate) mod audit;

@@ -9,13 +9,13 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, operation::operations};
 
 operations! {
-    /// Signs a person in for 12 hours. An officer who sends no `code` gets no session. Failed attempts are
-    /// rate-limited.
+    /// Signs a person in for 12 hours. An officer who needs an authenticator app and sends no `code` gets no session.
+    /// Failed attempts are rate-limited.
     Post "/api/v1/accounts/{account}/sign-in", Anyone,
     SignIn { account: String } with SignInForm => SignedIn;
 
     /// Sets the first password, and signs the person in. An officer first gets `totp_uri`, and then repeats the request
-    /// with a `code`.
+    /// with a `code`. A sole officer who approves alone needs neither.
     Post "/api/v1/accounts/{account}/activate", Anyone,
     ActivateAccount { account: String } with Activation => SignedIn;
 

@@ -34,9 +34,9 @@ pub enum ActKind {
     NodeRemoval,
     /// Stops waiting for a site's answers.
     WriteOff,
-    /// Dismisses cases.
+    /// Dismisses cases, such as reports of misconduct.
     Dismissal,
-    /// Moves sittings by batch into an exam.
+    /// Moves sittings that were planned for a batch into an exam.
     Adoption,
     /// Closes an exam or a resit.
     Closing,
@@ -44,11 +44,12 @@ pub enum ActKind {
     Exception,
     /// Corrects an answer key.
     KeyCorrection,
-    /// Enters or withdraws marks, sets a tolerance, or decides an answer.
+    /// Enters or withdraws marks, sets a tolerance, or decides which of two conflicting answers counts.
     Marking,
     /// Sets the rules of an exam's result.
     Rules,
-    /// Withholds, disqualifies, reinstates, annuls, awards marks or revokes.
+    /// Gives an order that withholds results, disqualifies or reinstates candidates, annuls attempts, awards marks, or
+    /// revokes an earlier order.
     Order,
     /// Publishes an exam's key or result.
     Publication,

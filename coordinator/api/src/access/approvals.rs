@@ -75,7 +75,7 @@ pub struct PendingRequest {
     /// The name of the exam that the request concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<String>,
-    /// For a schedule, the time of the release.
+    /// For a scheduled release of a paper, its time.
     pub release_at: Option<i64>,
     /// The reason given for the request. Candidates see the reason for a withdrawal or for a change to a sitting.
     pub reason: Option<String>,
@@ -97,13 +97,13 @@ pub struct PendingRequest {
     /// For the releases of a whole exam, each paper with its time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub releases: Option<Box<crate::prepare::shifts::ReleasesPreview>>,
-    /// For a write-off, the site and who could be affected.
+    /// For a request to stop waiting for a site's answers, the site and the candidates who could be affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub write_off: Option<Box<OutstandingSite>>,
     /// For a closing, its preview as of now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closing: Option<Box<ClosingPreview>>,
-    /// For an exception, the sheets that it changes.
+    /// For an exception, which changes answer sheets after the closing, the sheets that it changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exception: Option<Box<ExceptionPreview>>,
     /// For an exam's rules, the effect that they would have on the result.
@@ -112,7 +112,7 @@ pub struct PendingRequest {
     /// For an order to withhold, disqualify or reinstate, whom it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Box<OrderPreview>>,
-    /// For an annulment, an award or a revocation, whom it concerns.
+    /// For an order that annuls attempts, awards marks or revokes an earlier order, whom it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub adjustment: Option<Box<AdjustmentPreview>>,
     /// For a publication, what it declares and how that differs from the previous publication.
@@ -121,7 +121,7 @@ pub struct PendingRequest {
     /// For marks entered under another person's name, each script with its current mark and the new mark.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub marks: Vec<crate::ChangedMark>,
-    /// Whether an officer with an account needs a fresh authenticator code to approve it, through `ConfirmRequest`.
+    /// Whether an officer with an authenticator app needs a fresh code to approve it, through `ConfirmRequest`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_code: bool,
     /// The account for which approval creates an invitation.

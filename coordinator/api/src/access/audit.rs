@@ -10,7 +10,7 @@ operations! {
     ListAudit {
         /// Lists only entries whose `by` contains this text, ignoring case.
         by: Option<String>,
-        /// Only entries that have these words in their operation, subject, outcome, reason or changes.
+        /// Lists only entries whose operation, subject, outcome, reason or changes contain this text, ignoring case.
         find: Option<String>,
         /// Only entries from this time on.
         since: Option<u64>,

@@ -3,7 +3,6 @@
 
 use protocol::hash::Hash;
 
-/// The number of check digits appended to a hash, which reveal a typing error.
 const CHECK_DIGITS: usize = 4;
 
 /// Generates an officer's secret from 256 random bits.

@@ -55,7 +55,7 @@ pub struct RosterEntry {
     /// Extra time in thousandths of the duration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub extra_permille: Option<u16>,
-    /// All needs beside extra time; empty for none.
+    /// All special needs other than extra time; empty for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needs: Option<Needs>,
     /// The school or college where the candidate sits; empty for none. A change of district clears it.

@@ -1,5 +1,5 @@
-//! Closing an exam, and changing its answer sheets afterwards. The closing and each exception create a numbered edition
-//! of the sheets.
+//! Closing an exam, and changing its answer sheets afterwards by an exception that officers approve. The closing and
+//! each exception create a numbered edition of the sheets.
 
 use std::collections::BTreeSet;
 
@@ -44,12 +44,12 @@ operations! {
     Post "/api/v1/exams/{exam}/exceptions/preview", Manage [Shows("preview of an exception")],
     PreviewException { exam: String } with NewException => ExceptionPreview;
 
-    /// Admits an exception. Refused if it would change no sheet.
+    /// Makes an exception, which changes answer sheets after the closing. It is refused if it would change no sheet.
     Post "/api/v1/exams/{exam}/exceptions", Officers [Quotes],
     AdmitException { exam: String } with NewException => Decided;
 
-    /// Moves finished sittings by batch into an exam. Their reserves, their resits and all sittings of their papers
-    /// move with them.
+    /// Moves finished sittings that were planned for a batch into an exam. Their reserves, their resits and all
+    /// sittings of their papers move with them.
     Post "/api/v1/exams/{exam}/adopt", Officers,
     AdoptSittings { exam: String } with Adoption => Decided;
 
@@ -83,8 +83,8 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Confirmation {
-    /// The code that the officer's authenticator app shows. Null for an officer without an account, and for the
-    /// operators' token.
+    /// The code that the officer's authenticator app shows. Null for an officer without an app, and for the operators'
+    /// token.
     pub code: Option<crate::access::accounts::Secret>,
 }
 
@@ -112,10 +112,12 @@ pub struct ClosingPreview {
     pub late: NamedCandidates,
     /// Nodes that may hold more answers.
     pub nodes: Vec<MissingNode>,
-    /// The sites that the closing would sign as waiting or written off.
+    /// The sites that the closing would record as not having delivered their answers, whether still awaited or written
+    /// off.
     #[serde(default)]
     pub outstanding: Vec<crate::OutstandingSite>,
-    /// Changes that one person made alone and that could influence a result, in English.
+    /// What could influence a result, in English, such as changes that one person made alone, reopened attempts and
+    /// repeated questions.
     pub irregularities: Vec<String>,
     /// Everything that changed since anybody could begin, or since the last closing.
     #[serde(default)]
@@ -124,7 +126,7 @@ pub struct ClosingPreview {
     /// closing.
     #[serde(default)]
     pub cases: Option<String>,
-    /// For a resit's closing, what it would sign differently from the editions before it, besides the new attempts; in English.
+    /// For a resit's closing, what would differ from the earlier editions apart from the new attempts, in English.
     #[serde(default)]
     pub signs_differently: Vec<String>,
     /// The candidates who match a debarred or disqualified person, or who seem to have applied twice.
@@ -236,18 +238,19 @@ pub struct AttemptArrival {
     pub answers: u64,
     /// The number of answers that were saved after the attempt's deadline.
     pub late_answers: u64,
-    /// When the last of these answers was saved, by the node's clock.
+    /// When the last of the attempt's records that do not count was made, by the node's clock.
     pub last: i64,
 }
 
-/// An exception to be admitted.
+/// A request for an exception, which changes answer sheets after the closing.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewException {
     /// The records or details that the exception makes count.
     pub admit: Admit,
-    /// One line of at most 390 bytes. It leaves the board with the observer's file, so name candidates by number.
+    /// One line of at most 390 bytes. It is given to outside observers in their file, so name candidates by number
+    /// only.
     pub reason: String,
     /// The exams that also get the new names and dates of birth. The preview offers them in `other_exams`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -259,9 +262,9 @@ pub struct NewException {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Admit {
-    /// What the nodes of this district, by name or number, recorded until the closing.
+    /// The records that the nodes of this district made before the closing. The district is given by name or number.
     Logs(String),
-    /// All that was recorded of these candidates, also after the closing.
+    /// All records of these candidates, including those made after the closing.
     Attempts(BTreeSet<CandidateId>),
     /// All that was recorded of these candidates, including the answers that they saved after the end.
     LateAnswers(BTreeSet<CandidateId>),
@@ -313,7 +316,7 @@ pub struct ExceptionPreview {
     /// How many sheets a district's logs change in an unusual way, such as a sheet of another district or an attempt that was handed in.
     #[serde(default)]
     pub unusual: usize,
-    /// What else it would sign differently from the edition before it, such as the exam's title; in English.
+    /// What else would differ from the previous edition, such as the exam's title, in English.
     #[serde(default)]
     pub signs_differently: Vec<String>,
     /// The other exams in which these people would keep another name, date of birth or mother's name.
@@ -333,7 +336,7 @@ pub struct SheetChange {
     pub changes: Vec<String>,
 }
 
-/// Sittings by batch for an exam to adopt.
+/// The sittings, planned for a batch, that are to be moved into an exam.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]

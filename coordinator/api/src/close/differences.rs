@@ -14,7 +14,8 @@ pub struct Differences {
     pub count: u64,
     /// Every change that should be reviewed individually, the most important first. This list is never truncated.
     pub unusual: Vec<DifferenceRow>,
-    /// All other changes, grouped by what they change. The smallest group comes first.
+    /// All other changes, grouped by what they change. The `hall` groups come before the `routine` ones, each with the
+    /// smallest first.
     pub groups: Vec<DifferenceGroup>,
 }
 
@@ -32,7 +33,7 @@ pub struct DifferenceRow {
     pub candidate: Option<CandidateId>,
     /// The candidate's present name, or else the sitting or the exam, in English.
     pub subject: String,
-    /// The candidates of a sitting whose plan one person made or changed alone; otherwise empty.
+    /// If one person alone planned or changed a sitting, its candidates. Otherwise empty.
     pub touched: Vec<CandidateId>,
     /// Each field with its old and new value.
     pub changes: Vec<FieldChange>,

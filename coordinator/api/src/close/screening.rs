@@ -16,13 +16,13 @@ operations! {
     Get "/api/v1/exams/{exam}/screening", Records [Shows("leads of a screening")],
     ScreenExam {
         exam: String,
-        /// Widens the screening to accept this many false leads, from 1 to 100. By default, an honest exam gives no
-        /// lead in 19 of 20 cases.
+        /// Widens the screening to accept this many false leads, from 1 to 100. By default, 19 of 20 honest exams give
+        /// no lead.
         false_leads: Option<u32>,
     } => Screening;
 
-    /// Screens an exam, and opens cases for the leads. A lead's candidates who already have a case for it get no new
-    /// case.
+    /// Screens an exam, and opens cases for the leads. A candidate who already has a case of the lead's kind in that
+    /// sitting gets no new one.
     Post "/api/v1/exams/{exam}/screening", Manage [Shows("leads of a screening")],
     OpenCasesForLeads { exam: String, false_leads: Option<u32> } => Screening;
 }
@@ -41,13 +41,13 @@ pub struct Screening {
     pub timed: u64,
     /// An upper bound on the average number of leads in an honest exam of the same size and seating.
     pub false_leads: f64,
-    /// The leads, the strongest first: up to 1,000 of each kind in each sitting.
+    /// The leads, by sitting and kind, and then the strongest first. Each sitting has up to 1,000 of each kind.
     pub leads: Vec<Lead>,
     /// Who was not compared, and which leads are not listed.
     pub warnings: Vec<String>,
 }
 
-/// Candidates whom a committee should look at.
+/// A lead: candidates whose similar answers or short working time a committee should look at.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Lead {
@@ -68,7 +68,7 @@ pub struct Lead {
     pub findings: Vec<Finding>,
 }
 
-/// The case that some candidates of a lead have, or would get.
+/// An existing or proposed case against some of a lead's candidates.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct LeadCase {

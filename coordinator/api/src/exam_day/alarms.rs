@@ -233,7 +233,7 @@ pub enum AlarmKind {
     },
     /// Some features wait until the upgrade is declared finished.
     UpgradeUnfinished,
-    /// No coordinator leads, so nothing can be changed at the centre.
+    /// No coordinator leads, or no majority of them answers, so nothing can be changed at the centre.
     NoLeader {
         /// How many coordinators answer.
         answering: u64,
@@ -252,39 +252,42 @@ pub enum AlarmKind {
         /// The address at which it does not answer.
         address: String,
     },
-    /// Some candidates of a sitting that has not closed could reach another total than the others.
+    /// Because of their electives, some candidates of a sitting that has not closed have different maximum marks from
+    /// the others.
     OtherMaximum(OtherMaximum),
-    /// A district is connected, but nobody there has begun a sitting that has been open for a while.
+    /// A district's own nodes are connected, but none of their candidates has begun a sitting that has been open for a
+    /// while.
     NobodyBegan {
-        /// The number of candidates who should sit in the district.
+        /// The number of candidates who should sit at the district's own nodes.
         expected: u64,
         /// How long the sitting has been open.
         open_minutes: i64,
     },
-    /// A district is cut off, and nobody there is known to have begun a sitting that has been open for a while.
+    /// A district's own nodes are cut off, and none of their candidates is known to have begun a sitting that has been
+    /// open for a while.
     CutBeforeStart {
-        /// The number of candidates who should sit in the district.
+        /// The number of candidates who should sit at the district's own nodes.
         expected: u64,
         /// How long the sitting has been open.
         open_minutes: i64,
-        /// The time since the district was last in contact. Null if no coordinator remembers any contact.
+        /// The time since any of these nodes was last in contact. Null if no coordinator remembers any contact.
         silent_seconds: Option<f64>,
     },
-    /// A district was cut off while candidates were sitting.
+    /// A district's own nodes were cut off while candidates were sitting.
     CutWhileSitting {
         /// The number of attempts that were open at the last contact.
         open: u64,
-        /// The time since the district was last in contact. Null if no coordinator remembers any contact.
+        /// The time since any of these nodes was last in contact. Null if no coordinator remembers any contact.
         silent_seconds: Option<f64>,
     },
     /// Candidates are sitting, but none of them has answered for a long time.
     NoAnswers {
         /// How many attempts are open.
         open: u64,
-        /// How old the district's last record is.
+        /// The age of the newest record of the district's own nodes.
         quiet_minutes: i64,
     },
-    /// A node is out of contact, though another node of its district is connected.
+    /// One of a district's own nodes is out of contact, though another of them is connected.
     NodeSilent {
         /// The time since the node was last in contact.
         silent_seconds: f64,
@@ -296,14 +299,15 @@ pub enum AlarmKind {
         /// The names of the nodes whose answers are on one disk.
         nodes: Vec<String>,
     },
-    /// A district is cut off and has not confirmed that it holds a coming sitting with its paper.
+    /// A district's own nodes are cut off, and none has confirmed that it has a coming sitting with its paper.
     SittingNotDelivered {
-        /// How many later sittings it lacks as well.
+        /// How many later sittings they lack as well.
         more: u64,
     },
     /// Somebody started a copy of a node's machine.
     NodeRunsTwice,
-    /// Only in the overview: a district is cut off or lags, and a sitting there is open or opens within 30 minutes.
+    /// Only in the overview: a district's own nodes are cut off or lag, and a sitting there is open or opens within 30
+    /// minutes.
     DistrictNotKnown,
     /// Only in the overview: candidates depend on a district's own nodes within a day, and none has joined.
     NoNode {
@@ -354,7 +358,7 @@ pub enum LogFault {
     Unreadable,
     /// The cluster does not know its node.
     UnknownNode,
-    /// Its node signed a head that contradicts what it signed or delivered earlier.
+    /// Its node signed a head of the log that contradicts what it signed or delivered earlier.
     HeadWentBack,
     /// Frames came after its node was removed.
     AfterRemoval,
@@ -463,7 +467,6 @@ impl AlarmPlace {
         sitting: None,
     };
 
-    /// One coordinator of the centre.
     pub fn coordinator(id: CoordinatorId) -> Self {
         Self {
             coordinator: Some(id.0),
@@ -471,7 +474,6 @@ impl AlarmPlace {
         }
     }
 
-    /// A district as a whole.
     pub fn district(id: u16, name: &str) -> Self {
         Self {
             district: Some(Named::new(id.into(), name)),
@@ -479,14 +481,12 @@ impl AlarmPlace {
         }
     }
 
-    /// Narrows a district to one of its nodes.
     #[must_use]
     pub fn with_node(self, id: u32, name: &str) -> Self {
         let node = Some(Named::new(id, name));
         Self { node, ..self }
     }
 
-    /// Narrows a district to one sitting.
     #[must_use]
     pub fn with_sitting(self, id: u32, title: &str) -> Self {
         let sitting = Some(Named::new(id, title));

@@ -24,7 +24,8 @@ operations! {
     Post "/api/v1/sittings/{sitting}/changes", Officers,
     ChangeSitting { sitting: SittingId } with ChangeRequest => Decided;
 
-    /// Lists the telephone codes of a sitting's approved changes, for each district and each exam centre that has its own nodes.
+    /// Lists the codes by which a sitting's approved changes can be passed on by telephone, for each district and each
+    /// exam centre that has its own nodes. Moves and notices have no codes.
     Get "/api/v1/sittings/{sitting}/codes", Manage,
     ListCodes {
         sitting: SittingId,
@@ -36,7 +37,8 @@ operations! {
     Post "/api/v1/sittings/{sitting}/resits/preview", Manage,
     PreviewResit { sitting: SittingId } with ResitRequest => AmendmentPreview;
 
-    /// Plans a resit. It is a sitting of its own, whose results replace these candidates' first ones in a merit list.
+    /// Plans a resit. It is a sitting of its own. For those who sit it, its results replace their first ones in a merit
+    /// list.
     Post "/api/v1/sittings/{sitting}/resits", Officers,
     PlanResit { sitting: SittingId } with ResitRequest => Decided;
 }
@@ -65,7 +67,8 @@ pub struct ChangeRequest {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Change {
-    /// Moves the whole window, before it opens. A scheduled release moves with the paper's first opening.
+    /// Moves the whole window for starting, before it opens. A scheduled release of the paper moves with its earliest
+    /// sitting.
     Move {
         /// From when attempts may start.
         opens: i64,
@@ -80,7 +83,8 @@ pub enum Change {
         /// The total added time, at most 12 hours.
         seconds: u32,
     },
-    /// Whoever has not begun sits another paper, under a sitting number of its own. Possible before the opening, and after a late start.
+    /// Gives another paper to whoever has not begun, under a new sitting number. This is possible before the opening,
+    /// and after a late start.
     Paper {
         /// The paper's version, such as `2v1`.
         paper: String,
@@ -119,7 +123,8 @@ pub struct ResitRequest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hall: Option<String>,
     /// Restricts `districts` and `venues` to candidates with this status. If both are empty, it selects all of the
-    /// sitting's candidates with this status. Until the exam is closed, only `absent` is known.
+    /// sitting's candidates with this status. `absent` is known once the sitting has ended, and any other status once
+    /// the exam is closed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<results::Status>,
     /// The paper's version, such as `2v1`.
@@ -148,7 +153,7 @@ pub struct AmendmentPreview {
     /// `districts` are empty if the request would change nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub venues: Vec<DistrictState>,
-    /// The new times of release, by paper. Null ends the schedule of a paper that nobody will sit.
+    /// The new release times, by paper. Null cancels the scheduled release of a paper that nobody will sit.
     pub releases: BTreeMap<String, Option<i64>>,
     /// The candidates whom a resit is for.
     pub named: BTreeSet<CandidateId>,
@@ -206,7 +211,7 @@ pub enum PreviewWarningKind {
     Clash,
     /// Some nodes run a version that cannot apply the change.
     NodesTooOld,
-    /// Some nodes are cut off, and apply the change only when their line is back.
+    /// Some nodes are cut off, and apply the change only when they reconnect.
     NodesNotHeard,
     /// Some candidates do not benefit from the change.
     NotReached,
@@ -235,7 +240,7 @@ pub enum PreviewWarningKind {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingDetail {
-    /// The sitting. If a reserve was requested, this is its original.
+    /// The sitting. If a reserve sitting was requested, this is the one that it replaces.
     pub sitting: SittingRow,
     /// The sitting's state in each district, ordered by district number.
     pub districts: Vec<DistrictState>,
@@ -296,7 +301,7 @@ pub struct RevisionRow {
     pub at: i64,
     /// Who asked for it and who approved it.
     pub by: String,
-    /// The change and its districts or first exam centres, in words.
+    /// The change in words, with its districts or the first few of its exam centres.
     pub what: String,
     /// What candidates were told.
     pub reason: String,
@@ -314,7 +319,8 @@ pub struct SittingNoticeRow {
     pub text: String,
     /// How many candidates' pages have shown it.
     pub reached: u64,
-    /// The candidates who began the exam, and whose page has not confirmed that it showed the notice.
+    /// The candidates who began the exam and whom the notice concerns, but whose page has not confirmed that it showed
+    /// the notice.
     pub not_reached: Vec<CandidateId>,
 }
 

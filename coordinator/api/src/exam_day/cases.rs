@@ -36,8 +36,8 @@ operations! {
     Get "/api/v1/cases/{case}", Candidates [Shows("one case")],
     GetCase { case: String } => Case;
 
-    /// Dismisses cases, so that no action follows. It needs two officers for a report of unfair means, a lead, or a
-    /// start at two places.
+    /// Dismisses cases, so that no action follows. Two officers are needed for a report of unfair means, a lead from
+    /// screening, or an attempt begun at two places.
     Post "/api/v1/cases/dismissals", Officers,
     DismissCases {} with Dismissal => Decided;
 }
@@ -64,21 +64,23 @@ pub struct Case {
     pub id: String,
     /// What it is about.
     pub kind: CaseKind,
-    /// The case's sitting. For a reserve, this is its original.
+    /// The case's sitting. For a reserve sitting, this is the one that it replaces.
     pub sitting: SittingId,
     /// The sitting's title.
     pub title: String,
-    /// The name of the sitting's exam; null for a sitting by batch.
+    /// The name of the sitting's exam. Null for a sitting outside any exam.
     pub exam: Option<String>,
     /// The district's name.
     pub district: String,
     /// When the case was recorded. For the kind `not-begun`, this is when the sitting closed.
     pub at: i64,
-    /// The invigilator who wrote it down or who marked the candidate present, or the officer who opened it for a lead.
+    /// The invigilator who wrote the case down or marked the candidate present, or the officer who opened it for a lead
+    /// from screening.
     pub by: String,
     /// The reference that is printed on the candidate's slip. Null for a case that no invigilator wrote down.
     pub reference: Option<String>,
-    /// The invigilator's complete account of what happened. It may be empty.
+    /// The invigilator's complete account of what happened, or the centre's description of a case that it found. It may
+    /// be empty.
     pub text: String,
     /// The details of a report of unfair means. Null unless the kind is `unfair-means`.
     pub report: Option<CaseReport>,
@@ -100,7 +102,7 @@ pub struct Case {
 pub enum CaseKind {
     /// A written report with witnesses.
     UnfairMeans,
-    /// One attempt was begun at two exam centres or districts. `text` names them.
+    /// One attempt was begun at two places that different nodes serve. `text` names them.
     SatTwice,
     /// Misconduct without a report.
     Conduct,
@@ -120,7 +122,8 @@ pub enum CaseKind {
     Speed,
     /// The exam needs locked computers, and an invigilator allowed an unlocked one. `text` is the invigilator's reason.
     Unlocked,
-    /// An attempt was begun at another exam centre than the registered one. `text` names both.
+    /// An attempt was begun at other nodes than those that serve the candidate's registered exam centre. `text` names
+    /// both places.
     SatElsewhere,
     /// A kind of a newer version.
     #[serde(other)]
@@ -206,7 +209,7 @@ pub struct Dismissal {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OpenCases {
-    /// The sitting. For a reserve, this is its original.
+    /// The sitting. For a reserve sitting, this is the one that it replaces.
     pub sitting: SittingId,
     /// The district's name.
     pub district: String,
@@ -219,7 +222,7 @@ pub struct OpenCases {
 }
 
 impl Case {
-    /// Returns the reason that the form for a resit or a withholding proposes for `cases`. Candidates may read the
+    /// Returns the default reason for a resit or a withholding that follows from `cases`. Candidates may read the
     /// reason, so it quotes nothing from the reports.
     pub fn reason_for(cases: &[Self]) -> String {
         match cases {

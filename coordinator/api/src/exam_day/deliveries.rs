@@ -1,4 +1,4 @@
-//! Writing off a site that has not delivered a sitting.
+//! Writing off a site: officers stop waiting for its undelivered answers to a sitting.
 
 use protocol::ids::SittingId;
 use serde::{Deserialize, Serialize};
@@ -11,7 +11,8 @@ operations! {
     Post "/api/v1/sittings/{sitting}/write-offs/preview", Manage,
     PreviewWriteOff { sitting: SittingId } with NewWriteOff => OutstandingSite;
 
-    /// Stops waiting for a site's answers to a sitting that has ended. Logs that are found later still count.
+    /// Stops waiting for a site's answers to a sitting that has ended. Logs that are found later still count, but after
+    /// the closing only by an exception.
     Post "/api/v1/sittings/{sitting}/write-offs", Officers,
     WriteOff { sitting: SittingId } with NewWriteOff => Decided;
 }
@@ -25,6 +26,6 @@ pub struct NewWriteOff {
     pub venue: Option<String>,
     /// The name or number of a district whose own nodes are meant.
     pub district: Option<String>,
-    /// One line of at most 390 bytes. It leaves the board with the observer's file.
+    /// The reason, as one line of at most 390 bytes. It is given to outside observers in their file.
     pub reason: String,
 }

@@ -1,4 +1,4 @@
-//! Halls: the sheets from which invigilators sign in, and what they report.
+//! Halls: the printed sheets with the codes that invigilators sign in with, and what the halls report.
 
 use std::fmt;
 
@@ -23,6 +23,7 @@ operations! {
     } => HallSheets;
 
     /// Replaces a hall's code for a day, and returns the new sheet. Whoever signed in with the old code is signed out.
+    /// A node that is cut off accepts the old code until somebody uses the new one.
     Post "/api/v1/halls/code", Halls,
     ReplaceHallCode {
         /// The district's name or number.
@@ -58,7 +59,7 @@ pub struct NewHallCode {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Attendance {
-    /// How many began without being marked present. A hall that marks nobody is left out.
+    /// How many candidates began without being marked present. Halls that took no attendance are left out.
     pub unchecked_count: u64,
     /// The first 1,000 candidates who began without being marked present, by number.
     pub unchecked: Vec<AttendanceRow>,
@@ -104,7 +105,7 @@ pub struct CorrectionRow {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallEntry {
-    /// By the clock of the node that recorded it.
+    /// When it happened, by the clock of the node that recorded it.
     pub at: i64,
     /// A description in English, with the invigilator's name.
     pub what: String,
@@ -153,17 +154,19 @@ pub struct HallSheets {
 pub struct HallSheet {
     /// The district's name.
     pub district: String,
-    /// The exam centre's name in the roster; may be empty.
+    /// The exam centre's name; may be empty.
     pub centre: String,
-    /// The hall's name in the roster; may be empty.
+    /// The hall's name; may be empty.
     pub hall: String,
     /// The day in Indian time, such as `2027-01-31`.
     pub day: String,
     /// A secret of twelve digits, such as `4729-1806-3355`.
     pub code: String,
-    /// The number of candidates whom the roster seats in this hall, in all batches.
+    /// The number of candidates who have a seat in this hall, by the roster or in an exam, including those who sit on
+    /// other days.
     pub candidates: usize,
-    /// The URL of the hall page at each node of the district.
+    /// The URL of the hall page at each node that serves these candidates: the exam centre's own nodes, or else the
+    /// district's.
     pub addresses: Vec<String>,
     /// The hall's sittings on that day, in the order in which they open.
     pub exams: Vec<HallExam>,
@@ -175,7 +178,7 @@ pub struct HallSheet {
 pub struct HallExam {
     /// The title of the sitting.
     pub title: String,
-    /// From when attempts may start in this district.
+    /// From when attempts may start at this exam centre.
     pub opens: i64,
     /// The number of the hall's candidates whom the sitting is for.
     pub candidates: usize,
@@ -185,8 +188,7 @@ pub struct HallExam {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallReport {
-    /// The exam centre and hall, from the current roster and the halls' corrections. Empty for the candidates who have
-    /// neither.
+    /// The exam centre and hall, after the halls' corrections. Empty for the candidates who have neither.
     pub name: String,
     /// When the hall was last reported ready, and by whom.
     pub ready: Option<(i64, String)>,
@@ -199,7 +201,7 @@ pub struct HallReport {
     /// The number of candidates who began although their last attendance mark is absent.
     #[serde(default)]
     pub begun_absent: u32,
-    /// How many of `not_marked` began. It is 0 in a hall that marks nobody.
+    /// How many of `not_marked` began. It is 0 in a hall that took no attendance.
     #[serde(default)]
     pub begun_unmarked: u32,
 }

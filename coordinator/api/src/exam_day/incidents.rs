@@ -4,7 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::Alarm;
 
-/// A fault in a node's log, or something that staff did at a node.
+/// A fault in a node's log, something that staff did at a node, or an irregularity such as a change that one person
+/// made alone.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct IncidentRow {
@@ -28,7 +29,6 @@ pub struct SeeIncidents {
 }
 
 impl IncidentRow {
-    /// Creates a row whose `what` is the English text of `details`.
     pub fn new(id: String, seen: bool, details: Alarm) -> Self {
         Self {
             id,

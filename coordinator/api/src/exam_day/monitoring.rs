@@ -11,12 +11,12 @@ operations! {
     Get "/api/v1/status", Status,
     GetStatus {} => Status;
 
-    /// Lists incidents. Alarms about logs come first, then what nodes noted, the newest first.
+    /// Lists incidents: faults in logs, then irregularities, and then the nodes' notes with the newest note first.
     Get "/api/v1/incidents", Monitor,
     ListIncidents {} => Vec<IncidentRow>;
 
     /// Marks incidents as seen. They stay in the list, but are no longer alarms. Returns the incidents that were not
-    /// marked before.
+    /// marked before. If the caller had a part in some, it marks only the others, and fails.
     Post "/api/v1/incidents/seen", Recover,
     AcknowledgeIncidents {} with SeeIncidents => Vec<IncidentRow>;
 
@@ -79,7 +79,7 @@ pub struct HostStatus {
     pub id: u64,
     /// The coordinators' common time.
     pub now: Instant,
-    /// The level of commands that the cluster uses.
+    /// The feature level that the cluster uses, which determines the commands that it accepts.
     pub level: u16,
     /// Whether this coordinator's cluster key decrypts the data that the cluster stores under that key.
     pub key_fits: bool,

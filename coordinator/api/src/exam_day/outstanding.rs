@@ -21,7 +21,8 @@ pub struct OutstandingSite {
     pub ends: i64,
     /// The nodes that have not confirmed.
     pub nodes: Vec<OutstandingNode>,
-    /// The candidates whose answers may be missing. It leaves out those whose hand-in has arrived, unless the deadline caused it.
+    /// The candidates whose answers may be missing. Those whose hand-in has arrived are left out, unless it was
+    /// automatic at the deadline.
     pub candidates: NamedCandidates,
     /// The officers' decision to write the site off. Null while the centre is still waiting for it.
     pub written_off: Option<WrittenOff>,
@@ -45,7 +46,7 @@ pub struct OutstandingNode {
 pub struct WrittenOff {
     /// The reason that the first officer gave.
     pub reason: String,
-    /// The officers, or `ops`.
+    /// The officers who decided, or `ops` for the operators' token.
     pub by: String,
     /// When the second officer approved.
     pub at: i64,

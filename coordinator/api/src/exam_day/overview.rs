@@ -14,10 +14,11 @@ use crate::{
 };
 
 operations! {
-    /// Shows the exam day with its problems in order. It may be a few seconds old, and is cheap to poll.
+    /// Shows the exam day with its problems, the most urgent first. It may be a few seconds old, and is cheap to poll.
     Get "/api/v1/overview", Status,
     GetOverview {
-        /// Omits what is over, unless it belongs to one of the newest 200 sittings.
+        /// Omits sittings that ended over 12 hours ago, and their papers. The newest 200 sittings stay, and so do an
+        /// exam's sittings until they are closed.
         recent: bool,
     } => Arc<Overview>;
 
@@ -54,8 +55,8 @@ pub struct Overview {
     /// The districts whose counts are stale, by name, each with the time at which its counts were last current. That
     /// time is null if no coordinator remembers it.
     pub not_known: BTreeMap<String, Option<i64>>,
-    /// The venues whose counts are stale, in districts that are not in `not_known`, by district and then by venue. The
-    /// district's own nodes have the empty name.
+    /// The venues whose counts are stale, by district and then by venue, with times as in `not_known`. Districts in
+    /// `not_known` are left out. The district's own nodes have the empty name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub venues_not_known: BTreeMap<String, BTreeMap<String, Option<i64>>>,
     /// The part of the counts in `status.sittings` that comes from the venues in `venues_not_known`, and may have
@@ -120,9 +121,9 @@ pub struct Problem {
 pub struct Progress {
     /// The sitting's detail. For the role `district`, it has no `notices` and no `named`.
     pub detail: SittingDetail,
-    /// By district's name and by the start of a minute: how many began, and how many handed in.
+    /// How many candidates began and how many handed in, by district name and then by the start of each minute.
     pub minutes: BTreeMap<String, BTreeMap<i64, [u32; 2]>>,
-    /// By district's name: the halls of the sitting's candidates.
+    /// The reports of the sitting's halls, by district name.
     #[serde(default)]
     pub halls: BTreeMap<String, Vec<HallReport>>,
 }
@@ -137,7 +138,7 @@ pub struct Troubled {
     pub began: bool,
     /// How much of their full time the candidate lost because the sitting closed.
     pub short_ms: i64,
-    /// The time that the candidate's hall granted to make up for lost time.
+    /// The additional time that the candidate's hall granted.
     pub given_back_ms: i64,
     /// The total time for which the nodes had no contact with the candidate's computer.
     #[serde(default)]

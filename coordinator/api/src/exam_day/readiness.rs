@@ -15,8 +15,8 @@ operations! {
     } => Arc<ReadinessReport>;
 }
 
-/// The readiness of the venues in which candidates of a coming sitting are seated. Until seats are assigned, or a
-/// sitting is planned, it covers all venues.
+/// The readiness of the venues in which candidates of a coming sitting are seated. While no sitting is planned, or a
+/// district has assigned no seats, all venues count.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReadinessReport {
@@ -41,7 +41,7 @@ pub struct DistrictReadiness {
     pub venues: u64,
     /// The number of venues that lack nothing. A venue without nodes is ready when the district's own nodes are.
     pub ready: u64,
-    /// The district's accounts that have a phone number.
+    /// The accounts that have the role `district` here, and a phone number.
     pub contacts: Vec<Contact>,
     /// The district's own nodes, if it needs them, and then the venues that have nodes, sorted by name.
     pub sites: Vec<SiteReadiness>,
@@ -81,9 +81,9 @@ pub enum Gap {
     NoNode,
     /// A node was invited and has not joined.
     NotJoined,
-    /// There is no second node, so the exam stops if the first fails.
+    /// There is no second node, so the exam stops if the first fails. Not reported for an installation on one PC.
     OneNode,
-    /// A node is off, or has no line.
+    /// A node is off, or cannot reach the centre.
     NotHeard,
     /// A node lacks the candidates of a coming sitting, or their latest changes.
     Roster,
@@ -94,12 +94,13 @@ pub enum Gap {
     Certificate,
     /// A node's clock is wrong or not confirmed.
     Clock,
-    /// There is no valid drill: the last one failed or is over 30 days old, or a node or an address has changed since.
+    /// There is no valid drill (test run of the site): none was held, the last one failed or is over 30 days old, or a
+    /// node or an address has changed since. On one PC, only a failed drill is reported.
     Drill,
     /// The hall codes changed after the sheets were made, because a node was removed.
     HallSheets,
-    /// A node's doctor finds a fault, no other node confirms its answers, it reports another reason, or its version is
-    /// too old to report readiness.
+    /// Another problem: a node's `doctor` check finds a fault, no other node confirms its answers, it reports another
+    /// reason, or its version is too old to report readiness.
     Other,
 }
 
@@ -132,7 +133,6 @@ pub struct Lacking<'a> {
 }
 
 impl ReadinessReport {
-    /// Creates a report, and sums the venue counts of `districts`.
     pub fn new(at: i64, districts: Vec<DistrictReadiness>) -> Self {
         Self {
             at,

@@ -22,8 +22,8 @@ pub struct Reopen {
 pub struct ReopenOrdered {
     /// The candidate's name, to check that the number was right.
     pub name: String,
-    /// The attempt's new deadline. Null until the district has confirmed that the attempt is open.
+    /// The attempt's new deadline. Null if no node confirmed the reopening in time for this reply.
     pub deadline: Option<i64>,
-    /// When the order expires if it has not reached the district.
+    /// When the order expires if it has not reached the candidate's nodes.
     pub lapses: i64,
 }

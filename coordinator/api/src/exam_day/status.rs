@@ -17,8 +17,8 @@ pub struct Status {
     pub continuous_backups: std::collections::BTreeMap<u64, crate::machines::backups::BackupStatus>,
     /// All districts, also those without a node.
     pub districts: Vec<DistrictStatus>,
-    /// The counts by sitting and district, for the sittings that take place and have not closed, or closed less than 12
-    /// hours ago.
+    /// The counts by sitting and district, for the sittings that take place and have not closed, closed less than 12
+    /// hours ago, or still wait for a site's answers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sittings: Vec<SittingAttendance>,
     /// The sites that have not delivered a sitting that has ended. Those that are written off stay listed for a week.
@@ -32,17 +32,20 @@ pub struct Status {
 }
 
 impl Status {
-    /// Fills `alarms` from `alarm_details`. The service leaves it empty, because it names commands.
+    /// Fills `alarms` from `alarm_details`. The service layer leaves `alarms` empty, because those texts name
+    /// command-line commands.
     pub fn write_command_line_alarms(&mut self) {
         self.alarms = self.alarm_details.iter().map(Alarm::command_line_text).collect();
     }
 }
 
-/// The progress of a district's candidates, in the sittings that have not closed, or closed less than 12 hours ago.
+/// The progress of a district's candidates, in the sittings that have not closed, closed less than 12 hours ago, or
+/// still wait for a site's answers.
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateCounts {
-    /// The number of candidates on the roster.
+    /// The number of candidates on the roster or in any exam, each counted once. A removed candidate counts only if
+    /// they began one of these sittings.
     pub registered: u64,
     /// The number who have signed in, including those who have begun or handed in.
     pub signed_in: u64,
@@ -110,7 +113,7 @@ pub struct SittingAttendance {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Wan {
-    /// It reported within the last 10 seconds.
+    /// It has a connection, and reported within the last 10 seconds.
     Connected,
     /// It has been linked before, and is not now.
     Cut,
@@ -135,7 +138,7 @@ pub struct DistrictStatus {
     pub delivered: u64,
     /// The greatest lag of its own nodes.
     pub lag_seconds: f64,
-    /// The state of the district's link. It is `connected` when all its own nodes are.
+    /// The state of the district's link. It is `connected` when all its own nodes are, and `never` if it has none.
     pub wan: Wan,
     /// Its own nodes that have joined and were not removed. It needs none if each of its venues has nodes.
     pub nodes: Vec<NodeStatus>,
@@ -183,11 +186,13 @@ pub struct NodeStatus {
     pub acknowledged: u64,
     /// The number of answers from the node's logs that the centre has stored.
     pub delivered: u64,
-    /// How old the oldest undelivered record is.
+    /// How old the oldest undelivered record is, as last reported. For a disconnected node, the time since that report
+    /// is added.
     pub lag_seconds: f64,
     /// Its program's version; empty if no coordinator remembers a report.
     pub version: String,
-    /// Why it cannot serve candidates, as it says itself or as the centre knows; empty when it can.
+    /// Why the node cannot serve candidates, as it says itself or as the centre knows. Empty when it can, and while it
+    /// is not connected.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_ready: Vec<String>,
     /// The days until the first of the node's certificates expires, as last reported.
@@ -214,9 +219,9 @@ pub struct CoordinatorRow {
     pub id: u64,
     /// Whether it answered just now.
     pub up: bool,
-    /// The index of the last Raft entry that it has applied. Null if it could not be queried.
+    /// The index of the last Raft entry that it is known to have, which it may not have applied yet. Null if unknown.
     pub applied: Option<u64>,
-    /// How long it has lacked a change that another has applied.
+    /// How long it has lacked a change that another coordinator has applied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lag_seconds: Option<u64>,
     /// Whether it is the Raft leader.

@@ -9,12 +9,13 @@ operations! {
     Post "/api/v1/own/backup/folder", Host,
     SetBackupFolder {} with BackupFolder => ();
 
-    /// Lists the drives that can store the continuous backup. It is available only while one officer approves alone.
+    /// Lists the drives that can store the continuous backup. It is available only while the installation lets one
+    /// officer approve alone.
     Get "/api/v1/one-pc/drives", Officers,
     ListBackupDrives {} => Vec<BackupDrive>;
 
-    /// Chooses one of the listed drives for the continuous backup. It is available only until there is a second
-    /// officer.
+    /// Chooses one of the listed drives for the continuous backup. It is available only while the installation lets one
+    /// officer approve alone.
     Post "/api/v1/one-pc/drives", Officers,
     ChooseBackupDrive {} with BackupFolder => ();
 }
@@ -44,9 +45,9 @@ pub struct BackupDrive {
 pub struct BackupStatus {
     /// The backup's configured folder, on that coordinator's machine.
     pub folder: String,
-    /// A restore has everything up to this time. It is null until the first full backup is complete.
+    /// The time up to which a restore would have everything. It is null until the first full backup is complete.
     pub current_at: Option<i64>,
-    /// The backup last passed its check at this time.
+    /// When the backup last passed its check.
     pub checked_at: Option<i64>,
     /// Says in English why the backup is behind or unsafe, and what to do. It is null if all is well.
     pub problem: Option<String>,

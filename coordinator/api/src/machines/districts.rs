@@ -52,9 +52,9 @@ pub struct DistrictRow {
     /// The district's earlier names, the oldest first. Rosters may use these too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub former_names: Vec<String>,
-    /// How many candidates the roster has here.
+    /// How many candidates the roster and all exams have here, each counted once.
     pub candidates: u64,
-    /// How many nodes have joined here.
+    /// How many nodes have joined here, including those of its venues.
     pub nodes: u64,
 }
 

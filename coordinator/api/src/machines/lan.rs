@@ -35,7 +35,8 @@ pub struct Lan {
     /// Whether the CA may sign for `address`, so that trusting `certificate` stops the browser's warning.
     #[serde(default)]
     pub certifies_address: bool,
-    /// Whether an intermediate repeats the CA's constraints. Without one, Chrome on Android trusts the CA for every site.
+    /// Whether an intermediate certificate repeats the CA's name constraints. Without one, Chrome on Android trusts the
+    /// CA for every website.
     #[serde(default)]
     pub has_intermediate: bool,
     /// Whether `pariksha serve` has told this coordinator that no other computer has connected to the address yet.

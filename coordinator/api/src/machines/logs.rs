@@ -35,14 +35,14 @@ operations! {
     /// changes nothing. Altered parts, other clusters' files and gaps are refused.
     Post "/api/v1/logs/import", Recover,
     ImportLog {
-        /// The index of the part's first piece.
+        /// The index of the part's first piece. It is ignored without `after`.
         index: Option<u64>,
         /// The last sequence number before the part. The default is the value in the file's header.
         after: Option<u64>,
     } with Upload => ImportedPart;
 
-    /// Finishes the import of a file. If the file has all logs of a node, it counts as the node's confirmation of the
-    /// sittings that had ended when the file was made.
+    /// Finishes the import of a file. If the file has all logs of a node, it confirms that the node has delivered every
+    /// sitting that had ended when the file was made.
     Post "/api/v1/logs/import/finish", Recover,
     FinishLogImport {} with ExportEnds => FinishedImport;
 
@@ -128,7 +128,7 @@ pub struct LogRow {
     pub unreadable: u64,
     /// The number of frames that conflict with the stored history, and are kept as evidence.
     pub forks: u64,
-    /// The latest head that the node signed and the centre recorded.
+    /// The latest end of the log that the node signed and the centre recorded.
     pub signed_head: Option<SignedHead>,
 }
 

@@ -17,8 +17,8 @@ operations! {
     InviteNode {} with MakeNodeToken => JoinTokenMade;
 
     /// Invites nodes for exam centres. It creates invitations until each exam centre has two, renews expired
-    /// invitations, and returns all unused ones. An invitation works once, for thirty days. With an exam centre's first
-    /// invitation, its candidates leave the district's nodes.
+    /// invitations, and returns all unused ones. An invitation works once, for thirty days. From an exam centre's first
+    /// invitation on, the district's own nodes no longer serve its candidates.
     Post "/api/v1/nodes/invitations", Machines,
     InviteVenueNodes {} with VenuesToInvite => Vec<NodeInvitation>;
 
@@ -29,9 +29,9 @@ operations! {
         district: Option<String>,
     } => Vec<NodeInvitation>;
 
-    /// Removes a node permanently. Its connections are refused from then on. For the last node of a district or exam
-    /// centre that sits an exam, this makes a request that an officer must approve, and answers with the problem
-    /// `awaits-approval`.
+    /// Removes a node permanently. Its connections are refused from then on. If it is the last node of a district or
+    /// exam centre that sits an exam now or within a day, and there are officers, one must approve the removal, and the
+    /// response is the problem `awaits-approval`.
     Delete "/api/v1/nodes/{node}", Machines,
     RemoveNode {
         /// The node's name or number.
@@ -81,7 +81,8 @@ operations! {
     Post "/api/v1/ca/finish", Machines,
     FinishCaReplacement {} => CaState;
 
-    /// Returns the CA that a client should trust now. The body has the `ca` of `ops.json`.
+    /// Returns the CA that a client should trust now. The body has the CA that it trusts so far, the `ca` of its
+    /// `ops.json`.
     Post "/api/v1/ca/follow", SignedIn,
     FollowCa {} with Trusted => Trusted;
 

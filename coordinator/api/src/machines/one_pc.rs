@@ -22,15 +22,15 @@ operations! {
     Post "/api/v1/one-pc/first-account", Anyone,
     MakeFirstAccount {} with FirstAccount => SignedIn;
 
-    /// Downloads the file `cluster.key`. It is available only while one officer approves alone.
+    /// Downloads the file `cluster.key`. It is available only while the installation lets one officer approve alone.
     Get "/api/v1/one-pc/key", Officers,
     DownloadKey {} => Download as [BINARY];
 
-    /// Records that the downloaded key is kept away from the PC.
+    /// Records that a copy of the downloaded cluster key is stored outside the PC.
     Post "/api/v1/one-pc/key/saved", Officers,
     ConfirmKeySaved {} => ();
 
-    /// Downloads a backup. It is available only while one officer approves alone.
+    /// Downloads a backup. It is available only while the installation lets one officer approve alone.
     Get "/api/v1/one-pc/backup", Officers,
     DownloadBackup {} => Download as [BINARY];
 
@@ -48,13 +48,13 @@ operations! {
     reason = "independent facts, as JSON shows them"
 )]
 pub struct Installation {
-    /// The name that it was founded with.
+    /// The name with which the installation was created.
     pub name: String,
-    /// Whether `pariksha serve` founded it.
+    /// Whether `pariksha serve` created the installation.
     pub one_pc: bool,
-    /// Whether the PC on which it was founded is still its only machine.
+    /// Whether the installation began on one PC, and still has at most one node that has joined.
     pub one_disk: bool,
-    /// Whether one officer approves alone.
+    /// Whether one officer's approval is enough, without a second officer's.
     pub approves_alone: bool,
     /// Whether the officer who approves alone has yet to save the cluster key.
     pub key_unsaved: bool,
@@ -75,8 +75,8 @@ pub struct Installation {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FirstLink {
-    /// The console's path for the first account, with its code. Null once there is an officer, and for a caller without
-    /// the operators' token.
+    /// The path of the console page that creates the first account, including its secret code. Null once there is an
+    /// officer, and for a caller without the operators' token.
     pub path: Option<Secret>,
 }
 
@@ -111,6 +111,7 @@ pub struct NewTime {
 pub struct TimeChange {
     /// The new time.
     pub at: i64,
-    /// A sentence for each paper that is released and each sitting that ends, and one if the time goes back.
+    /// The effects, in sentences: one for each paper that the new time releases, one for each sitting that it ends, and
+    /// one if the time goes back.
     pub effects: Vec<String>,
 }

@@ -3,8 +3,8 @@
 use protocol::{hash::Hash, wire::renewal::Renewed};
 use serde::{Deserialize, Serialize};
 
-/// The header that every response has once the CA was replaced. Its value is the [`ca_mark`] of the CAs that clients
-/// should trust.
+/// The response header that announces the trusted CAs once the CA has been replaced. Its value is their [`ca_mark`].
+/// Operations that need no token, or the host's token, do not send it.
 pub const CA_HEADER: &str = "pariksha-ca";
 
 /// Returns a fingerprint of a list of CA certificates: the SHA-256 of `pem`, in hexadecimal.
@@ -18,7 +18,7 @@ pub fn ca_mark(pem: &str) -> String {
 pub struct CaState {
     /// The SHA-256 fingerprint of the CA's certificate.
     pub fingerprint: String,
-    /// The certificate of the CA that issues now, as PEM.
+    /// The certificate of the current issuing CA, as PEM.
     pub certificate: String,
     /// The days until the CA's certificate expires.
     pub days_left: i64,

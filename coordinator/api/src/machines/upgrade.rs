@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The header of every response that lists the ops API's URLs at all coordinators, separated by spaces.
+/// The response header that lists the ops API's URL at every coordinator, separated by spaces.
 pub const COORDINATORS_HEADER: &str = "pariksha-coordinators";
 
 /// The last part of the problem type with which a removed coordinator answers. It has done nothing, so the client
@@ -38,9 +38,9 @@ pub struct UpgradeNode {
 pub struct UpgradeRow {
     /// The coordinator's Raft id.
     pub id: u64,
-    /// Whether it answers, and runs a version that supports everything that the answering coordinator's version does.
+    /// Whether this coordinator is reachable, and supports all features of the coordinator that served this request.
     pub ready: bool,
-    /// Its program's version. Null if it does not answer or reports none.
+    /// Its program's version. Null if it is not `ready`, or reports none.
     #[serde(default)]
     pub version: Option<String>,
 }

@@ -14,7 +14,8 @@ pub struct WebRow {
     pub request: Option<String>,
     /// The days until the certificate that was issued for `request` expires.
     pub days_left: Option<i64>,
-    /// Whether the node needs a new certificate: it has none, or half of its certificate's lifetime has passed.
+    /// Whether `request` needs a new certificate: it has none, or half of its certificate's lifetime has passed. False
+    /// without a `request`.
     pub due: bool,
 }
 

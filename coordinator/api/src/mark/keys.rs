@@ -28,10 +28,11 @@ pub struct KeyCorrected {
     /// The paper's sittings whose scores were computed under an earlier key.
     #[serde(default)]
     pub score_again: Vec<ScoreAgain>,
-    /// The exam that has the paper. Its results follow the new key without scoring.
+    /// The name of the exam that uses the paper. Its results reflect the new key without being scored again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<String>,
-    /// The codes of the mediums that have corrections of their own now. `score_again` is then empty.
+    /// The codes of the mediums (question languages) that now have key corrections of their own. If there are any,
+    /// `score_again` is empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mediums: Vec<String>,
     /// The pending request, if the correction waits for a second officer. The other fields then describe what the
@@ -60,7 +61,8 @@ pub struct KeyPreview {
     pub key_version: u16,
     /// The changes to the correct answers.
     pub changes: Vec<KeyChange>,
-    /// The effect on each of the paper's sittings that somebody has begun.
+    /// The effect on each of the paper's sittings that a candidate has begun. In an exam, normalisation can affect
+    /// other papers' sittings, which are then listed too.
     pub sittings: Vec<KeyEffect>,
     /// Whether the preview's details are withheld, because somebody may still sit the paper.
     #[serde(default)]
@@ -74,8 +76,8 @@ pub struct KeyPreview {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyChange {
-    /// What changes, such as `item 7` or `section Physics`. For a correction by medium, it is like
-    /// `item 7, only in Urdu` or `item 7, except in Urdu`.
+    /// What changes, such as `question 7` or `section Physics`. For a correction by medium, it is like
+    /// `question 7, only in Urdu` or `question 7, except in Urdu`.
     pub what: String,
     /// How the question begins; empty for a section.
     pub question: String,
@@ -85,11 +87,12 @@ pub struct KeyChange {
     pub after: String,
 }
 
-/// The effect of a corrected key on the marks of one sitting, computed from the answers that the centre has.
+/// The effect of a corrected key on the marks of one sitting, computed from the answers that the centre has. In an exam
+/// that normalises marks, the normalised marks are compared.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyEffect {
-    /// A sitting that uses the paper.
+    /// The sitting's number.
     pub sitting: SittingId,
     /// The title of that sitting.
     pub title: String,
@@ -109,7 +112,7 @@ pub struct KeyEffect {
     /// How many of `no_longer_qualified` have a certificate from the latest final or revised result.
     #[serde(default)]
     pub lost_certificates: u64,
-    /// The first 1,000 candidates whose marks change.
+    /// The first 1,000 candidates whose total changes or, in an exam, who begin or cease to qualify.
     pub candidates: Vec<MarksChange>,
 }
 
@@ -127,7 +130,8 @@ pub struct MarksChange {
     pub from: Option<String>,
     /// The new total, as decimal text.
     pub to: String,
-    /// The cause of the change, in English.
+    /// In English: after a scoring, the cause of the change; in an exam's key preview, further effects, such as a new
+    /// status.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub why: String,
 }

@@ -1,4 +1,4 @@
-//! Marking by people. A script is one candidate's response to one item, without their name.
+//! Manual marking. A script is one candidate's response to one item, without their name.
 
 pub(crate) mod bodies;
 
@@ -14,7 +14,7 @@ operations! {
     Get "/api/v1/sittings/{sitting}/marks", Marking,
     GetMarkingStatus { sitting: SittingId, count_late: bool } => Vec<MarkingRow>;
 
-    /// Sets how far two markers of an item may differ.
+    /// Sets by how many marks two markers of an item may differ.
     Post "/api/v1/sittings/{sitting}/tolerance", Manage,
     ChangeTolerance { sitting: SittingId } with SetTolerance => SetTolerance;
 

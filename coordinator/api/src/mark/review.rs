@@ -32,13 +32,13 @@ pub struct ReviewAnswer {
     pub id: String,
     /// The candidate's response. Null if the candidate cleared it.
     pub response: Option<Response>,
-    /// The response in readable form, in the question's own words.
+    /// The response in the question's own words, or as JSON while the paper is not released.
     pub words: String,
-    /// The device that gave it, as in the export `events`.
+    /// The device on which the answer was given, as in the exported table `events`.
     pub device: u32,
     /// When a node accepted the answer.
     pub at: i64,
-    /// Whether it counts only if late answers do.
+    /// Whether the answer came after the deadline, and so counts only if late answers do.
     pub late: bool,
 }
 
@@ -48,7 +48,7 @@ pub struct ReviewAnswer {
 pub struct DecisionRow {
     /// The id of the answer that counts.
     pub answer: String,
-    /// The marks that a person gave to it, where the key cannot judge it.
+    /// The marks that were given by hand, if the answer key cannot judge the answer.
     pub marks: Option<String>,
     /// The reason that the person gave.
     pub reason: String,
@@ -73,7 +73,7 @@ pub struct Decide {
     /// Where the key cannot judge the answer: its marks, as decimal text.
     #[serde(default)]
     pub marks: Option<String>,
-    /// Why; it is kept with the decision.
+    /// The reason, which is stored with the decision.
     pub reason: String,
 }
 
@@ -99,8 +99,8 @@ pub struct NameCorrection {
     /// The roll number as it is to be shown.
     #[serde(default)]
     pub roll: Option<String>,
-    /// If this is given, the result is corrected only if it still shows this name and roll number. That keeps a roster
-    /// from renaming an earlier holder of the candidate's number.
+    /// The expected name and roll number. If they are given, the result is corrected only if it still shows them. That
+    /// keeps a roster import from renaming somebody who had the same candidate number earlier.
     #[serde(default)]
     pub was: Option<ShownName>,
 }
@@ -141,14 +141,15 @@ pub struct NamesCorrected {
     pub absent: u64,
 }
 
-/// A past sitting of some candidates whose name or roll number a roster changes.
+/// A past sitting that is affected because a roster import changes its candidates' names or roll numbers.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PastSitting {
     /// The sitting, which has closed or was scored.
     pub sitting: SittingId,
-    /// The number of renamed candidates whom the sitting was for.
+    /// The number of renamed candidates in the sitting.
     pub candidates: u64,
-    /// Whether the sitting's results keep the former names. It is false until the upgrade that adds this is finished.
+    /// Whether the sitting's results keep the former names. It is false until the upgrade to a version with this
+    /// feature is finished.
     pub keeps_names: bool,
 }

@@ -43,13 +43,13 @@ pub enum WarningKind {
     Review,
     /// Some attempts have candidate numbers that the roster lacks, and so have no score.
     Unregistered,
-    /// The roster names some of the candidates differently now.
+    /// The roster now has a different name or roll number for some of the candidates.
     Roster,
-    /// Another set of scores treats late answers differently.
+    /// These scores treat late answers differently from the set that is in force, or was until now.
     Policy,
     /// A node is not connected, and may have more answers.
     Unheard,
-    /// The sitting was cancelled in some districts, or in all.
+    /// The sitting was cancelled in some districts or venues, or in all.
     Cancelled,
     /// Some candidates sat a reserve paper, whose results are under another sitting number.
     Reserve,
@@ -57,17 +57,21 @@ pub enum WarningKind {
     Resit,
     /// Candidates have different maxima, because of their electives.
     Maximum,
-    /// One person alone changed something, or answers came after the key could be read. Scoring again does not clear it.
+    /// Something irregular happened: one person changed something without a second approval, or answers arrived after
+    /// the answer key became readable. Scoring again does not clear this warning.
     Irregular,
-    /// The answer key has corrections by medium now. Only the exam's results have them, and the sitting cannot be scored again.
+    /// The answer key now has corrections for single mediums (question languages), or with `spread` or `attempted`.
+    /// Only the exam's results apply them, and the sitting cannot be scored again.
     Mediums,
-    /// Some candidates are withheld, disqualified or removed. Only the exam's results take that into account.
+    /// Some candidates are withheld, disqualified, removed, or named in an annulment or an award. Only the exam's
+    /// results take that into account.
     Orders,
-    /// Another slot of a merit list had the same paper, and the two are ranked apart.
+    /// Another sitting in the merit list had the same paper, but the two are ranked separately.
     SamePaper,
-    /// A slot of a merit list is too small for its percentiles to be compared with those of the others.
+    /// A sitting in the merit list has too few candidates for its percentiles to be comparable with the other
+    /// sittings'.
     SmallSlot,
-    /// A kind of a newer version.
+    /// A kind of warning that only a newer version knows.
     #[serde(other)]
     Other,
 }

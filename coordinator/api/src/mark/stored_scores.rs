@@ -54,11 +54,13 @@ operations! {
         count_late: Option<bool>,
     } => Download as [NDJSON];
 
-    /// Returns the item analysis of a scored sitting.
+    /// Returns the item analysis of a scored or closed sitting. A closed sitting of an exam is analysed from its answer
+    /// sheets.
     Get "/api/v1/sittings/{sitting}/analysis", Results,
     AnalyseItems { sitting: SittingId, key_version: Option<u16>, count_late: Option<bool> } => AnalysisRow;
 
-    /// Exports the merit list across sittings. Refused if a candidate was scored in two of them.
+    /// Exports the merit list across sittings, with their reserves and resits. A resit's result replaces the
+    /// candidate's first. Refused if a candidate was scored in two unrelated sittings.
     Get "/api/v1/normalised", Results [Shows("merit list")],
     ExportMeritList {
         /// The numbers of up to 100 sittings, separated by commas.

@@ -1,4 +1,5 @@
-//! Papers that are drawn from a bank, which is a set of sealed papers that nobody sits. Replies have only counts until a key is open.
+//! Drawing papers at random from a question bank, which is a set of sealed papers that nobody sits. Replies have only
+//! counts until the answer key may be read.
 
 use std::fmt;
 
@@ -18,7 +19,7 @@ operations! {
         reuse: bool,
     } => BankCounts;
 
-    /// Lists the draws of papers, the oldest first.
+    /// Lists the random draws of papers from a question bank, the oldest first.
     Get "/api/v1/draws", Content,
     ListDraws {} => Vec<PaperDrawRow>;
 
@@ -26,12 +27,12 @@ operations! {
     Post "/api/v1/draws/preview", Manage,
     PreviewDraw {} with NewDraw => DrawPreview;
 
-    /// Withdraws the sources permanently, and draws papers from them. The papers are sealed in the background after the
-    /// last approval.
+    /// Draws papers from the source papers, which are permanently withdrawn. The new papers are sealed in the
+    /// background after the last approval.
     Post "/api/v1/draws", Officers,
     DrawPapers {} with NewDraw => Decided;
 
-    /// Reports where each question of a drawn paper came from. It is available once the paper's answer key is open.
+    /// Reports where each question of a drawn paper came from. It is available once the paper's answer key may be read.
     Get "/api/v1/papers/{paper}/sources", Manage,
     TracePaper { paper: String } => Vec<TracedQuestion>;
 }
@@ -41,14 +42,14 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewDraw {
-    /// The sealed papers to draw from, such as `1v1`. They must never have been released, split into shares or planned
-    /// for a sitting.
+    /// The sealed papers to draw from, such as `1v1`. They must never have been released or planned for a sitting, and
+    /// their keys never split into shares.
     pub sources: Vec<String>,
     /// The specification of the papers to be drawn.
     pub blueprint: Blueprint,
 }
 
-/// The numbers of questions in a bank, not counting duplicates.
+/// The numbers of questions in a bank, not counting duplicates and questions that were found faulty.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct BankCounts {
@@ -69,10 +70,10 @@ pub struct DrawPreview {
     pub questions: usize,
     /// The number of questions that are left out because they repeat another.
     pub duplicates: usize,
-    /// The number of questions that were drawn or sat before.
+    /// The number of questions that were drawn or sat before, or share a passage with such a question.
     pub used: usize,
     /// The number of questions that are left out because a key correction has cancelled them, or has found a faulty
-    /// translation.
+    /// translation. Questions that share their passage count too.
     pub faulty: usize,
     /// The codes of the papers' languages.
     pub languages: Vec<String>,
@@ -93,7 +94,7 @@ pub struct RowSupply {
     /// The number of further questions that have the row's tags but cannot be used. They share a passage with too many
     /// other questions, or with questions that do not fit.
     pub tied_to_passages: usize,
-    /// The number of questions that this row lacks, after the rows with a scarcer supply have been filled.
+    /// The number of questions that this row lacks, after the rows with fewer available questions have been filled.
     pub lacking: usize,
 }
 

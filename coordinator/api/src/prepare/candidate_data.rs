@@ -1,5 +1,5 @@
-//! All that the centre holds about one person, for a request under the data protection law. It is made to be handed to that person, so it
-//! has no other candidate's rows and no secret of the board.
+//! The export of all that the centre stores about one candidate, for a request under the data protection law. It is
+//! handed to that candidate, so it has no other candidate's rows and none of the board's secrets.
 
 use protocol::{
     audit::{AuditOutcome, ValueChange},
@@ -32,13 +32,13 @@ pub struct CandidateData {
     /// The data that this export omits because it is still sealed or is stored elsewhere, with one English sentence for
     /// each part.
     pub left_out: Vec<String>,
-    /// Their details and registrations, and what happened to them in each sitting.
+    /// The candidate's details and registrations, and what happened in each of their sittings.
     pub record: CandidateRecord,
-    /// Their answers, marks and cases in each sitting.
+    /// The candidate's answers, marks and cases in each sitting.
     pub sittings: Vec<SittingData>,
-    /// Their changes of details, answer sheets, results and objections in each exam.
+    /// The candidate's changes of details, answer sheets, results and objections in each exam.
     pub exams: Vec<ExamData>,
-    /// The entries of the audit log that name them. They show who changed or looked up their data.
+    /// The audit log entries that name the candidate. They show who changed or looked up the candidate's data.
     pub audit: Vec<AuditMention>,
 }
 
@@ -46,15 +46,15 @@ pub struct CandidateData {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingData {
-    /// The number under which `record` has the sitting's title and times.
+    /// The sitting's number. The export's `record` has its title and times.
     pub sitting: SittingId,
-    /// Null if nothing was recorded, or while the sitting's answers are sealed.
+    /// The candidate's attempt. Null if nothing was recorded, or while the sitting's answers are sealed.
     pub attempt: Option<AttemptRow>,
     /// Their total in each stored scoring of the sitting.
     pub scores: Vec<StoredScore>,
     /// The marks and decisions that people gave on their answers.
     pub judgements: Vec<Judgement>,
-    /// The cases that name them, without the other candidates.
+    /// The cases that name the candidate. Other candidates' details are left out.
     pub cases: Vec<Case>,
 }
 
@@ -97,19 +97,21 @@ pub struct ExamData {
     pub corrections: Value,
     /// Each earlier seat, as a pair of the time until which the candidate had it and the seat.
     pub former_seats: Vec<(i64, String)>,
-    /// What was changed about them once the exam could begin, with old and new values.
+    /// The changes to the candidate's registration after the exam could first be begun, with old and new values.
     pub differences: Vec<Value>,
-    /// Each `edition` that has a sheet of theirs, with that `sheet` and its `identity`.
+    /// The candidate's answer sheets: one object with `edition`, `sheet` and `identity` for each signed edition of the
+    /// exam's sheets that includes them.
     pub sheets: Vec<Value>,
-    /// The orders that name them, the oldest first.
+    /// The officers' orders that name the candidate, such as a disqualification, the oldest first.
     pub orders: Vec<OwnOrder>,
-    /// Their result as it would be declared now. Null before the closing.
+    /// The candidate's result as it would be declared now. Null until the exam is closed.
     pub result: Option<Explanation>,
-    /// What each publication declared of them, and their objections to it.
+    /// The candidate's result in each publication, and their objections to it.
     pub publications: Vec<PublicationData>,
 }
 
-/// An order, without the other candidates whom it names.
+/// An officers' order about a candidate's result, such as an award of marks. Other candidates whom it names are left
+/// out.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OwnOrder {
@@ -132,7 +134,7 @@ pub struct OwnOrder {
 pub struct PublicationData {
     /// The publication's number in its exam.
     pub number: u32,
-    /// Null for a provisional key, and if they had no sheet yet.
+    /// The declared result. Null for a provisional key, and if the candidate had no answer sheet yet.
     pub result: Option<Explanation>,
     /// The candidate's objections with the board's answers, including withdrawn objections.
     pub objections: Vec<ObjectionRow>,

@@ -1,4 +1,4 @@
-//! One candidate: finding them, reading their exams, removing them. A correction is a roster of one entry.
+//! Finding a candidate, reading their exams, and removing them. To correct a candidate, import a roster with one entry.
 
 use protocol::{
     choices::Electives,
@@ -17,7 +17,9 @@ use crate::{
 };
 
 operations! {
-    /// Finds candidates by number, roll number, certificate number or part of a name. Removed candidates are found too.
+    /// Finds candidates by number, roll number, application number, certificate number or part of a name. Removed
+    /// candidates are found too. In a very large installation, earlier candidates are searched only if no recent one
+    /// matches.
     Get "/api/v1/candidates/search", Candidates [Shows("search for candidates")],
     FindCandidates {
         /// The search text, of at most 100 characters. A name may be in another script than the roster's.
@@ -32,8 +34,8 @@ operations! {
         sitting: Option<SittingId>,
     } => CandidateRecord;
 
-    /// Removes a candidate from the roster, and from their exams that are not over. An attempt that they have begun
-    /// goes on and is scored, and their results stay.
+    /// Removes a candidate from the roster, and from their exams that are not over. If they are in neither, they are
+    /// removed from their newest exam. An attempt that they have begun goes on and is scored, and their results stay.
     Post "/api/v1/candidates/{candidate}/remove", Manage [Quotes],
     RemoveCandidate {
         candidate: CandidateId,
@@ -87,7 +89,7 @@ pub struct CandidateRecord {
     pub candidate: CandidateRow,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
-    /// Their needs beside extra time.
+    /// The candidate's accommodations other than extra time, such as a scribe.
     pub needs: Needs,
     /// The code of the language that their questions open in; may be empty.
     #[serde(default)]
@@ -104,18 +106,18 @@ pub struct CandidateRecord {
     /// The seat in the hall, such as `D7`; empty for none.
     #[serde(default)]
     pub seat: String,
-    /// The district that they move to once their exam is over.
+    /// The district that the candidate moves to once their current attempt is over.
     pub moves_to: Option<String>,
-    /// Whether the candidate is or was in the roster for sittings by batch. If not, the candidate's details in this
-    /// record come from their newest registration.
+    /// Whether the candidate is or was in the roster, which lists the candidates of sittings outside any exam ("by
+    /// batch"). If not, the details in this record come from their newest registration.
     #[serde(default = "yes")]
     pub in_roster: bool,
     /// Their registrations in exams, the oldest first.
     #[serde(default)]
     pub registrations: Vec<RegistrationRow>,
-    /// The sittings that are or were for them, in the order in which they open.
+    /// The candidate's past and coming sittings, in the order in which they open.
     pub exams: Vec<CandidateExam>,
-    /// Their entries in the list of the debarred. An account that sees only its districts gets none.
+    /// The candidate's entries in the debarment list. Empty for an account that is limited to some districts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub debarments: Vec<super::debarments::DebarmentRow>,
 }
@@ -139,14 +141,15 @@ pub struct CandidateExam {
     pub opens: i64,
     /// Until when attempts may start.
     pub closes: i64,
-    /// The name in this sitting's results. It may differ from the current name, because a number can pass to somebody
-    /// else.
+    /// The name in this sitting's results. It may differ from the current name, because a candidate number can be
+    /// reassigned.
     pub name: String,
     /// The candidate's progress in the sitting.
     pub status: ExamStatus,
-    /// The end of their time, with all that was added. Null unless they began.
+    /// The attempt's deadline, including all added time. Null unless the candidate began.
     pub deadline: Option<i64>,
-    /// Time added by the board, in the hall, or by the roster after the start.
+    /// Time added by the board, in the hall, or by the roster after the start. It excludes time that only restores the
+    /// normal duration in a delayed sitting.
     pub more_time_ms: u64,
     /// The number of questions that were answered in time.
     pub answered: u32,
@@ -156,7 +159,7 @@ pub struct CandidateExam {
     pub devices: u32,
     /// The steps of the attempt, the oldest first.
     pub events: Vec<ExamEvent>,
-    /// What nodes noted with the attempt, such as why it was opened again.
+    /// The nodes' notes on the attempt, such as why it was reopened.
     pub notes: Vec<String>,
     /// The electives that the attempt began with.
     #[serde(default)]
@@ -173,10 +176,12 @@ pub struct CandidateExam {
     /// was marked present and never began.
     #[serde(default)]
     pub door: Option<Door>,
-    /// How the hall's corrections make their medium, electives or seat differ from the registration. Answer sheet and result follow the hall.
+    /// The corrections made in the hall that differ from the registered medium, electives or seat. The answer sheet and
+    /// the result use the hall's values.
     #[serde(default)]
     pub corrected: Vec<String>,
-    /// Whether it makes sense to open the attempt again: it is handed in, its exam is not closed, and its sitting ended at most 12 hours ago.
+    /// Whether it makes sense to open the attempt again: it is handed in, its exam is not closed, and `closes` is not
+    /// yet 12 hours past.
     #[serde(default)]
     pub can_reopen: bool,
 }
@@ -190,11 +195,12 @@ pub enum ExamStatus {
     NotBegun,
     /// They did not begin before it closed.
     Absent,
-    /// No start has arrived, and their exam centre has not delivered the sitting. They may have sat.
+    /// The centre has no record of a start, but the exam centre has not delivered the sitting's answers yet. The
+    /// candidate may have sat.
     NotReceived,
     /// They did not begin, and the paper was withdrawn.
     Withdrawn,
-    /// The sitting was cancelled in their district, whether they began it or not.
+    /// The sitting was cancelled in their district or venue, whether they began it or not.
     Cancelled,
     /// They began, and no hand-in has arrived.
     Open,
@@ -203,7 +209,7 @@ pub enum ExamStatus {
     /// An older sitting that was not loaded from the disk, so its counts are meaningless. Request the sitting by its
     /// number to load it.
     Archived,
-    /// A status of a newer version.
+    /// A status that only a newer version knows.
     #[serde(other)]
     Unknown,
 }
@@ -212,7 +218,7 @@ pub enum ExamStatus {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamEvent {
-    /// By the clock of the node that recorded it.
+    /// When it happened, by the clock of the node that recorded it.
     pub at: i64,
     /// Which step it was.
     #[serde(flatten)]
@@ -237,7 +243,7 @@ pub enum ExamEventKind {
     },
     /// The exam was opened again after a hand-in.
     Reopened,
-    /// An event of a newer version.
+    /// An event that only a newer version knows.
     #[serde(other)]
     Unknown,
 }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::operation::operations;
 
-/// The maximum number of people in one [`ReadCards`].
+/// The maximum number of candidates in one [`ReadCards`].
 pub const CARDS_READ_MAX: usize = 500;
 
 /// The maximum number of access codes for one person in a [`ReadCards`].
@@ -34,7 +34,7 @@ operations! {
     NoteCards { exam: String } with Vec<CardMade> => ();
 }
 
-/// Whose cards are wanted: the people of some exams, or those of one sitting.
+/// Whose admit cards are wanted: the candidates of some exams, or those of one sitting.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
@@ -69,7 +69,7 @@ pub struct CardPlan {
     pub warnings: Vec<String>,
 }
 
-/// The people of one venue.
+/// The candidates of one venue.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenueCards {
@@ -84,7 +84,7 @@ pub struct VenueCards {
     pub candidates: Vec<CandidateId>,
 }
 
-/// A request for the cards of some of the people in a plan.
+/// A request for the admit cards of some candidates in a `CardPlan`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -110,14 +110,14 @@ pub struct CardCodes {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CardRow {
-    /// The card's contents, without the access code. It has an address to sign in at only if the venue has its own
-    /// nodes, and has no exams if the person has nothing to sit.
+    /// The card's contents, without the access code. It has a sign-in address only if the venue has its own nodes. It
+    /// lists no exams if the candidate has nothing to sit.
     pub card: AdmitCard,
     /// The index of the supplied access code that works, from 0. Null if none works.
     pub working_code: Option<usize>,
     /// The card's fingerprint for each exam, by the exam's name. Send it back when recording that the card was made.
     pub fingerprints: BTreeMap<String, u64>,
-    /// Whether their candidate number is somebody else's application number, and so cannot name their file.
+    /// Whether the candidate number is also somebody else's application number, and so cannot be used as a file name.
     pub is_number_ambiguous: bool,
     /// The possible file names of the person's photo, in lower case and without an extension. The first that exists is
     /// used.

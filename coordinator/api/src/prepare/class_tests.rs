@@ -1,5 +1,6 @@
-//! Short cuts for an exam with slips. Each requests the ordinary acts that a board would request one by one, and
-//! returns their outcomes. Where two officers decide, each of those acts waits for the second officer.
+//! Shortcuts for a class test: a small exam whose candidates get sign-in slips instead of admit cards. Each shortcut
+//! requests several ordinary acts at once, and returns their outcomes. Where two officers decide, each act waits for
+//! the second officer.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,8 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, operation::operations};
 
 operations! {
-    /// Moves a sitting to now, together with its paper's release. Where a second officer must approve, it opens in five minutes.
+    /// Moves a class test's sitting to now, together with its paper's release. Where a second officer must approve, it
+    /// opens in five minutes.
     Post "/api/v1/sittings/{sitting}/start-now", Officers,
     StartNow { sitting: SittingId } => Decided;
 
@@ -18,20 +20,22 @@ operations! {
     Post "/api/v1/exams/{exam}/paper", Officers,
     ReplacePaper { exam: String } with OtherPaper => Vec<Decided>;
 
-    /// Withdraws the papers of the exam's current sittings, so that no absentee can begin. All of them must have opened.
+    /// Ends a class test early by withdrawing the papers of its current sittings, so that no absentee can begin. It is
+    /// refused while one of the test's sittings is still to open.
     Post "/api/v1/exams/{exam}/end", Officers,
     EndEarly { exam: String } => Vec<Decided>;
 
-    /// Plans a resit for people of any of the closed exam's sittings, and releases its paper at the opening.
+    /// Plans a make-up test (a resit) for candidates from any of the closed exam's sittings, and releases its paper
+    /// when it opens.
     Post "/api/v1/exams/{exam}/make-ups", Officers,
     PlanMakeUp { exam: String } with NewMakeUp => Vec<Decided>;
 
-    /// Hides the exam from the console's lists, or shows it there again. Nothing is deleted.
+    /// Hides a class test from the console's lists, or shows it there again. Nothing is deleted.
     Post "/api/v1/exams/{exam}/listing", Manage,
     HideExam { exam: String } with Listing => ();
 }
 
-/// The paper that replaces a test's own.
+/// The replacement paper for a class test.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -40,7 +44,7 @@ pub struct OtherPaper {
     pub paper: String,
 }
 
-/// A make-up to be planned. It lasts as long as the test did.
+/// A make-up test (a resit) to be planned. It lasts as long as the original test.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]

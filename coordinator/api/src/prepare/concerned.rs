@@ -1,8 +1,8 @@
-//! What a change of a roster or a registration does to an exam that is open.
+//! The effect of a roster or registration change on a candidate whose sitting is open.
 
 use serde::{Deserialize, Serialize};
 
-/// A candidate whose entry changes while they have an open sitting.
+/// A candidate whose roster entry or registration changes while their sitting is open.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Concerned {
@@ -18,7 +18,7 @@ pub struct Concerned {
     pub what: String,
 }
 
-/// What a changed entry does to an exam that is open.
+/// The effect of a roster or registration change on the candidate's open sitting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]

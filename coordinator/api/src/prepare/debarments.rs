@@ -1,4 +1,4 @@
-//! The list of debarred people. Changing it needs two officers, and it is in no publication. A match with the list only
+//! The list of debarred people. Changing it needs two officers, and it is never published. A match with the list only
 //! produces a warning, and never refuses a candidate.
 
 use std::collections::BTreeSet;
@@ -30,13 +30,14 @@ operations! {
     Post "/api/v1/debarments/import/preview", Manage [Shows("preview of a debarment")],
     PreviewDebarmentFile { columns: Option<String>, until: Option<String>, reason: Option<String> } with Upload => DebarmentPreview;
 
-    /// Debars up to 10,000 people from CSV or a workbook. It accepts all rows or none.
+    /// Debars up to 10,000 people from CSV or a workbook. It skips rows that are already listed or past their last day.
+    /// If another row has an error, nobody is debarred.
     Post "/api/v1/debarments/import", Officers [Quotes],
     ImportDebarments {
         /// The meaning of the file's columns, as lines such as `Seat No=skip`.
         columns: Option<String>,
-        /// The last day of the debarment, such as `2032-01-01`, where the file gives none. Without either, the
-        /// debarment is for life.
+        /// The last day of all the debarments, such as `2032-01-01`. It is refused if any row has its own. A debarment
+        /// without a last day is for life.
         until: Option<String>,
         /// The reason for the rows that have none.
         reason: Option<String>,
@@ -81,7 +82,7 @@ pub struct DebarmentList {
     pub rows: Vec<DebarmentRow>,
 }
 
-/// An entry that two officers approved.
+/// An entry in the debarment list.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DebarmentRow {

@@ -1,4 +1,4 @@
-//! Candidates whose electives do not fit a paper, as plans and alarms name them.
+//! Groups of candidates whose electives do not fit a paper, as reported in planning warnings and alarms.
 
 use std::fmt;
 

@@ -24,7 +24,7 @@ pub struct SanctionMatch {
     pub what: String,
 }
 
-/// Another exam in which an order or a change of details would alter something too.
+/// Another exam of the same candidates, to which an officers' order or a change of details could apply too.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OtherExam {
@@ -32,12 +32,13 @@ pub struct OtherExam {
     pub exam: String,
     /// The exam's title as candidates read it.
     pub title: String,
-    /// The named candidates for whom including the exam would change something.
+    /// The candidates in the request for whom including this exam would change something.
     pub candidates: Vec<CandidateId>,
-    /// Candidates who have a different number, but the same name and date of birth as a named candidate. They are never
-    /// included.
+    /// The candidates with a different number, but the same name and date of birth as a candidate in the request. They
+    /// are never included.
     pub namesakes: Vec<CandidateId>,
-    /// Whether `also` names the exam, or a request for these candidates waits there.
+    /// Whether the request's `also` names this exam, or a request for these candidates already awaits approval in this
+    /// exam.
     pub is_included: bool,
     /// Whether the change needs no second approval in this exam. That is so for the details of a candidate in an open
     /// exam.

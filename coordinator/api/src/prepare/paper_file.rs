@@ -1,6 +1,6 @@
-//! Combines a paper's file and its setter's decisions into one upload. The decisions travel in the body because they
-//! can reveal answer keys, and URLs get into logs. The `format` parameter announces them, so a coordinator that does
-//! not support decisions refuses the upload instead of ignoring them.
+//! Combines a paper's file and the paper setter's import decisions into one upload. The decisions travel in the body
+//! because they can reveal answer keys, and URLs get into logs. The `format` parameter announces them, so a coordinator
+//! that does not support decisions refuses the upload instead of ignoring them.
 
 use bytes::Bytes;
 use import::decisions::{DECISIONS_BYTES_MAX, Decisions, DecisionsError};

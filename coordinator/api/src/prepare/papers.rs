@@ -11,7 +11,8 @@ operations! {
     /// Lists the papers, without questions and keys.
     Get "/api/v1/papers", Overview,
     ListPapers {
-        /// Omits what is over, unless it belongs to one of the newest 200 sittings.
+        /// Omits the papers whose sittings the list of sittings omits with `recent`. A paper without sittings is always
+        /// listed.
         recent: bool,
     } => Vec<PaperRow>;
 
@@ -41,18 +42,19 @@ operations! {
         key_from_emphasis: Option<bool>,
     } with Upload => PaperImported;
 
-    /// Exports a released paper as a file that can be imported again. It is `{pariksha_paper: 1, paper, key}`, and
-    /// `key` is null until the paper's last sitting is over.
+    /// Exports a released paper as a file that can be imported again. It is `{pariksha_paper: 1, paper, key}`. `key` is
+    /// null until the paper's exam is closed or, outside an exam, its last sitting is over.
     Get "/api/v1/papers/{paper}/content", Content,
     ExportPaper { paper: String } => Document as [JSON];
 
-    /// Reports how many of a paper's questions have had an open answer key. It is null if none has, and for a paper
-    /// that only sittings by batch use. Show it to an officer who is about to release the paper or deal its shares.
+    /// Reports how many of a paper's questions are repeats from papers that were sat, or whose answer key has been
+    /// readable. It returns null if there is no such overlap, and for a paper that no exam uses, only sittings by
+    /// batch. Show it to an officer who is about to release the paper or split its key into shares.
     Get "/api/v1/papers/{paper}/repeats", Manage,
     GetRepeats { paper: String } => Option<super::sittings::RepeatedQuestions>;
 
     /// Reports which questions of a sealed paper differ from a file. It shows none of their text. Its query parameters
-    /// mean the same as in the import of a paper.
+    /// mean the same as in `ImportPaper`.
     Post "/api/v1/papers/{paper}/compare", Content,
     ComparePaper {
         paper: String,
@@ -66,9 +68,10 @@ operations! {
         key_from_emphasis: Option<bool>,
     } with Upload => PaperCompared;
 
-    /// Corrects the answer key. The body is CSV with the rows that change; results change at the next scoring. Refused
-    /// if nothing changes, or if another correction came first. Except with the operators' token, a second officer must
-    /// approve it.
+    /// Corrects the answer key. The body is CSV with the rows that change. An exam's unpublished result follows at
+    /// once, and the scores of a sitting by batch at its next scoring. Refused if nothing changes, or if another
+    /// correction came first. Where two officers decide, a second must approve it, unless the operators' token corrects
+    /// a paper outside any exam.
     Post "/api/v1/papers/{paper}/key", Manage,
     CorrectKey {
         paper: String,
@@ -85,7 +88,7 @@ operations! {
         columns: Option<String>,
     } with Upload => KeyPreview;
 
-    /// Releases a paper to the districts that sit it.
+    /// Releases a paper to the nodes of the districts and exam centres that sit it.
     Post "/api/v1/papers/{paper}/release", Officers,
     ReleasePaper { paper: String } => Decided;
 
@@ -136,14 +139,14 @@ pub struct PaperRow {
     pub bytes: u64,
     /// The BLAKE3 hash of the sealed paper.
     pub blob: String,
-    /// Whether its key was released to the nodes.
+    /// Whether the paper's decryption key was released to the nodes.
     pub released: bool,
     /// The answer key's version.
     pub key_version: u16,
     /// Whether it was withdrawn: nobody may sit it any more.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub withdrawn: bool,
-    /// Whether a draw has withdrawn it, and so made it a part of a bank.
+    /// Whether the paper is part of a question bank: it was withdrawn so that other papers could be drawn from it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_in_bank: bool,
     /// The number of the draw that created the paper. Absent for an imported paper.
@@ -175,7 +178,7 @@ pub struct PaperImported {
     #[serde(flatten)]
     pub row: PaperRow,
     /// The further papers into which a file with more than 1,000 questions was split. Together with the first paper
-    /// they are a bank.
+    /// they form a question bank.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub further: Vec<PaperRow>,
     /// Lines that were left out (only with `partial`).

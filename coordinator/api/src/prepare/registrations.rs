@@ -21,8 +21,8 @@ operations! {
     CheckRegistrations { exam: String } with RegistrationChunk => Vec<EntryChecked>;
 
     /// Checks that each row's number, application number and name belong to one candidate of this exam. It accepts up
-    /// to 500 rows, and returns the mismatch of each. That is null for a row that agrees, or that names nobody. Changes
-    /// nothing.
+    /// to 500 rows, and returns a description of the mismatch for each: null if the row is consistent or names nobody.
+    /// Changes nothing.
     Post "/api/v1/exams/{exam}/registrations/compare", Manage [Quotes],
     CompareRegistrations { exam: String } with Vec<ListedPerson> => Vec<Option<String>>;
 
@@ -36,23 +36,25 @@ operations! {
     Post "/api/v1/numbers", Manage,
     ReserveNumbers { count: u32 } => CandidateId;
 
-    /// Corrects what is registered of one candidate in exams.
+    /// Corrects one candidate's registrations in exams.
     Post "/api/v1/candidates/{candidate}/registrations", Manage [Quotes],
     CorrectRegistration { candidate: CandidateId } with Correction => Corrected;
 
-    /// Lists the meanings that the board has assigned to words in its lists.
+    /// Lists the board's mappings from words in imported lists to known values, such as a spelling of a district's
+    /// name.
     Get "/api/v1/meanings", Records,
     ListMeanings {
         /// Also lists the topics beyond districts, mediums, exams and electives, which clients of version 0.5.0 cannot read.
         all: bool,
     } => Vec<Meaning>;
 
-    /// Stores up to 500 meanings of words. Each replaces any earlier meaning of the same word.
+    /// Stores up to 500 mappings from words in imported lists to known values. Each replaces any earlier mapping of the
+    /// same word.
     Post "/api/v1/meanings", Manage,
     SaveMeanings {} with Vec<Meaning> => ();
 }
 
-/// How a row of an order's file names a candidate.
+/// A candidate as identified by one row of an uploaded file, such as the list for a disqualification order.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
@@ -65,7 +67,7 @@ pub struct ListedPerson {
     pub name: String,
 }
 
-/// Some rows of a list.
+/// Some rows of a list of applicants.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -74,7 +76,7 @@ pub struct RegistrationChunk {
     pub entries: Vec<RegistrationEntry>,
 }
 
-/// One person in one exam, as a list names them.
+/// One applicant's registration in one exam, as a row of the list of applicants gives it.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -94,7 +96,8 @@ pub struct RegistrationEntry {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about one entry")]
 pub struct EntryChecked {
-    /// The number that the entry gave, or that its application number has. Null for a new person without one.
+    /// The candidate number from the entry, or else the one registered for its application number. Null for a new
+    /// person without a number.
     pub number: Option<CandidateId>,
     /// Whether the candidate already has an access code, from an exam or from the roster.
     pub has_code: bool,
@@ -112,9 +115,10 @@ pub struct EntryChecked {
     pub outdates_card: bool,
     /// Their name in another exam or in the roster, if it is spelt otherwise there.
     pub other_name: Option<String>,
-    /// Why the entry would be refused, as a pair of the column, which may be empty, and the problem.
+    /// Why the entry would be refused, as a pair of the column, which may be empty, and the problem. If it is set, the
+    /// other fields mean nothing.
     pub error: Option<(String, String)>,
-    /// When they would sit; null without a sitting that takes place.
+    /// When the candidate would sit. Null if they have no sitting that will take place.
     pub stay: Option<Stay>,
     /// The seat that they would have, such as `Pune, Modern College, Hall 3, seat 7`. Equal texts mean the same seat.
     pub seat: Option<String>,
@@ -124,7 +128,8 @@ pub struct EntryChecked {
     /// The candidates who now have this seat at the same time, each with their exam. The import is refused unless they
     /// give the seat up first, or in the same chunk.
     pub seat_holders: Vec<(String, CandidateId)>,
-    /// Each debarment, and each disqualification elsewhere, that they match; in English. They can be imported all the same.
+    /// The debarments and the disqualifications in other exams that match this person, in English. They do not prevent
+    /// the import.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sanctions: Vec<String>,
     /// Up to three other candidates of the exam who seem to be this person, if the entry has a date of birth or a new name.
@@ -186,13 +191,13 @@ pub struct Corrected {
     pub changes: Vec<(String, Vec<FieldChange>)>,
     /// Whether an admit card that was made is no longer right.
     pub outdates_card: bool,
-    /// What it means for an exam that is open.
+    /// The effects on the candidate's open sittings.
     pub concerned: Vec<Concerned>,
     /// What is allowed but probably not meant, in English.
     pub warnings: Vec<String>,
 }
 
-/// One person in one exam. Each text is empty for none.
+/// One candidate's registration in one exam. A text field without a value is empty.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RegistrationRow {
@@ -210,7 +215,7 @@ pub struct RegistrationRow {
     pub preferences: Vec<String>,
     /// The name of the district where they sit.
     pub district: String,
-    /// Their own sitting, or else the exam's only one in their district.
+    /// The sitting that was allotted to the candidate, or else the exam's only sitting in their district.
     pub sitting: Option<SittingId>,
     /// The exam centre's name.
     pub venue: String,
@@ -248,7 +253,7 @@ impl std::fmt::Debug for Correction {
     }
 }
 
-/// Why a candidate is off the roster.
+/// Why a candidate was removed from an exam or from the roster.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Removal {

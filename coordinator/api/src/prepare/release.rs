@@ -1,4 +1,4 @@
-//! Releases, withdrawals, shares and officers as JSON.
+//! The JSON bodies for releasing and withdrawing papers, for key shares and for officers.
 
 use serde::{Deserialize, Serialize};
 
@@ -55,7 +55,7 @@ pub struct MakeShares {
     pub need: u8,
 }
 
-/// One officer's share. A secret.
+/// One officer's share of a paper's key. It is secret.
 #[derive(Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ShareRow {
@@ -71,7 +71,7 @@ impl std::fmt::Debug for ShareRow {
     }
 }
 
-/// The outcome of an approval, with the shares that it created. There are no shares while the act waits for a second
+/// The outcome of an approval, with the key shares that it created. There are none while the act waits for a second
 /// officer.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -109,7 +109,8 @@ pub struct OfficerRow {
     /// The officer's token. It is present only in the response to the request that created it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
-    /// The first 20 digits of the hash of the officer's secret, by which people recognise the secret.
+    /// The first 20 digits of the hash of the officer's secret, by which people recognise the secret. Empty if the
+    /// officer has no such secret.
     #[serde(default)]
     pub fingerprint: String,
 }

@@ -5,22 +5,22 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, ShareRow, operation::operations};
 
 operations! {
-    /// Splits a paper's key into shares, one for each named account. Shares of an earlier dealing can no longer be
+    /// Splits a paper's key into shares, one for each named account. Shares from an earlier split can no longer be
     /// fetched.
     Post "/api/v1/papers/{paper}/dealing", Officers,
     DealToAccounts { paper: String } with NewDealing => Decided;
 
-    /// Lists who holds shares, without the shares. Officers and auditors see all dealings, and others see only the
-    /// dealings that name them.
+    /// Lists who holds key shares, without the shares themselves. Officers and auditors see all papers, and others only
+    /// those of which they hold a share.
     Get "/api/v1/dealings", SignedIn,
     ListDealings {} => Vec<DealingRow>;
 
-    /// Returns the caller's own share, which is the same each time. Each call is audited.
+    /// Returns the caller's own share of a paper's key, which is the same each time. Each call is audited.
     Post "/api/v1/me/shares/{paper}", SignedIn,
     FetchShare { paper: String } => OwnShare;
 }
 
-/// Who is to hold the shares.
+/// The accounts among which a paper's key is to be split.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -31,7 +31,7 @@ pub struct NewDealing {
     pub need: u8,
 }
 
-/// A paper's latest dealing to accounts.
+/// The latest split of a paper's key among accounts.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DealingRow {
@@ -47,7 +47,7 @@ pub struct DealingRow {
     pub holders: Vec<HolderRow>,
 }
 
-/// The account that one share belongs to.
+/// The account that holds one share of a paper's key.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HolderRow {
@@ -59,13 +59,13 @@ pub struct HolderRow {
     pub forfeited: bool,
 }
 
-/// The caller's share. A secret.
+/// The caller's share of a paper's key. It is secret.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OwnShare {
     /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// How many shares the dealing has.
+    /// The number of shares into which the key was split.
     pub shares: usize,
     /// The number of shares that are needed to open the paper.
     pub need: u8,

@@ -1,4 +1,4 @@
-//! What is done for all shifts of an exam at once.
+//! Scheduling the paper releases for all shifts (sittings) of an exam at once.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,8 @@ operations! {
     Post "/api/v1/exams/{exam}/releases/preview", Manage,
     PreviewReleases { exam: String } with ReleaseLead => ReleasesPreview;
 
-    /// Schedules the release of each sealed paper that a coming sitting of the exam has, by one approval. Unused reserves stay sealed.
+    /// Schedules the release of the sealed papers of the exam's coming sittings, with one approval. It leaves out
+    /// papers whose release time would be in the past, and unused reserve papers.
     Post "/api/v1/exams/{exam}/releases", Officers,
     ScheduleReleases { exam: String } with ReleaseLead => Decided;
 }

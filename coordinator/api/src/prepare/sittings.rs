@@ -9,7 +9,8 @@ operations! {
     /// Lists the sittings.
     Get "/api/v1/sittings", Overview,
     ListSittings {
-        /// Omits what is over, unless it belongs to one of the newest 200 sittings.
+        /// Omits the sittings that ended over 12 hours ago, except the newest 200 and those that belong to an exam and
+        /// are not closed yet.
         recent: bool,
     } => Vec<SittingRow>;
 
@@ -22,12 +23,14 @@ operations! {
     Post "/api/v1/sittings/preview", Manage,
     PreviewSitting {} with CreateSitting => Vec<PlanWarning>;
 
-    /// Gives a sitting another title or other times. It keeps its number, paper, candidates and seats. This is possible until its paper is
-    /// released or scheduled, or the board has changed the sitting.
+    /// Gives a sitting another title or other times. It keeps its number, paper, candidates and seats. This is possible
+    /// until its paper is released, scheduled or withdrawn, or the board has changed the sitting. A reserve or a resit
+    /// cannot be replanned.
     Post "/api/v1/sittings/{sitting}/replan", Manage,
     ReplanSitting { sitting: SittingId } with Replan => PlannedSitting;
 
-    /// Looks for seats that the roster gives to two people in coming sittings by batch.
+    /// Finds seats that the roster gives to two candidates at once, in coming sittings by batch (those outside any
+    /// exam).
     Get "/api/v1/sittings/shared-seats", Records,
     FindSharedSeats {} => Vec<PlanWarning>;
 
@@ -35,12 +38,12 @@ operations! {
     Get "/api/v1/sittings/lost", Monitor,
     ListLostSittings {} => Vec<SittingRow>;
 
-    /// Plans a lost sitting again, and restores its lost changes.
+    /// Recovers a sitting that nodes have and the centre has lost: plans it again, and restores its changes.
     Post "/api/v1/sittings/{sitting}/take-back", Manage,
     TakeBackSitting { sitting: SittingId } => SittingRow;
 
-    /// Reopens an attempt that was handed in. If the district does not confirm within 5 s, `deadline` is null and the
-    /// order waits until `lapses`.
+    /// Reopens an attempt that was handed in. If no node confirms within 5 s, the reply's `deadline` is null, and the
+    /// reopening stays pending until the time in `lapses`.
     Post "/api/v1/sittings/{sitting}/reopen", Manage [Quotes],
     ReopenAttempt { sitting: SittingId } with Reopen => ReopenOrdered;
 
@@ -70,14 +73,15 @@ pub struct CreateSitting {
     /// The batch that the sitting is restricted to; empty for everybody.
     #[serde(default)]
     pub batch: String,
-    /// The oldest version of the node's program that may serve it; empty for any.
+    /// The oldest version of the node's program that may serve it; empty for any. In an exam it is at least 0.5.0.
+    /// Otherwise a paper with electives makes the default 0.4.0.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub node_min: String,
     /// The newest version of the node's program that may serve the sitting; empty for any.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub node_max: String,
-    /// A reserve paper, which goes to the districts sealed in case the first paper leaks. The reserve gets the next
-    /// sitting number.
+    /// A reserve paper, which goes to the nodes sealed in case the first paper leaks. The reserve gets the next sitting
+    /// number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<String>,
     /// The name of the exam whose candidates sit it. If this is given, `batch` must be empty.
@@ -124,9 +128,9 @@ pub struct SittingRow {
     pub exam: Option<String>,
     /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// From when attempts may start, in the district that opens first.
+    /// From when attempts may start, in the district or exam centre that opens first.
     pub opens: i64,
-    /// Until when attempts may start, in the district that closes last.
+    /// Until when attempts may start, in the district or exam centre that closes last.
     pub closes: i64,
     /// How long an attempt lasts.
     pub duration_ms: u32,
@@ -134,16 +138,17 @@ pub struct SittingRow {
     pub districts: Vec<String>,
     /// The batch; empty for all, and in an exam.
     pub batch: String,
-    /// How many candidates of the roster may sit it.
+    /// How many candidates may sit it.
     #[serde(default)]
     pub candidates: usize,
     /// Whether its paper was withdrawn, so that nobody can begin it.
     #[serde(default)]
     pub withdrawn: bool,
-    /// When an exam with slips was ended early by withdrawing the paper. Such a sitting counts as having taken place.
+    /// When a class test was ended early by withdrawing the paper. Such a sitting counts as having taken place.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended_at: Option<i64>,
-    /// Whether its paper is sat nowhere, and has no answers: it is a spare reserve, or a reserve has replaced it everywhere.
+    /// Whether nobody sits this sitting's paper, and it has no answers. It is either an unused reserve paper, or was
+    /// replaced by a reserve everywhere.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unused: bool,
     /// Whether its exam is hidden from the console's lists.
@@ -152,20 +157,20 @@ pub struct SittingRow {
     /// Whether it is cancelled in all its districts.
     #[serde(default)]
     pub cancelled: bool,
-    /// Whether its exam's closing covers it, so that the answer sheets count.
+    /// Whether the sitting is closed as part of its exam, so that its signed answer sheets count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_closed: bool,
-    /// The original sitting, if this sitting is its reserve. Nobody sits the reserve until the original's paper is
-    /// changed.
+    /// If this sitting holds a reserve (stand-by) paper, the sitting that it stands by for. Nobody sits the reserve
+    /// until that sitting's paper is changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve_of: Option<SittingId>,
     /// The original sitting, if this is a resit that replaces it for some candidates.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resit_of: Option<SittingId>,
-    /// The districts in which the board has changed it.
+    /// The sitting's times and paper in each district where the board has changed it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub changed: Vec<DistrictTerms>,
-    /// The exam centres that have changes of their own.
+    /// The same as `changed`, for each exam centre that has changes of its own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub changed_venues: Vec<DistrictTerms>,
 }
@@ -201,8 +206,8 @@ pub struct DistrictTerms {
 }
 
 impl SittingRow {
-    /// Returns when the sitting ends in the place that ends last, including the extra time that the board has given to
-    /// everybody there.
+    /// Returns when the sitting ends in the last district or exam centre, including the extra time that the board has
+    /// given to everybody there.
     pub fn ends(&self) -> i64 {
         let changed = self.changed.iter().chain(&self.changed_venues);
         changed
@@ -211,8 +216,9 @@ impl SittingRow {
             .fold(self.closes, i64::max)
     }
 
-    /// Returns this original sitting merged with its reserves in `all`, as people think of it. The result counts the
-    /// reserves' candidates too. If a reserve has replaced the paper everywhere, the result has that reserve's paper.
+    /// Returns this sitting merged with the sittings in `all` that hold its reserve papers, since staff think of them
+    /// as one. The result counts the reserves' candidates too. If a reserve has replaced the paper everywhere, the
+    /// result has that reserve's paper.
     #[must_use]
     pub fn with_reserves(&self, all: &[Self]) -> Self {
         let mut whole = self.clone();
@@ -280,16 +286,16 @@ pub enum PlanWarning {
         /// The districts' names, in the order of the plan.
         districts: Vec<String>,
     },
-    /// Its paper is released, and another sitting has opened on it.
+    /// Its paper is already released, and another sitting with that paper has opened.
     PaperKnown,
     /// The paper has no section for an elective that these candidates chose.
     UnknownElective {
-        /// The elective's name in the roster.
+        /// The elective's name, as the candidates' registrations or the roster have it.
         elective: String,
         /// The sitting's candidates who chose it.
         candidates: NamedCandidates,
     },
-    /// Some candidates could reach another total than the others.
+    /// Some candidates' electives give them a different maximum score than the others have.
     OtherMaximum(OtherMaximum),
     /// It opens between 22:00 and 06:00 in India, an hour or more from now.
     OpensAtNight,
@@ -332,25 +338,28 @@ pub enum PlanWarning {
         /// The candidates whose cards must be made again.
         candidates: NamedCandidates,
     },
-    /// Its paper or its reserve repeats questions whose answer key has been open.
+    /// In an exam, its paper or its reserve paper repeats questions from a paper that was sat, or whose answer key has
+    /// been readable.
     RepeatedQuestions(RepeatedQuestions),
-    /// A warning of a newer version.
+    /// A warning that only a newer version knows.
     #[serde(other)]
     Unknown,
 }
 
-/// What a paper has in common with papers whose answer key has been open. It names no question, because the paper may be sealed.
+/// The overlap between a paper and earlier papers whose answers candidates may know. It names no question, because the
+/// paper may be sealed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RepeatedQuestions {
     /// The version of the paper that repeats the questions.
     pub paper: String,
-    /// How many of its questions have the same words and options. It is 0 for a new version in which all were reworded.
+    /// How many of its questions have the same words and options as an earlier paper's. It is 0 for a new version in
+    /// which all were reworded.
     pub repeated: usize,
     /// The number of all questions in the paper.
     pub questions: usize,
-    /// The papers that were sat or have an open key, and that either contain a repeated question or are versions of the
-    /// same paper.
+    /// The earlier papers: each contains a repeated question, or is a version of the same paper. Only papers that were
+    /// sat, or whose answer key is readable, are listed.
     pub sources: Vec<String>,
     /// Whether the key of any paper in `sources` is still sealed, because its exam is open.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -12,8 +12,8 @@ pub const SLIPS_MAX: usize = super::registrations::CHUNK_MAX;
 
 operations! {
     /// Registers each entry as a new person, and returns their candidate numbers. An entry needs a name, and has no
-    /// application number. The exam must have slips, or no candidates yet. Up to 500 people can be registered in this
-    /// way.
+    /// application number. The exam must use sign-in slips, or have no candidates yet. Up to 500 people can be
+    /// registered in this way.
     Post "/api/v1/exams/{exam}/names", Manage [Quotes],
     RegisterNames { exam: String } with Vec<Patch> => Vec<CandidateId>;
 
@@ -21,12 +21,13 @@ operations! {
     Get "/api/v1/exams/{exam}/slips", Manage [Shows("slips with access codes")],
     ListSlips { exam: String } => Vec<Slip>;
 
-    /// Registers people of an earlier exam with slips. They keep their number, their access code and their extra time.
+    /// Registers the candidates of an earlier exam that used sign-in slips. They keep their number, their access code
+    /// and their extra time.
     Post "/api/v1/exams/{exam}/people", Manage [Quotes],
     RegisterAgain { exam: String } with EarlierPeople => ();
 
-    /// Gives a candidate with a slip a new access code, which their slips show from then on. For anybody else, and
-    /// until an upgrade from 0.6.0 is finished, it changes nothing and returns null.
+    /// Gives a candidate whose first exam used slips a new access code, which their slips show from then on. For
+    /// anybody else, and until an upgrade from 0.6.0 is finished, it changes nothing and returns null.
     Post "/api/v1/candidates/{candidate}/slip", Manage,
     RenewSlip { candidate: CandidateId } => Option<Secret>;
 }
@@ -41,7 +42,7 @@ pub struct Slip {
     pub name: String,
     /// The roll number from the list; may be empty.
     pub roll: String,
-    /// Null if the candidate was given another code, which the centre cannot show.
+    /// The access code. Null if it was replaced with a code that the centre cannot show.
     pub access_code: Option<Secret>,
     /// What the candidate types into the browser now. Empty while no node serves them.
     pub address: String,
@@ -51,7 +52,7 @@ pub struct Slip {
     /// The newest resit that names them.
     #[serde(default)]
     pub resit: Option<SittingId>,
-    /// The exam centre and the hall of their seat. Both are empty unless seats were drawn.
+    /// The exam centre and the hall of their seat. Each is empty if they have none.
     #[serde(default)]
     pub hall: [String; 2],
     /// Their extra time in thousandths of the duration.
@@ -59,7 +60,7 @@ pub struct Slip {
     pub extra_permille: u16,
 }
 
-/// Whom a new exam takes over from an earlier one.
+/// The candidates of an earlier exam who are to be registered in a new one.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]

@@ -16,11 +16,11 @@ operations! {
     ImportVenues {
         /// Whether only to report what would happen.
         dry_run: bool,
-        /// Keeps known halls accessible if they are now. Use it for a table that has no column for accessibility.
+        /// Keeps existing halls marked as accessible. Use it for a table that has no column for accessibility.
         keep_accessible: bool,
     } with Vec<Venue> => VenuesImported;
 
-    /// Removes a venue, unless somebody is seated there for a coming sitting.
+    /// Removes a venue, unless it has its own nodes or somebody is seated there for a coming sitting.
     Post "/api/v1/venues/remove", Manage,
     RemoveVenue {
         /// The district's name or number.

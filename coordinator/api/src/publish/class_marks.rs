@@ -1,17 +1,18 @@
-//! The marks of a closed exam with slips: listing all marked sheets at once, and showing the marks to the class.
-//! Showing them is a publication on the portals.
+//! The marks of a closed class test (an exam with sign-in slips): listing all marked sheets at once, and showing the
+//! marks to the class. Showing them is a publication on the portals.
 
 use serde::{Deserialize, Serialize};
 
 use super::results::Explanation;
 use crate::{Decided, KeyPreview, access::accounts::Secret, operation::operations};
 
-/// The maximum number of sheets in one [`ListMarkedSheets`]. An exam with slips can exceed it only if applicants were
+/// The maximum number of sheets in one [`ListMarkedSheets`]. A class test can exceed it only if applicants were
 /// imported into it.
 pub const MARKED_SHEETS_MAX: usize = 2_000;
 
 operations! {
-    /// Returns every candidate's result with each of their answers, by roll number.
+    /// Returns every candidate's result in a class test with each of their answers, by roll number. Refused for more
+    /// than 2,000 candidates.
     Get "/api/v1/exams/{exam}/marked-sheets", Records [Shows("marked sheets")],
     ListMarkedSheets { exam: String, publication: Option<u32> } => Vec<Explanation>;
 
@@ -24,12 +25,12 @@ operations! {
     Post "/api/v1/exams/{exam}/shown-marks", Officers,
     ShowMarks { exam: String } with Showing => Option<Decided>;
 
-    /// Previews copying a corrected key to a paper in `older_keys`. It reports who would gain and lose if the paper got
-    /// the key of its other version. Changes nothing.
+    /// Reports who would gain and lose marks if a paper got the corrected key of its other version. `GetShownMarks`
+    /// lists such papers in `older_keys`. Changes nothing.
     Post "/api/v1/papers/{paper}/shared-key/preview", Manage [Shows("preview of a key correction")],
     PreviewSharedKey { paper: String } => KeyPreview;
 
-    /// Copies a corrected key to a paper in `older_keys` from its other version.
+    /// Gives a paper the corrected key of its other version. `GetShownMarks` lists such papers in `older_keys`.
     Post "/api/v1/papers/{paper}/shared-key", Officers,
     ShareKey { paper: String } => Decided;
 }
@@ -46,9 +47,9 @@ pub struct ShownMarks {
     pub blockers: Vec<String>,
     /// How many candidates are absent, and might still want a make-up.
     pub absentees: usize,
-    /// The titles of the coming sittings with slips that have some of the same questions.
+    /// The titles of the coming class-test sittings that have some of the same questions.
     pub repeated_in: Vec<String>,
-    /// The papers that lack a key correction which another version with the same questions has got.
+    /// The papers that lack a key correction which was made to another version with the same questions.
     pub older_keys: Vec<String>,
 }
 
@@ -61,7 +62,7 @@ pub struct Showing {
     /// objections.
     #[serde(default)]
     pub objection_days: u16,
-    /// The code that the officer's app shows, if they have one.
+    /// The one-time code from the officer's authenticator app, if they have one.
     #[serde(default)]
     pub code: Option<Secret>,
 }

@@ -1,7 +1,9 @@
-//! Candidates' objections to a provisional key or to their result, and the board's answers. `number` is that of the publication that was
-//! objected to. A withdrawn objection needs no answer, and stays listed with its evidence.
+//! Candidates' objections to a provisional key or to their result, and the board's answers. In paths, `{number}` is the
+//! number of the publication that was objected to. A withdrawn objection needs no answer, and stays listed with its
+//! evidence.
 //!
-//! An answer changes no result. The accepted ones become one key correction, which two officers approve like any other.
+//! Answering an objection changes no result. The accepted objections become one key correction, which two officers
+//! approve like any other.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +23,8 @@ operations! {
     Get "/api/v1/exams/{exam}/objections/{number}/questions", Objections,
     ListObjectedQuestions { exam: String, number: u32 } => Vec<ObjectedQuestion>;
 
-    /// Lists the objections to one question, those with evidence first. It does not show who made them.
+    /// Lists the objections to one question, those with evidence first. It does not show who made them, and leaves out
+    /// those that were withdrawn or have the ground `not-my-answer`.
     Get "/api/v1/exams/{exam}/objections/{number}/questions/{paper}/{item}", Objections,
     ListQuestionObjections {
         exam: String,
@@ -34,13 +37,13 @@ operations! {
         skip: Option<u32>,
     } => ObjectionPage;
 
-    /// Answers all objections to one question, or changes that answer. Candidates read it when the next publication goes live.
-    /// Refused if nobody has objected to the question.
+    /// Answers the objections to one question, except those with the ground `not-my-answer`, or changes that answer.
+    /// Candidates read it when the next publication goes live. Refused if nobody has objected to the question.
     Post "/api/v1/exams/{exam}/objections/{number}/questions/{paper}/{item}", Content,
     AnswerQuestion { exam: String, number: u32, paper: String, item: u16 } with QuestionAnswer => GivenAnswer;
 
-    /// Exports the accepted answers that the paper's key does not have yet, as a file for `CorrectKey`. Refused if
-    /// there are none.
+    /// Exports the key changes from accepted objections that are not applied to the paper yet, as a file for
+    /// `CorrectKey`. Refused if there are none.
     Get "/api/v1/exams/{exam}/objections/{number}/corrections/{paper}", Objections,
     ExportCorrection { exam: String, number: u32, paper: String } => Document as [CSV];
 
@@ -83,7 +86,7 @@ operations! {
     ImportEvidence { exam: String, candidate: CandidateId, id: String } with Upload => ();
 }
 
-/// All objections to one question of one paper.
+/// The objections to one question of one paper, without those that were withdrawn or have the ground `not-my-answer`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectedQuestion {
@@ -135,7 +138,7 @@ pub struct MediumObjections {
     pub proposed: Vec<(String, u32)>,
 }
 
-/// An answer to the objections to a question, and what it does to the key.
+/// The board's answer to the objections to a question, and its effect on the key.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct GivenAnswer {
@@ -147,7 +150,8 @@ pub struct GivenAnswer {
     pub at: i64,
     /// The correct answer once the remedy is applied, in words. Null if the objections are rejected.
     pub new_key: Option<String>,
-    /// Whether it has a remedy that the paper's newest key lacks. Two officers must still approve the correction then.
+    /// Whether the answer calls for a change that the paper's newest key lacks. If so, two officers must still approve
+    /// the key correction.
     pub awaits_correction: bool,
 }
 
@@ -178,8 +182,8 @@ pub struct ObjectionRow {
     pub question_words: Option<String>,
     /// Whether it was withdrawn with the candidate's access code, at `at`.
     pub is_withdrawn: bool,
-    /// The access codes that staff have made for this candidate since the closing. Whoever made one could act as the
-    /// candidate. Empty in the list of one question's objections.
+    /// The access codes that staff have made for this candidate since the exam was closed. Whoever made one could act
+    /// as the candidate. Empty in the list of one question's objections.
     #[serde(default)]
     pub new_codes: Vec<ReplacedCode>,
     /// The versions of the objection that were replaced after staff made a code in `new_codes`, the oldest first. Empty
@@ -211,7 +215,7 @@ pub struct ObjectionRow {
     pub answer: Option<ResultAnswer>,
 }
 
-/// An access code that staff made after the closing.
+/// An access code that staff made after the exam was closed.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReplacedCode {
@@ -243,6 +247,7 @@ pub struct ObjectionsImported {
     pub new: u32,
     /// The number of objections that the centre already had.
     pub known: u32,
-    /// The candidates whose lists are damaged, or belong to another exam or centre. The other lists were imported.
+    /// The candidates whose lists are damaged, or belong to another exam or installation. The other lists were
+    /// imported.
     pub unreadable: Vec<CandidateId>,
 }

@@ -1,6 +1,8 @@
-//! The portals on which candidates see their answers and results: which there are, what they show and when, and whether they have it.
+//! The portals on which candidates see their answers and results: the list of portals, what they show and when, and
+//! whether they have received their files.
 //!
-//! The leading coordinator sends each portal what it lacks, and collects its objections, every few seconds. No operation starts that.
+//! Every few seconds, the Raft leader sends each portal the files that it lacks, and collects its objections. No
+//! operation triggers that.
 
 use std::collections::BTreeMap;
 
@@ -59,8 +61,8 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPortal {
-    /// Where candidates and the centre reach it, such as `https://results.example.org`. Certificates print it, so it must last. Only a
-    /// loopback address may have `http`.
+    /// The address at which candidates and the centre reach the portal, such as `https://results.example.org`. It is
+    /// printed on candidates' certificates, so it must be permanent. Only a loopback address may have `http`.
     pub url: String,
     /// The CA of the portal's certificate as PEM, if the coordinators' systems do not trust that CA. If it is omitted,
     /// a known portal keeps its CA.
@@ -69,8 +71,8 @@ pub struct NewPortal {
     /// Whether the portal gets its files on a USB drive. The centre then never calls it.
     #[serde(default)]
     pub is_offline: bool,
-    /// Whether this is the portal that accepts objections. Null leaves that unchanged; by default, the first portal
-    /// accepts them.
+    /// Whether this is the portal that accepts objections. Null leaves that unchanged for a known portal. A new portal
+    /// then accepts them if it is the first, not counting the built-in portal of an installation on one PC.
     #[serde(default)]
     pub takes_objections: Option<bool>,
 }
@@ -90,7 +92,8 @@ pub struct PortalAddress {
 pub struct PortalInvitation {
     /// The portal's address in its normal form.
     pub url: String,
-    /// One line. Keep it secret: together with a node's disk and a portal's files, it opens candidates' records.
+    /// The invitation, as one line. Keep it secret: together with a node's disk and a portal's files, it decrypts
+    /// candidates' records.
     pub invitation: crate::access::accounts::Secret,
     /// Whether this portal takes objections now.
     pub takes_objections: bool,
@@ -110,7 +113,7 @@ pub struct PortalRow {
     pub version: Option<String>,
     /// Whether it answered, has every file, and has no objection that the centre lacks.
     pub is_current: bool,
-    /// Each file that it should have or has. Empty if it did not answer.
+    /// The state of each file that the portal has or should have. Empty if it did not answer.
     pub files: Vec<PortalFileRow>,
     /// The exams in which it has objections that are not collected yet.
     pub uncollected: Vec<String>,
@@ -164,7 +167,7 @@ pub enum PortalFileState {
 #[serde(deny_unknown_fields)]
 pub struct NewTiming {
     /// When the publication goes live. Null keeps the time that is already set, or means now if none is set. A past
-    /// time means now too.
+    /// time means now, except that a publication that is already live keeps its time.
     #[serde(default)]
     pub live_at: Option<i64>,
     /// The closing time for objections. Null keeps the time that is already set. If none is set, the publication

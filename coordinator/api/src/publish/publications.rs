@@ -22,8 +22,8 @@ operations! {
     Post "/api/v1/exams/{exam}/publications", Officers,
     Publish { exam: String } with NewPublication => Decided;
 
-    /// Downloads one file of the auditor's set. The sheets come from `ExportClosing`, for as many editions as the
-    /// publication has.
+    /// Downloads one of the files with which an auditor verifies a publication. The answer sheets come from
+    /// `ExportClosing`, once for each of the publication's `editions`.
     Get "/api/v1/exams/{exam}/publications/{number}/files/{file}", Records [Shows("file of a publication")],
     ExportPublication {
         exam: String,
@@ -37,7 +37,7 @@ operations! {
     ExportCandidateFile { exam: String, number: u32, candidate: CandidateId } => Download as [TEXT];
 
     /// Recovers a publication that a restored centre lacks, with its keys, rules and orders. The centre must already
-    /// have its closing and the publications before it. The body is a JSON object with the texts of four files:
+    /// have the exam's closing and the earlier publications. The body is a JSON object with the texts of four files:
     /// `proof`, `decisions`, `keys` and `marks`.
     Post "/api/v1/exams/{exam}/publications/take-back", Manage,
     TakeBackPublication { exam: String } with Upload => PublicationRow;
@@ -48,12 +48,14 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPublication {
-    /// What it declares.
+    /// The stage, such as a provisional key or a final result.
     pub stage: Stage,
-    /// One line of at most 390 bytes for the public, so name no candidate. A correction needs one.
+    /// A public note: one line of at most 390 bytes, which should name no candidate. It is required for a corrected
+    /// result.
     #[serde(default)]
     pub note: String,
-    /// The code that the officer's app shows. A preview needs none, and an officer without an account has none.
+    /// The one-time code from the officer's authenticator app. A preview needs none, and an officer without an account
+    /// has none.
     #[serde(default)]
     pub code: Option<crate::access::accounts::Secret>,
 }
@@ -64,11 +66,12 @@ pub struct NewPublication {
 pub struct PublicationPreview {
     /// The number that it would get.
     pub number: u32,
-    /// What it declares.
+    /// The stage, such as a provisional key or a final result.
     pub stage: Stage,
-    /// The board's words to the public.
+    /// The board's public note.
     pub note: String,
-    /// The root that is approved, in hexadecimal; null until the first officer has asked.
+    /// The root hash that the officers approve, in hexadecimal. Only the preview of a waiting request has it;
+    /// `PreviewPublication` always returns null.
     pub root: Option<String>,
     /// The summary of the result, with this publication's `blockers` and `warnings`. A provisional key does not declare
     /// the counts.
@@ -87,15 +90,15 @@ pub struct PublicationPreview {
 pub struct PublicationRow {
     /// The publication's number within the exam, from 1.
     pub number: u32,
-    /// What it declares.
+    /// The stage, such as a provisional key or a final result.
     pub stage: Stage,
-    /// The board's words to the public.
+    /// The board's public note.
     pub note: String,
     /// The officers who approved the publication, or who recovered it after a restore.
     pub by: String,
     /// When the first officer asked for it. Its manifest has this time.
     pub at: i64,
-    /// The signed root, in hexadecimal.
+    /// The signed root hash, in hexadecimal.
     pub root: String,
     /// The number of editions of the answer sheets that the publication is based on.
     pub editions: u32,

@@ -26,7 +26,7 @@ pub const FIRST_COLUMNS: [&str; 8] = [
 ];
 
 /// The columns that follow the sections' columns. `raw_total` and `raw_max` are the marks on the candidate's own paper.
-/// They differ from `total` and `max` only by equating and awards.
+/// They differ from `total` and `max` only by equating between papers, and by marks that officers awarded.
 pub const LAST_COLUMNS: [&str; 9] = [
     "roll",
     "district",
@@ -39,11 +39,12 @@ pub const LAST_COLUMNS: [&str; 9] = [
     "remark",
 ];
 
-/// The columns that follow [`LAST_COLUMNS`] in an extended list. `awarded` is the part of `total` that orders have given.
+/// The columns that follow [`LAST_COLUMNS`] in an extended list. `awarded` is the part of `total` that officers added
+/// by an order.
 pub const EXTENDED_COLUMNS: [&str; 2] = ["venue", "awarded"];
 
 operations! {
-    /// Lists the versions of an exam's rules, the oldest first. The last version is in force.
+    /// Lists the versions of an exam's rules on who qualifies, the oldest first. The last version is in force.
     Get "/api/v1/exams/{exam}/rules", Records,
     ListRules { exam: String } => Vec<RulesRow>;
 
@@ -55,7 +56,8 @@ operations! {
     Post "/api/v1/exams/{exam}/rules", Officers,
     SetRules { exam: String } with Rules => Decided;
 
-    /// Lists an exam's orders of every kind, the oldest first.
+    /// Lists the officers' orders on an exam's results, such as disqualifications and awards of marks, the oldest
+    /// first.
     Get "/api/v1/exams/{exam}/orders", Records,
     ListOrders { exam: String } => Vec<OrderRow>;
 
@@ -67,8 +69,8 @@ operations! {
     Post "/api/v1/exams/{exam}/orders", Officers [Quotes],
     GiveOrder { exam: String } with NewOrder => Decided;
 
-    /// Previews an annulment, an award or a revocation. It reports whom the order would name and, once the exam is
-    /// closed, who gains and loses. Changes nothing.
+    /// Previews an order that annuls attempts, awards marks, or revokes such an order. It reports whom the order would
+    /// name and, once the exam is closed, who gains and loses. Changes nothing.
     Post "/api/v1/exams/{exam}/adjustments/preview", Manage [Shows("preview of an order")],
     PreviewAdjustment { exam: String } with NewAdjustment => AdjustmentPreview;
 
@@ -81,8 +83,8 @@ operations! {
     Get "/api/v1/exams/{exam}/summary", Records,
     SummariseExam { exam: String, publication: Option<u32> } => Summary;
 
-    /// Reports a closed exam's progress towards certificates. Until the final result is published, it computes the
-    /// result.
+    /// Reports a closed exam's progress towards its final result. Each call computes the result, unless a final or
+    /// revised result was published since the answer sheets last changed.
     Get "/api/v1/exams/{exam}/result-progress", Records,
     GetResultProgress { exam: String } => ResultProgress;
 
@@ -91,7 +93,7 @@ operations! {
     ExportExamResults {
         exam: String,
         publication: Option<u32>,
-        /// Adds the columns `venue` and `awarded` at the end. Without them, `remark` names an award.
+        /// Adds the columns `venue` and `awarded` at the end. Without them, awarded marks are mentioned in `remark`.
         extended: Option<bool>,
     } => Download as [CSV];
 
@@ -117,12 +119,13 @@ operations! {
 pub struct ResultProgress {
     /// What the board should do next.
     pub step: ResultStep,
-    /// How many candidates have answers that wait for a marker or a decision. It is 0 while the newest sheets have a final result.
+    /// How many candidates have answers that wait for a marker or a decision. It is 0 if a final or revised result was
+    /// published since the answer sheets last changed.
     pub unmarked: u64,
     /// Why the final result cannot be published, in English. Each says what to do.
     #[serde(default)]
     pub blockers: Vec<String>,
-    /// Whether any portal is invited.
+    /// Whether any portal has been added.
     pub has_portal: bool,
     /// The exam's publications, the oldest first.
     pub publications: Vec<super::portal::ScheduledPublication>,
@@ -145,15 +148,16 @@ impl ResultProgress {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum ResultStep {
-    /// Answers wait for a person.
+    /// Some answers wait for a marker or a decision.
     Mark,
-    /// No rules say who qualifies, or they leave something open.
+    /// The rules on who qualifies are missing or incomplete, or `blockers` names another obstacle in the result, such
+    /// as a key that differs between two papers.
     Rules,
     /// A resit is not closed, or an edition of the sheets is not signed.
     Close,
     /// The final result can be published.
     Publish,
-    /// The newest publication, or the newest final or revised result, has no time on the portals.
+    /// The newest publication, or the newest final or revised result, is not yet scheduled to go live on the portals.
     Schedule,
     /// Objections to the newest publication have no answer.
     Answer,
@@ -161,7 +165,7 @@ pub enum ResultStep {
     AwaitObjections,
     /// The final result is published, and nothing waits.
     Done,
-    /// A step of a newer version.
+    /// A step that only a newer version knows.
     #[serde(other)]
     Unknown,
 }
@@ -178,8 +182,8 @@ pub struct RulesRow {
     pub at: i64,
 }
 
-/// The effect that new rules would have. Until the exam is closed it has only `before`, `after` and the warnings about
-/// categories.
+/// The effect that new rules would have. Until the exam is closed it has only `before`, `after` and the warnings in
+/// `summary`.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RulesPreview {
@@ -209,8 +213,8 @@ pub struct ResultDifference {
     pub other_status: u32,
     /// The number of candidates whose marks or maximum change.
     pub other_marks: u32,
-    /// The number of candidates whose marks or status change although the change does not name them. Null for a change
-    /// that names nobody, such as new rules.
+    /// The number of candidates who are affected indirectly: their marks or status change, although the order does not
+    /// name them. Null for a change that names nobody, such as new rules.
     #[serde(default)]
     pub bystanders: Option<u32>,
     /// The number of certificates from the latest final or revised result that the change cancels or suspends, once it
@@ -221,8 +225,8 @@ pub struct ResultDifference {
     /// printed again.
     #[serde(default)]
     pub changed_certificates: u32,
-    /// The first 1,000 candidates whose status changes. Bystanders come first. After that the order is: no longer
-    /// qualified, newly qualified, and then the rest.
+    /// The first 1,000 candidates whose status changes. Those with `is_bystander` come first. After that the order is:
+    /// no longer qualified, newly qualified, and then the rest.
     pub candidates: Vec<StatusChange>,
 }
 
@@ -234,7 +238,7 @@ pub struct StatusChange {
     pub candidate: CandidateId,
     /// The name on the candidate's answer sheet.
     pub name: String,
-    /// Whether the change names others, and not this candidate.
+    /// Whether the candidate is affected only indirectly, by an order that names others.
     #[serde(default)]
     pub is_bystander: bool,
     /// The status before the change. Null if the candidate had no sheet.
@@ -282,13 +286,13 @@ pub struct OrderPreview {
     /// Everybody whose disqualification or removal it lifts.
     #[serde(default)]
     pub lifted: Vec<LiftedDisqualification>,
-    /// Every case of the order's candidates that the order decides or leaves open, the gravest first.
+    /// The cases of the order's candidates, each with whether the order decides it. The most serious come first.
     #[serde(default)]
     pub cases: Vec<OrderCase>,
     /// Whether the exam is still open. `difference` is then empty, because marks would reveal the answer key.
     #[serde(default)]
     pub is_open: bool,
-    /// The first 1,000 whom the order names, while the exam is open.
+    /// The first 1,000 candidates whom the order names. It is filled only while the exam is open.
     #[serde(default)]
     pub people: Vec<NamedInOrder>,
     /// The other exams in which this disqualification or reinstatement would change something too.
@@ -296,7 +300,7 @@ pub struct OrderPreview {
     pub other_exams: Vec<crate::prepare::namesakes::OtherExam>,
 }
 
-/// What an annulment, an award or a revocation would do.
+/// The effect of an order that annuls attempts, awards marks, or revokes such an order.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AdjustmentPreview {
@@ -353,7 +357,7 @@ pub struct OrderRow {
     /// For a numbered order, its description in English, such as `award of 1 mark`.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub what: String,
-    /// The marks that an award orders for each candidate.
+    /// For an order that awards marks, the marks that each candidate gets.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub marks: BTreeMap<CandidateId, Points>,
     /// Whom it named. A revocation has the candidates of the order that it ended.
@@ -377,7 +381,7 @@ impl OrderRow {
     }
 }
 
-/// One candidate's result. It has no marks if the candidate is withheld or disqualified, or has no attempt.
+/// One candidate's result. It has no marks if the candidate is withheld or disqualified, or has no attempt that counts.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamResult {
@@ -403,14 +407,14 @@ pub struct ExamResult {
     /// The marks that decide passing and rank. They are the equated marks if the candidate's paper was equated, and
     /// include any award.
     pub marks: Option<OutOf>,
-    /// The part of `marks` that orders have awarded.
+    /// The part of `marks` that officers added by an order.
     #[serde(default)]
     pub awarded: Option<Points>,
-    /// The marks on their own paper.
+    /// The marks on the candidate's own paper, before equating and without awarded marks.
     pub raw_marks: Option<OutOf>,
     /// The version of the candidate's paper, such as `1v1`.
     pub paper: Option<String>,
-    /// The least total that passes.
+    /// The lowest total with which the candidate passes.
     pub needed: Option<Points>,
     /// The candidate's rank, from 1.
     pub rank: Option<u32>,
@@ -418,7 +422,8 @@ pub struct ExamResult {
     pub percentile: Option<String>,
     /// The marks in each section that the candidate had, in the paper's order.
     pub sections: Vec<SectionResult>,
-    /// The reason of an order or a cancellation, or a minimum that was missed; otherwise empty.
+    /// A remark on the status, such as the reason of an order or a cancellation, a missed minimum, or answers that have
+    /// not arrived or wait for marking. Empty if there is none.
     pub remark: String,
 }
 
@@ -472,6 +477,7 @@ pub struct ExplainedQuestion {
     pub verdict: String,
     /// The marks that the answer earned, rounded like a total.
     pub marks: Points,
-    /// Each correction of its key since the closing, and what people decided about this answer, in English.
+    /// The corrections of the question's key since the exam was closed, and the manual decisions on this answer, in
+    /// English.
     pub notes: Vec<String>,
 }

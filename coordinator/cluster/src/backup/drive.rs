@@ -23,7 +23,8 @@ pub fn check_folder(folder: &Path, data: &Path, key: &ClusterKey) -> Result<()> 
     check_key_is_absent(folder, key)
 }
 
-/// Fails if any file in the backup's folder, or in a parent up to the drive's mount point, contains the cluster key.
+/// Fails if it finds a file with the cluster key in the backup's folder, or in a parent up to the drive's mount point.
+/// Other subfolders are not searched.
 pub(super) fn check_key_is_absent(folder: &Path, key: &ClusterKey) -> Result<()> {
     let (root, top) = (
         folder.join(ROOT),

@@ -21,7 +21,8 @@ use crate::evidence_files::EvidenceFiles;
 
 const DAY_MS: i64 = 86_400_000;
 const CHECK_EVERY_MS: i64 = 7 * DAY_MS;
-/// No full backup or check begins within this time before a sitting.
+/// No full backup or check begins during a sitting or within this time before it, unless it is long overdue, or the
+/// current chain has no full backup yet.
 const BEFORE_SITTING_MS: i64 = 3_600_000;
 /// A full backup or check that is overdue by this much begins even during a sitting, because a practice sitting may be
 /// open all year.

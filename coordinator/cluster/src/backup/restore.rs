@@ -134,7 +134,7 @@ fn newest_first<'a>(all: &'a [Series], key: &ClusterKey) -> Vec<((Instant, u64),
     states
 }
 
-/// Copies the series' evidence files into `data`. It continues after a file fails, and returns the first error.
+/// Copies the series' evidence files into `data`. It continues after a file fails, and returns the first such error.
 fn copy_evidence(series: &Series, data: &Path) -> io::Result<()> {
     let (from, to, mut outcome) = (
         EvidenceFiles::within(&series.path),

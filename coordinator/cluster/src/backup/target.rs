@@ -52,8 +52,8 @@ pub struct ContinuousBackup {
 pub(super) struct Record {
     pub(super) folder: PathBuf,
     pub(super) series: String,
-    /// Whether the folder was set while the installation had a single officer. That officer has the cluster key, so
-    /// this backup stops when a second officer is added.
+    /// Whether the folder was set while one officer approved alone. That officer has the cluster key, so this backup
+    /// stops when a second officer is added.
     pub(super) is_sole_officers: bool,
     /// The highest Raft index that may have been written to the folder `series`. It is saved before the entries are
     /// written, so a series that goes further was written by another copy of this data directory.
@@ -300,7 +300,8 @@ impl ContinuousBackup {
     }
 }
 
-/// Who chose the backup's folder. A sole officer's backup stops when a second officer is added.
+/// Who chose the backup's folder. Whoever chose it, a backup that was set up under a sole officer stops when a second
+/// officer is added.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NamedBy {
     /// The only officer, in the console.

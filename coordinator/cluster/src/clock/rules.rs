@@ -40,8 +40,8 @@ impl Rules {
         (self.held, self.last, self.confidence) = (exact(monotonic_ms, at), at, confidence);
     }
 
-    /// Returns the current time, which never decreases. It follows `wall` as long as that agrees with the time
-    /// extrapolated from the monotonic clock.
+    /// Returns the current time. It never decreases, except when it is set or a majority corrects it. It follows `wall`
+    /// as long as that agrees with the time extrapolated from the monotonic clock.
     pub(super) fn now(&mut self, monotonic_ms: u64, wall: Instant) -> Instant {
         let word = exact(monotonic_ms, wall);
         self.walls.record(self.own, word);

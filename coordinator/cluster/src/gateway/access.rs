@@ -12,7 +12,7 @@ use protocol::{
 
 use crate::raft::Centre;
 
-/// Returns the node's district, or `None` if the node is unknown or has been removed.
+/// Returns the node's district, or `None` if the node has not joined or has been removed.
 pub fn district_of(centre: &Centre, node: NodeId) -> Option<DistrictId> {
     centre.read(|state| state.member(node).map(|row| row.district))
 }

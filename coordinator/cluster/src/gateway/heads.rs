@@ -1,6 +1,7 @@
 //! Verifies the log heads that nodes sign, and proposes them to Raft. The state keeps the latest head of each log, so
-//! that a node's statement about its log survives any restart. A head is proposed when it has moved, at most every
-//! [`NOTED_EVERY_MS`]. Status pages show the fresher head from the node's session.
+//! that a node's statement about its log survives any restart. A head that has advanced is proposed at most every
+//! [`NOTED_EVERY_MS`], and one that has gone back is proposed at once. Status pages show the fresher head from the
+//! node's session.
 
 use std::time::Duration;
 
@@ -15,7 +16,7 @@ use tokio::{sync::mpsc, time::sleep_until};
 
 use super::Gateway;
 
-/// The minimum interval between Raft entries for one node's head, however busy the node is.
+/// The minimum interval between Raft entries for one node's advancing head, however busy the node is.
 const NOTED_EVERY_MS: i64 = 2_000;
 
 /// Each open link adds this much to the interval between one node's head proposals, so that a coordinator with many

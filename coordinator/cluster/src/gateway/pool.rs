@@ -26,8 +26,8 @@ const WAITING_MAX: usize = 4096;
 /// throughput.
 const ENTRIES_MAX: usize = 8;
 
-/// The minimum interval between two rounds of proposals while several nodes deliver. Nodes delay their uploads by 100
-/// ms anyway.
+/// The minimum interval between two rounds of proposals while several nodes deliver, unless the last round left a
+/// delivery over. Nodes delay their uploads by 100 ms anyway.
 const PACE: Duration = Duration::from_millis(40);
 
 /// The time that each delivery in a round adds to [`PACE`]. A node sends its next batch only after the last is

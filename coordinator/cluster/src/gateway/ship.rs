@@ -142,8 +142,8 @@ impl Gateway {
         Ok(())
     }
 
-    /// Queues a validated batch to be proposed. Returns the refusal to send if the batch is invalid, or the disks or
-    /// the queue are full.
+    /// Queues a validated batch to be proposed. Returns the refusal to send if the batch is invalid, or the queue or
+    /// most coordinators' disks are full.
     fn take(
         &self,
         batches: &mpsc::Sender<Batch>,
@@ -173,7 +173,8 @@ impl Gateway {
         Down::Watermarks(logs.into_iter().map(held).collect())
     }
 
-    /// Records a report if the node signed it for its own log, and returns the answer with the current time.
+    /// Records a report if the node signed it for its own log. Returns the answer, which has the current time unless
+    /// that is unconfirmed.
     fn check_report(
         &self,
         node: NodeId,

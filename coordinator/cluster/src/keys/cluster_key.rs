@@ -48,7 +48,7 @@ pub enum Secret {
     Tags(PaperRef),
     /// The list of each paper's questions, for the random draw of papers with this number.
     Deal(u32),
-    /// The Ed25519 secret key with which the cluster endorses nodes.
+    /// The Ed25519 secret key with which the cluster endorses nodes, and signs bundles and the list of logs.
     Endorsing,
     /// The X25519 secret key that decrypts exported logs.
     Sealing,
@@ -136,7 +136,8 @@ impl ClusterKey {
         Hash(self.mac("pariksha slips v1", holder).into())
     }
 
-    /// Derives the secret for one district's telephone codes.
+    /// Derives the first key for the telephone and hall codes of a district's own site. A venue with its own nodes has
+    /// another key.
     pub fn telephone_key(&self, district: DistrictId) -> Hash {
         Hash(
             self.mac("pariksha telephone codes v1", &district.to_string())

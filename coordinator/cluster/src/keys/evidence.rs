@@ -1,6 +1,6 @@
-//! Uses the cluster's evidence keys, which endorse nodes, sign the list of logs and decrypt exported logs. The first
-//! coordinator that finds none in the state generates them. The state stores the secrets only wrapped under the cluster
-//! key, and they are unwrapped for each use.
+//! Uses the cluster's evidence keys, which endorse nodes, sign bundles and the list of logs, and decrypt exported logs.
+//! The first coordinator that finds none in the state generates them. The state stores the secrets only wrapped under
+//! the cluster key, and they are unwrapped for each use.
 
 use std::time::Duration;
 
@@ -97,7 +97,7 @@ pub fn endorse(
     })
 }
 
-/// Unwraps the key with which the cluster signs endorsements of nodes and the list of logs.
+/// Unwraps the key with which the cluster signs endorsements of nodes, bundles and the list of logs.
 pub fn signing_secret(keys: &EvidenceKeys, cluster_key: &ClusterKey) -> Result<SigningKey, EvidenceError> {
     let secret = cluster_key.unwrap(Secret::Endorsing, &keys.wrapped_signing)?;
     let secret: [u8; 32] = secret

@@ -39,10 +39,11 @@ pub struct OwnCertificates {
 
 impl OwnCertificates {
     /// Renews the certificates and puts them into use once a third of their lifetime has passed or the CA has changed.
-    /// Also renews the ops API's certificate if it lacks any of `names`, this coordinator's host names.
+    /// Also renews the ops API's certificate if it lacks any of `names`, this coordinator's host names. A certificate
+    /// from an outside CA is left alone.
     ///
-    /// Does nothing while this machine's clock contradicts the other coordinators', because new certificates would get
-    /// the wrong validity period.
+    /// Except on one PC, does nothing while this machine's clock contradicts the coordinators' time, because new
+    /// certificates would get the wrong validity period.
     pub fn renew_if_due(&self, centre: &Centre, cluster_key: &ClusterKey, names: &[String]) -> Result<()> {
         let Ok(cluster) = authority::cluster(centre) else {
             return Ok(());

@@ -1,5 +1,4 @@
-//! Unwraps the key that a paper is sealed with, and makes the check value with which a node verifies that key. The key
-//! may be used only to release the paper, or to compute officers' key shares.
+//! Unwraps the key that a paper is sealed with, and makes the check value with which a node verifies that key.
 
 use protocol::{feed::KeyCheck, ids::PaperRef, shares};
 use state::{Command, Outcome, shares::Dealing};
@@ -17,7 +16,7 @@ pub enum KeyError {
     Closed(PaperRef),
 }
 
-/// Unwraps a paper's key. It must be used only to release the paper, or to compute officers' key shares.
+/// Unwraps a paper's key. It must leave the centre only as the paper's release, or as officers' key shares.
 pub fn paper_key(centre: &Centre, cluster_key: &ClusterKey, paper: PaperRef) -> Result<[u8; 32], KeyError> {
     let wrapped = centre.read(|state| state.paper(paper).map(|row| row.wrapped_key.clone()));
     let wrapped = wrapped.ok_or(KeyError::Unknown(paper))?;

@@ -117,8 +117,8 @@ impl Centre {
         self.inner.machine.read(read)
     }
 
-    /// Returns a counter that grows with each change of the state, except ordinary deliveries of frames and access-log
-    /// entries. It grows before any reader can see the change.
+    /// Returns a counter that grows with each change of the state, except deliveries of frames, signed log heads and
+    /// access-log entries that raise no alarm. It grows before any reader can see the change.
     pub fn version(&self) -> u64 {
         self.inner.machine.version()
     }

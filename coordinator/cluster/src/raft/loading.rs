@@ -69,7 +69,8 @@ impl Centre {
         self.inner.machine.contradicts(log, said)
     }
 
-    /// Evicts the sittings that are over and not pinned by a reader. Blocks.
+    /// Evicts the sittings that are closed or ended more than `rest_after_ms` ago, unless a reader has pinned them.
+    /// Blocks.
     pub fn evict_unused(&self) {
         if let Err(error) = self.inner.machine.evict_unused() {
             tracing::warn!(%error, "exams that are over could not be evicted");

@@ -284,8 +284,8 @@ impl Centre {
         short
     }
 
-    /// Returns whether a majority of the members' disks are critically full. Only essential writes continue then:
-    /// releases of papers and officers' decisions.
+    /// Returns whether a majority of the members' disks are critically full. The gateway then refuses nodes' frames, so
+    /// that room remains for releases of papers and officers' decisions.
     pub fn is_out_of_room(&self) -> bool {
         let is_critical = |(_, space): &(CoordinatorId, Space)| space.state == SpaceState::Critical;
         // Check this first, because every delivery calls this function and listing the members costs far more.

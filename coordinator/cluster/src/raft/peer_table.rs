@@ -26,7 +26,7 @@ const FILE: &str = "others.json";
 const SILENCE: Duration = Duration::from_secs(5);
 
 /// The minimum interval between writes of the peers' progress to the file. New alarm notes, and addresses learnt from
-/// other peers, are written at once.
+/// other peers, are written at the next heartbeat round.
 const WRITE_EVERY: Duration = Duration::from_secs(10);
 
 /// How long a note is shown as an alarm.

@@ -1,5 +1,6 @@
-//! Rebuilds the in-memory state from the rows and frames on the disk. Sittings that ended before a cut-off time stay
-//! evicted: their frames are summarised once, and afterwards read only when somebody loads that exam.
+//! Rebuilds the in-memory state from the rows and frames on the disk. Sittings that are closed, or ended before a
+//! cut-off time, stay evicted: their frames are summarised once, and afterwards read only when somebody loads that
+//! exam.
 
 use std::{collections::BTreeSet, fmt::Display, sync::Arc};
 
@@ -24,8 +25,8 @@ struct Restoring<'a> {
     frames: u64,
 }
 
-/// Rebuilds the state, evicting the sittings that were over by `before`. It verifies each log's hash chain up to its
-/// watermark, except for an already evicted prefix, which was verified when it was last read.
+/// Rebuilds the state, evicting the sittings that are closed or were over by `before`. It verifies each log's hash
+/// chain up to its watermark, except for an already evicted prefix, which was verified when it was last read.
 pub(super) fn restore(
     state_disk: &StateDisk,
     manifest: &Manifest,

@@ -1,4 +1,4 @@
-//! Restricts a coordinator that has just started, because its disk may have been rolled back. It would then have
+//! Restricts a coordinator that has just restarted, because its disk may have been rolled back. It would then have
 //! forgotten votes that it cast and committed entries that it had acknowledged. To stay safe, it first learns from its
 //! peers how far the cluster is. Until then it neither votes nor follows a leader. Afterwards it refuses candidates and
 //! leaders that are behind that point, and stands for election only once it has caught up itself.

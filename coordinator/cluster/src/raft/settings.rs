@@ -30,10 +30,11 @@ pub struct RaftSettings {
     pub propose_timeout_ms: u64,
     /// The maximum number of proposals in flight. Further proposals are refused as "busy". Default 256.
     pub proposals_max: usize,
-    /// How long after its end an exam is evicted. Its answers are then no longer kept in memory, but read from the disk
-    /// on demand. Frames also stay in the database for this long after they are archived. Default 12 hours.
+    /// How long after its end a sitting is evicted, unless its exam is closed sooner. Its answers are then no longer
+    /// kept in memory, but read from the disk on demand. Frames also stay in the database for this long after they are
+    /// archived. Default 12 hours.
     ///
-    /// A negative value evicts an exam before its end. Tests use that to check that no behaviour depends on eviction.
+    /// A negative value evicts a sitting before its end. Tests use that to check that no behaviour depends on eviction.
     pub rest_after_ms: i64,
     /// The settings of the store that persists the state machine.
     pub store: store::Settings,

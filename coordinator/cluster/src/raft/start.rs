@@ -1,8 +1,9 @@
 //! Opens this coordinator's storage and starts Raft. The app calls it once, before it accepts connections.
 //!
-//! If the log or the state was wiped or damaged, the coordinator starts empty and replicates everything from its peers.
-//! They also tell it how far the cluster had come ([`super::rollback_guard`]). If it knows no peers, it refuses to
-//! start, because nobody has the lost data. A marker file beside the log records that a log once existed.
+//! If the stored data is damaged, or the state was wiped, the coordinator starts empty and replicates everything from
+//! its peers. They also tell it how far the cluster had come ([`super::rollback_guard`]). If it knows no peers, it
+//! refuses to start, because nobody has the lost data. A wiped log alone is tolerated. A marker file beside the log
+//! records that a log once existed.
 
 use std::{
     fs, io,

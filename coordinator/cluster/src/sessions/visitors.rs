@@ -16,7 +16,8 @@ pub trait Visitors: Send + Sync + 'static {
     /// Serves a node's link until it ends or the coordinator stops.
     fn node(&self, node: NodeId, connection: Connection) -> BoxFuture<'static, ()>;
 
-    /// Serves a machine that has no certificate yet. The caller cancels this after 30 s.
+    /// Serves a guest, which wants to join, renew its certificate or probe the connection. The caller cancels this
+    /// after `link::GUEST_TIME_MAX`.
     fn guest(&self, guest: Guest) -> BoxFuture<'static, ()>;
 
     /// Returns this coordinator's node sessions, for the other coordinators' status pages.

@@ -2,7 +2,7 @@
 
 use ops_api::SittingRow;
 
-/// Replaces a title with the label of sitting `id`.
+/// Replaces `title` with the unique label of sitting `id`, if that is in `sittings`.
 pub(super) fn relabel(title: &mut String, id: u32, sittings: &[SittingRow]) {
     if let Some(row) = sittings.iter().find(|row| row.id == id) {
         title.clone_from(&row.label);

@@ -45,7 +45,7 @@ pub(crate) enum AccountCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// Shows the invitation of an account that you approved; of an officer's, your part
+    /// Shows the invitation of an account that you approved; for officers, your part
     Invitation {
         /// Their name, as `account list` shows it
         name: String,

@@ -9,7 +9,6 @@ use crate::{client::Client, failure::Failure, output::Output};
 /// Renders a preview. It is a trait to avoid a cycle: its implementation, in [`crate::access::approvals`], uses the
 /// commands that use this module.
 pub(crate) trait View {
-    /// Returns the whole preview as text for a person.
     fn text(&self) -> String;
 
     /// Prints the warnings that must also appear in a script's log.
@@ -26,7 +25,6 @@ pub(crate) struct Approved<Preview> {
     pub(crate) preview: Option<Preview>,
 }
 
-/// Takes an officer through one approval.
 pub(crate) struct Approver<'a> {
     client: &'a Client,
     output: &'a Output,
@@ -44,7 +42,7 @@ impl<'a> Approver<'a> {
         }
     }
 
-    /// Applies `--dry-run`, which makes the preview the command's result.
+    /// Applies `--dry-run`: the command prints the preview as its result, and approves nothing.
     pub(crate) fn dry_run(self, is_dry_run: bool) -> Self {
         Self { is_dry_run, ..self }
     }
@@ -73,7 +71,7 @@ impl<'a> Approver<'a> {
             return Ok(None);
         }
         self.show(&shown)?;
-        // An act that changes nothing needs no confirmation. The centre's response will explain why nothing changed.
+        // An action that changes nothing needs no confirmation. The centre's response will explain why nothing changed.
         if !shown.changes_nothing() {
             self.confirm(question)?;
         }
@@ -91,7 +89,7 @@ impl<'a> Approver<'a> {
             .await
     }
 
-    /// Shows a preview. Fails if it says that the act is not possible now.
+    /// Shows a preview. Fails if it says that the action is not possible now.
     pub(crate) fn show(&self, preview: &ActPreview) -> Result<(), Failure> {
         self.output.note(&preview.text());
         preview.warn(self.output);
@@ -100,7 +98,7 @@ impl<'a> Approver<'a> {
             .map_or(Ok(()), |why| Err(Failure::conflict(why)))
     }
 
-    /// Asks `question` unless `--yes` was given, and fails if the person at the terminal declines.
+    /// Asks `question` unless `--yes` was given, and fails if the user declines.
     pub(crate) fn confirm(&self, question: &str) -> Result<(), Failure> {
         if self.is_confirmed || self.output.agreed(question) {
             return Ok(());
@@ -115,7 +113,7 @@ impl<'a> Approver<'a> {
         self.output.spin("approving", self.client.call(request)).await
     }
 
-    /// Approves with a fresh authenticator code, which is prompted for unless it is `given`.
+    /// Approves with a fresh authenticator code. If one is needed and `given` is `None`, it prompts for it.
     pub(crate) async fn approve_with_code<O>(
         &self,
         request: impl Fn(Confirmation) -> O,

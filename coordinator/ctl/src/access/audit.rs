@@ -24,7 +24,7 @@ use crate::{
     times,
 };
 
-/// The maximum number of changed values shown for one entry. `--json` prints all of them.
+/// At most this many changed values are shown for one entry. `--json` prints all of them.
 const CHANGES_SHOWN_MAX: usize = 20;
 
 /// The maximum length of a line in an export. It is far above the longest entry, which is a changed roster page.
@@ -65,13 +65,15 @@ pub(crate) enum AuditCommand {
         /// Check only the file, and do not ask the main server
         #[arg(long, requires = "file")]
         offline: bool,
-        /// Also check against the heads that an exam's closing and exceptions have signed: its folder, or an observer's file
+        /// Also check against the log's hashes signed in an exam's closing and exceptions: its folder, or an observer's
+        /// file
         #[arg(long, value_name = "DIR|FILE")]
         closing: Option<PathBuf>,
     },
 }
 
-/// The audit log's heads that editions have signed, each with its edition's number, and the key that signed them.
+/// The audit log heads that are signed in an exam's editions (its closings and exceptions), each with the edition's
+/// number, and the signing key.
 #[derive(Default)]
 struct SignedHeads {
     heads: Vec<(u32, AuditHead)>,
@@ -356,7 +358,7 @@ mod tests {
     use super::*;
     use crate::close::closings::folder::tests::Sample;
 
-    /// Writes a consistent log with these subjects, and returns its head.
+    /// Writes a valid audit log with one entry for each of `subjects`, and returns its head.
     fn export(path: &Path, subjects: &[&str]) -> AuditHead {
         let (mut head, mut lines) = (AuditHead::default(), Vec::new());
         for subject in subjects {

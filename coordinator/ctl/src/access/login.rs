@@ -49,8 +49,8 @@ pub(crate) async fn login(
     keep(signed_in, path, output)
 }
 
-/// Activates an account and signs in. `secret` is the token of an officer appointed before accounts existed, which
-/// replaces the invitation.
+/// Activates an account and signs in. An officer who was appointed before accounts existed passes their token as
+/// `secret`, instead of an invitation.
 pub(crate) async fn activate(
     account: String,
     secret: Option<String>,

@@ -9,13 +9,10 @@ use reqwest::Url;
 use super::discovery::Discovery;
 use crate::failure::Failure;
 
-/// The path that is tried first if none is given.
 const DEFAULT_FILE: &str = "ops.json";
 
-/// The maximum size of a context file.
 const CONTEXT_BYTES_MAX: u64 = 1024 * 1024;
 
-/// A parsed and validated context file.
 #[derive(Clone)]
 pub(crate) struct Context {
     /// The API's addresses, tried in this order.
@@ -23,11 +20,9 @@ pub(crate) struct Context {
     /// The cluster's CA certificate as PEM. No other CA is trusted.
     pub(crate) ca: String,
     pub(crate) token: String,
-    /// The file that the context was read from.
     pub(crate) path: PathBuf,
 }
 
-/// The maximum number of URLs written to a context file.
 const URLS_MAX: usize = 16;
 
 impl Context {

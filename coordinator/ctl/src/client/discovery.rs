@@ -1,8 +1,8 @@
-//! What a command has learnt about the coordinators from its calls.
+//! What a command has learnt about the coordinators from its calls. The context file `ops.json` is updated with it
+//! afterwards.
 
 use reqwest::Url;
 
-/// The information with which the context file is updated after a command.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Discovery {
     /// The URLs of the coordinators' ops APIs, from the latest response that listed them.

@@ -8,7 +8,6 @@ use protocol::hash::Hash;
 use super::context::Context;
 use crate::{failure::Failure, files::secret};
 
-/// The prefix of every session token.
 const SESSION_PREFIX: &str = "pks1-";
 
 pub(crate) enum SessionFile {

@@ -15,7 +15,6 @@ use tokio::{sync::watch, time::timeout};
 /// The size of a chunk: one TLS record, which takes 8 s at 16 kbit/s.
 const CHUNK_BYTES: usize = 16 * 1024;
 
-/// Tracks the progress of one request's body.
 pub(crate) struct Upload {
     taken: watch::Sender<()>,
 }

@@ -1,5 +1,5 @@
-//! `parikshactl exam close|exception|adopt|take-back|verify`: the commands for an exam's answer sheets, and for the
-//! board's copy of them.
+//! `parikshactl exam close|exception|adopt|take-back|verify`: the commands that sign an exam's answer sheets, and that
+//! write, verify and re-upload the board's copy of them.
 
 mod arguments;
 mod differences;
@@ -63,7 +63,8 @@ pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Outpu
     }
 }
 
-/// Verifies the board's folder or an observer's file offline, and prints the result.
+/// Verifies a closing offline, and prints the result. `path` is the folder that `exam close --out` wrote, or one
+/// `.tlog-proof` file from it.
 pub(crate) fn verify(path: &Path, output: &Output) -> Result<(), Failure> {
     output.show(&folder::verify(path)?, view::verified)
 }
@@ -121,7 +122,7 @@ async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Resu
         .await;
     }
     if let Some(why) = preview.refusal {
-        // Still write the editions that are already signed. A refusal, for example because a resit is planned, must not
+        // Still download what earlier closings have signed. A refusal, for example because a resit is planned, must not
         // keep the board from getting its copy.
         if let Some(out) = out.filter(|_| !editions.is_empty()) {
             download::write_folder(exam, &editions, out, client, output).await?;

@@ -31,7 +31,7 @@ pub(crate) enum AttemptCommand {
         sitting: SittingId,
         /// The candidate's number
         candidate: u32,
-        /// How many minutes the candidate has, if less of their own time is left; 240 at most
+        /// The least time that the candidate gets, in minutes; 240 at most
         #[arg(long, value_name = "N", default_value_t = 0)]
         minutes: u16,
         /// The reason, for the record: up to 130 letters of Marathi or Hindi, 390 of English

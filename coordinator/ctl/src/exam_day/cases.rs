@@ -26,7 +26,7 @@ use crate::{
     times,
 };
 
-/// The length to which a case's text is truncated in the list. `case show` prints all of it.
+/// A case's text is truncated to this length in the list. `case show` prints all of it.
 const LISTED_CHARS_MAX: usize = 60;
 
 #[derive(Debug, Subcommand)]
@@ -45,7 +45,7 @@ pub(crate) enum CaseCommand {
         /// The decided ones too
         #[arg(long)]
         all: bool,
-        /// Leave so many out; a page has 200
+        /// Cases to skip; a page has 200
         #[arg(long)]
         skip: Option<u32>,
     },
@@ -80,7 +80,7 @@ pub(crate) struct DecideOptions {
     /// Their results are not declared yet; possible once the exam is closed
     #[arg(long, group = "decision")]
     withhold: bool,
-    /// Nothing follows, or nothing more
+    /// Take no action, or no more
     #[arg(long, group = "decision")]
     nothing: bool,
     /// Why, for the audit log. Candidates may read the reason of a withholding

@@ -1,4 +1,4 @@
-//! `parikshactl readiness`: how many venues could hold the coming sittings, what the others lack, and whom to call.
+//! `parikshactl readiness`: how many venues are ready for the coming sittings, what the others lack, and whom to call.
 
 use ops_api::{
     exam_day::readiness::{DistrictReadiness, Gap, GetReadiness, Lacking, ReadinessReport, SiteReadiness},

@@ -62,7 +62,7 @@ fn backups(status: &Status) -> String {
     lines.collect::<Vec<_>>().concat()
 }
 
-/// Summarises all venues that have their own nodes in one line. The alarms name any that are in trouble.
+/// Returns one line that summarises all venues with nodes of their own. The alarms name any that are in trouble.
 fn venues(districts: &[DistrictStatus]) -> String {
     let venues: Vec<_> = districts.iter().flat_map(|district| &district.venues).collect();
     if venues.is_empty() {
@@ -104,8 +104,8 @@ fn sittings(rows: &[SittingAttendance]) -> String {
     lines.collect()
 }
 
-/// Formats a line for each sitting that has ended but has not been delivered by every site. The districts' table cannot
-/// show that, because it counts only the answers that nodes have reported.
+/// Formats a line for each sitting that has ended, but whose answers have not arrived from every site. The districts'
+/// table cannot show that, because it counts only the answers that nodes have reported.
 fn outstanding(sites: &[OutstandingSite]) -> String {
     let lines = sites
         .chunk_by(|one, next| one.sitting == next.sitting)
@@ -135,7 +135,7 @@ fn outstanding(sites: &[OutstandingSite]) -> String {
     lines.collect()
 }
 
-/// Formats a line for each node whose connection is too slow for its answers.
+/// Formats a line for each node that has undelivered answers and a slow connection.
 fn slow_lines(districts: &[DistrictStatus]) -> String {
     let nodes = districts.iter().flat_map(|district| &district.nodes);
     let lines = nodes.filter_map(|node| {
@@ -151,7 +151,6 @@ fn slow_lines(districts: &[DistrictStatus]) -> String {
     lines.collect()
 }
 
-/// Formats a line for each reason why a node is not ready.
 fn not_ready(districts: &[DistrictStatus]) -> String {
     let nodes = districts.iter().flat_map(|district| &district.nodes);
     let lines = nodes.flat_map(|node| {

@@ -13,10 +13,9 @@ use serde::Serialize;
 
 use crate::{failure::Failure, output::Output};
 
-/// The maximum size of a token file.
 const FILE_BYTES_MAX: u64 = 1024;
 
-/// The result of `officer secret`, as it is printed. None of it is secret.
+/// What `officer secret` prints. None of it is secret.
 #[derive(Serialize)]
 struct NewSecret<'a> {
     file: &'a Path,

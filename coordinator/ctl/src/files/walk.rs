@@ -1,13 +1,11 @@
 //! Lists the files below a folder in sorted order, with limits on their number and depth. Symbolic links are never
-//! followed, because anything outside the folder is not part of the submission.
+//! followed, because they may lead out of the folder.
 
 use std::path::{Path, PathBuf};
 
 use crate::failure::Failure;
 
-/// The maximum number of entries in one walk.
 const ENTRIES_MAX: usize = 5_000;
-/// The maximum nesting depth of folders.
 const DEPTH_MAX: usize = 16;
 
 /// A file, symbolic link or other entry that is not a folder.

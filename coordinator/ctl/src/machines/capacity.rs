@@ -48,7 +48,7 @@ pub(crate) struct Flags {
 }
 
 impl Flags {
-    /// Returns the exam size given by the flags, or `None` if it must be derived from the centre's venues.
+    /// Returns the exam size given by the flags, or `None` if it must be derived from the imported venues.
     pub(crate) fn need(self) -> Option<Need> {
         Some(Need {
             candidates: self.candidates?,
@@ -213,7 +213,7 @@ fn assumptions(plan: &Plan) -> String {
     table(&["what it stands on", "", "unit", "source", "why"], rows)
 }
 
-/// Formats a value rounded up, as [`tenth`] does, so that a need of 0.4 Mbit/s does not appear as 0.
+/// Rounds up to a whole number, so that a need of 0.4 does not appear as 0. [`tenth`] rounds up too.
 fn whole(value: f64) -> String {
     format!("{:.0}", value.ceil())
 }

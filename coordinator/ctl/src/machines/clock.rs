@@ -21,7 +21,7 @@ pub(crate) enum ClockCommand {
         /// Only shows what would follow
         #[arg(long)]
         dry_run: bool,
-        /// Asks no question
+        /// Do not ask
         #[arg(long)]
         yes: bool,
     },
@@ -42,7 +42,7 @@ pub(crate) async fn run(command: ClockCommand, client: &Client, output: &Output)
         });
     };
     let at = at.map(|at| match at.resolve_ms(installation.machine_time) {
-        // In the evening, a clock that is ahead may already show the next day, so the time of day means the day before.
+        // A clock that runs ahead may already be past midnight. A typed evening time then belongs to the day before.
         ms if matches!(at, Moment::OfDay(_)) && ms > installation.machine_time + HALF_DAY_MS => {
             ms - 2 * HALF_DAY_MS
         }

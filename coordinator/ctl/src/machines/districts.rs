@@ -1,4 +1,5 @@
-//! `parikshactl district` adds, renames and lists districts, and writes their bundles.
+//! `parikshactl district` adds, renames and lists districts, and writes their bundles: feed files for nodes that are
+//! offline.
 
 pub(crate) mod bundle;
 

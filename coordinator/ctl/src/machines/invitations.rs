@@ -52,7 +52,7 @@ pub(crate) struct VenueOptions {
     /// Invite a pair of exam servers for each exam centre of the district that lacks them
     #[arg(long, group = "venues", conflicts_with_all = ["host", "stick"])]
     all_venues: bool,
-    /// For exam centres: each exam server's host name is its name in front of this, e.g. exam.example.org
+    /// For exam centres: the domain added to each exam server's name as its host, e.g. exam.example.org
     #[arg(long, requires = "venues", conflicts_with = "host")]
     domain: Option<String>,
     /// For exam centres: write the invitations to this CSV file
@@ -76,8 +76,8 @@ pub(crate) async fn node(
     let made = client.call(InviteNode { body: asked.clone() }).await?;
     let invitation = invitation(&made, options.host, client).await?;
     show(&made, &invitation, "sudo pariksha-node setup", output)?;
-    // A LAN CA certifies bare addresses too, so no warning is needed if there is one. Centres up to 0.5.0 do not have
-    // `GetLan`.
+    // An installation's LAN CA certifies IP addresses too, so no warning is needed if there is one. Centres up to 0.5.0
+    // do not have `GetLan`.
     if invitation.host.is_none()
         && client
             .call(GetLan {})
@@ -280,7 +280,7 @@ impl InviteOptions {
                     "--package {name} is not the package pariksha-node"
                 )));
             }
-            // Read the package before writing, because it may already be the file on the drive.
+            // Read the whole package before writing, because source and destination may be the same file.
             let bytes = fs::read(package).map_err(|error| Failure::file(package, &error))?;
             let copy = folder.join(package.file_name().unwrap_or_default());
             store::whole_file::replace_public(&copy, &bytes).map_err(|error| Failure::file(&copy, &error))?;

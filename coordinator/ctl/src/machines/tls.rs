@@ -1,4 +1,4 @@
-//! `parikshactl ca` and `node renew`, and the update of a context file to a new CA.
+//! `parikshactl ca` and `node renew`. This module also updates the CA in `ops.json` after the CA is replaced.
 
 use std::path::{Path, PathBuf};
 
@@ -21,7 +21,7 @@ use crate::{
 /// The cluster's CA.
 #[derive(Debug, Subcommand)]
 pub(crate) enum CaCommand {
-    /// Shows how long the CA and each machine's certificates last, and how far a replacement is
+    /// Shows when the CA and each machine's certificates expire, and a replacement's progress
     Show {
         /// Write the CA's certificate to this file, for the halls' browsers
         #[arg(long, value_name = "FILE")]
@@ -99,7 +99,6 @@ fn text(state: &CaState) -> String {
     )
 }
 
-/// Formats a certificate's remaining days for a table.
 pub(crate) fn days(left: Option<i64>) -> String {
     match left {
         None => "?".into(),
@@ -136,8 +135,8 @@ fn write(path: &Path, beginning: &str, text: &str) -> Result<(), Failure> {
     file.finish()
 }
 
-/// Returns the CA certificates that a context should trust, given that it now trusts `held`. If the centre cannot be
-/// asked, returns `held`, and the next command tries again.
+/// Returns the CA certificates that `ops.json` should trust from now on. `held` is what it trusts at present. If the
+/// centre cannot be asked, returns `held`, and the next command tries again.
 pub(crate) async fn to_trust(client: &Client, held: &str) -> String {
     let now = Trusted { ca: held.to_owned() };
     if client

@@ -54,7 +54,7 @@ pub(crate) enum WebCommand {
         #[arg(long, value_name = "NAME")]
         node: Option<String>,
     },
-    /// Makes a CA of your own for halls that see no line. It can speak for the names under one domain alone
+    /// Makes your own CA for halls without a line. It can certify only the names under one domain
     Ca {
         /// The domain, e.g. exam.example.org
         domain: String,
@@ -70,7 +70,7 @@ pub(crate) enum WebCommand {
     Put {
         /// The exam server's name
         node: String,
-        /// The certificate and those above it, PEM
+        /// The certificate and its chain, in PEM
         file: PathBuf,
     },
 }

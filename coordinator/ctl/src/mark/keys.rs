@@ -10,7 +10,7 @@ use protocol::wording::and_more;
 
 use crate::{access::approver::Approver, client::Client, failure::Failure, output::Output};
 
-/// The maximum number of candidates listed for each sitting. `--json` prints more.
+/// At most this many candidates are listed for each sitting. `--json` prints more.
 const NAMED_MAX: usize = 20;
 
 pub(crate) async fn correct(
@@ -103,7 +103,7 @@ fn key_change(change: &KeyChange) -> String {
     )
 }
 
-/// Formats who gains and loses marks in one sitting.
+/// Formats who gains and who loses marks in one sitting through a key correction.
 fn key_effect(effect: &KeyEffect) -> String {
     let KeyEffect {
         sitting,

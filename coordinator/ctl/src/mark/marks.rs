@@ -1,4 +1,4 @@
-//! `parikshactl marks` exports scripts for markers, imports their marks, and shows the progress of marking.
+//! `parikshactl marks` exports answer scripts for markers, imports their marks, and shows the progress of marking.
 
 use std::path::{Path, PathBuf};
 
@@ -38,7 +38,7 @@ pub(crate) enum MarksCommand {
         /// Who marks: always the same name for the same person. The file is imported under this name only
         #[arg(long)]
         marker: String,
-        /// What a moderator must decide
+        /// Only answers to be moderated
         #[arg(long)]
         moderate: bool,
         /// Include answers that came after the deadline
@@ -242,7 +242,7 @@ pub(crate) async fn save_response(
     Ok(())
 }
 
-/// Writes the scripts into a workbook for the marker, including the question if the centre provides it.
+/// Writes the answer scripts into a workbook for the marker, including the question if the centre provides it.
 async fn save_workbook(
     request: ExportScripts,
     out: &Path,

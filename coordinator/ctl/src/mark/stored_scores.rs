@@ -29,7 +29,7 @@ use crate::{
     table_file,
 };
 
-/// The maximum number of candidates with changed marks that are listed. `--json` prints more.
+/// At most this many candidates with changed marks are listed. `--json` prints more.
 const CHANGES_SHOWN_MAX: usize = 20;
 
 pub(crate) async fn run(command: ResultCommand, client: &Client, output: &Output) -> Result<(), Failure> {

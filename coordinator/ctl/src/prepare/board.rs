@@ -83,7 +83,8 @@ pub(crate) async fn run(command: BoardCommand, client: &Client, output: &Output)
     }
 }
 
-/// Prints the centre's warnings, and the command that completes the board's details while those are missing.
+/// Prints the centre's `warnings`. If there are any and the board's contact details are incomplete, it also prints the
+/// command for entering them.
 pub(crate) async fn warn(warnings: &[String], client: &Client, output: &Output) {
     for warning in warnings {
         output.warn(warning);

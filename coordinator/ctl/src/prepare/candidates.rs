@@ -76,7 +76,7 @@ pub(crate) enum CandidateCommand {
     Remove {
         /// The number on the admit card
         candidate: CandidateId,
-        /// Why; `candidate show` tells it
+        /// Why; `candidate show` shows it
         #[arg(long)]
         reason: String,
         /// Only out of this exam

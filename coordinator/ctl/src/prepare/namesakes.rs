@@ -1,5 +1,5 @@
-//! Formats the centre's findings about people who appear in several exams or twice, and offers to include their other
-//! exams in an act.
+//! Formats warnings about people who are registered in several exams, or twice in one. It also offers to extend an
+//! order or an exception to their other exams.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use protocol::wording::{and_more, first_few};
 
 use crate::output::{Output, printable};
 
-/// The maximum number of people listed. A state-wide list has hundreds who applied twice, which would push everything
+/// At most this many people are listed. A state-wide list has hundreds who applied twice, which would push everything
 /// else off the screen.
 const SHOWN_MAX: usize = 20;
 
@@ -58,7 +58,8 @@ fn shortened(lines: impl ExactSizeIterator<Item = String>) -> impl Iterator<Item
         .chain((more > 0).then(|| format!("{} (--json and the console list all)", and_more(more))))
 }
 
-/// Returns the lines that end the preview of an order or an exception, each after a line break.
+/// Lists the other exams that have the same candidates, or their namesakes. Each line starts with a line break, so the
+/// text can be appended to a preview.
 pub(crate) fn other_exams(all: &[OtherExam]) -> String {
     let mut lines = vec![String::new()];
     for other in all {
@@ -86,8 +87,8 @@ pub(crate) fn other_exams(all: &[OtherExam]) -> String {
     lines.join("\n")
 }
 
-/// Asks at the terminal whether to add each of the candidates' other exams to `also`. A script is not asked, so it
-/// includes only the exams that it names.
+/// Asks at the terminal whether the order or exception should also apply to each of the candidates' other exams, and
+/// adds those to `also`. A script is not asked, so it gets only the exams that it names.
 pub(crate) fn offer(all: &[OtherExam], also: &mut BTreeSet<String>, output: &Output) {
     let offered = || all.iter().filter(|other| !other.candidates.is_empty());
     for name in also

@@ -33,7 +33,7 @@ use crate::{
     },
 };
 
-/// The maximum number of problems printed for one file. `--json` prints all of them.
+/// At most this many problems are printed for one file. `--json` prints all of them.
 const REASONS_SHOWN_MAX: usize = 50;
 
 pub(crate) fn run(paths: &[PathBuf], flags: &PaperFlags, output: &Output) -> Result<(), Failure> {
@@ -76,8 +76,8 @@ fn checked(path: &Path, flags: &PaperFlags, output: &Output) -> Result<Checked, 
     Ok(Checked::of(files))
 }
 
-/// Checks the packed files of one paper together, because they may be incomplete on their own. The report lists them
-/// below `path`.
+/// Checks the files in the archive `input` as one paper, because each may be incomplete on its own. The report shows
+/// their paths under `path`.
 fn together(path: &Path, input: &Input, flags: &PaperFlags) -> Result<Checked, Failure> {
     let siblings = Siblings {
         read: &|_| None,

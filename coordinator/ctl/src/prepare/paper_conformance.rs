@@ -16,12 +16,9 @@ use serde::Serialize;
 
 use crate::{failure::Failure, output::Output};
 
-/// The maximum depth of folders searched.
 const DEPTH_MAX: usize = 5;
-/// The maximum number of folders searched.
 const FOLDERS_MAX: usize = 10_000;
 
-/// The results of all cases.
 #[derive(Debug, Default, Serialize)]
 struct Report {
     passed: usize,
@@ -30,7 +27,6 @@ struct Report {
     folders: Vec<Folder>,
 }
 
-/// The results of one folder's cases.
 #[derive(Debug, Serialize)]
 struct Folder {
     path: PathBuf,

@@ -18,10 +18,9 @@ use self::{questions::Questions, server::Server};
 use super::import_flags::PaperFlags;
 use crate::{failure::Failure, output::Output};
 
-/// The result that is printed once the server is listening.
+/// What is printed once the server is listening.
 #[derive(Debug, Serialize)]
 struct Started {
-    /// The page's URL.
     address: String,
     /// The number of questions shown.
     items: usize,

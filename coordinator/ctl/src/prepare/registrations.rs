@@ -37,10 +37,10 @@ use self::{applicants::List, arguments::Import, past::Stage};
 use super::{import_flags::ColumnFlags, sittings};
 use crate::{client::Client, failure::Failure, files, output::Output, table_file, times};
 
-/// The maximum number of changes printed as text. `--json` prints all of them.
+/// At most this many changes are printed as text. `--json` prints all of them.
 const CHANGES_SHOWN_MAX: usize = 50;
 
-/// The rest of the error message "PATH exists" for a codes file.
+/// The rest of the error message "PATH exists" for a file of access codes.
 const CODES_KEPT: &str = "; it may hold codes that are in use, so it is not overwritten: name another file";
 
 /// The result of a roster's import, as `--json` prints it.
@@ -48,7 +48,8 @@ const CODES_KEPT: &str = "; it may hold codes that are in use, so it is not over
 struct ImportReport {
     imported: u64,
     codes_made: usize,
-    /// The number of candidates who keep an existing code, which is in the codes file of an earlier import.
+    /// The number of candidates who keep their existing access code. Those codes are in the file that an earlier import
+    /// wrote.
     codes_kept: usize,
     codes_file: Option<PathBuf>,
     skipped: Vec<InputError>,
@@ -58,7 +59,7 @@ struct ImportReport {
     /// The past sittings of renamed candidates, except those whose results were corrected.
     past: Vec<PastSitting>,
     corrected_results: BTreeMap<SittingId, NamesCorrected>,
-    /// The first row's access code. `candidate correct` sets it in the candidate's exams too.
+    /// The first row's access code, which `candidate correct` also copies to the candidate's exam registrations.
     #[serde(skip)]
     first_code: Option<String>,
 }
@@ -72,11 +73,11 @@ struct PreviewReport {
     past: Vec<PastSitting>,
 }
 
-/// The options of a roster's import.
 struct ImportOptions {
     /// The error message for a roster with errors.
     refusal: String,
-    /// What to import again after the codes file to finish an interrupted import, for use in a message.
+    /// The last words of the advice "finish it by importing CODES, then … again": the roster's path, or a description
+    /// of the command.
     repeat: String,
     partial: bool,
     codes: Option<PathBuf>,
@@ -220,7 +221,6 @@ fn show(done: &ImportReport, output: &Output) -> Result<(), Failure> {
     })
 }
 
-/// Shows what importing the file would change, without changing anything.
 async fn preview(
     file: &Path,
     columns: &ColumnFlags,
@@ -403,7 +403,7 @@ async fn import(
     })
 }
 
-/// Generates a code for each candidate who needs one, and returns their numbers.
+/// Generates an access code for each candidate who needs one, and returns those candidates' numbers.
 fn make_codes(
     rows: &mut [RosterRow],
     options: &ImportOptions,
@@ -419,7 +419,7 @@ fn make_codes(
     Ok(made)
 }
 
-/// Writes the codes file, which must not exist yet.
+/// Writes the file of access codes, which must not exist yet.
 fn write_codes_file(
     path: &Path,
     csv: impl FnOnce() -> Result<Vec<u8>, export::Error>,

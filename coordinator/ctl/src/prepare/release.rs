@@ -65,7 +65,7 @@ pub(crate) enum ReleaseCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// Takes the time of release back
+    /// Cancels a scheduled release
     Unschedule {
         /// The paper's version, e.g. 1v1
         paper: String,
@@ -184,7 +184,6 @@ impl OfficerToken {
         })
     }
 
-    /// Reads the token from its file. Returns `None` if no file was given.
     pub(crate) fn read(&self) -> Result<Option<String>, Failure> {
         let what = "an officer's token: one line, as `parikshactl officer secret FILE` writes it";
         self.officer_token
@@ -194,7 +193,8 @@ impl OfficerToken {
     }
 }
 
-/// Warns about repeated questions and asks for confirmation, before an approval that can let a paper leave the centre.
+/// Warns if the paper repeats questions whose answer key has already been readable, and asks for confirmation. It does
+/// so only for commands that can lead to the paper's release.
 async fn confirm_repeats(command: &ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     let (ReleaseCommand::Release {
         paper,
@@ -279,8 +279,8 @@ pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
     }
 }
 
-/// Approves an act and prints the outcome. If `dry_run` is `Some`, it only checks the act, and prints that text as its
-/// consequence.
+/// Sends an approval and prints the outcome. If `dry_run` is `Some`, it only checks `request`, and prints that text as
+/// its consequence.
 pub(crate) async fn decide(
     request: impl Operation<Output = Decided>,
     dry_run: Option<&str>,
@@ -443,7 +443,7 @@ pub(crate) async fn explain_new_officer(client: &Client, output: &Output) {
     }
 }
 
-/// Describes the outcome of an approval: that the act is done, or how a second officer can approve it.
+/// Describes the outcome of an approval: that the action is done, or how a second officer can approve it.
 pub(crate) fn summary(decided: &Decided) -> String {
     let all = [decided].into_iter().chain(&decided.also);
     all.map(summary_of_one).collect::<Vec<_>>().join("\n")

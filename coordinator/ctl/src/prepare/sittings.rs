@@ -1,4 +1,5 @@
-//! `parikshactl sitting` plans, lists, shows and changes sittings, and recovers those that a restored centre has lost.
+//! `parikshactl sitting` plans, lists, shows and changes sittings. It also recovers sittings that were lost when the
+//! centre was restored from a backup.
 
 mod change;
 mod resit;
@@ -49,7 +50,7 @@ pub(crate) enum SittingCommand {
     Codes {
         /// Its number, as `sitting list` shows it
         sitting: SittingId,
-        /// Only where an exam server is not heard
+        /// Only where an exam server is cut off
         #[arg(long)]
         cut_off: bool,
     },
@@ -124,7 +125,8 @@ pub(crate) struct NewPlan {
     /// From when attempts may start: 14:30 (on the day that is planned, IST), now, +30m (from now), or 2027-01-31T09:00:00+05:30
     #[arg(long, group = "change", value_parser = times::moment)]
     opens: Option<times::Moment>,
-    /// Until when: +2h (after the opening), 11:00 (that day), or a whole time [default: as long after the opening as before]
+    /// Until when: +2h (after the opening), 11:00 (that day), or date and time [default: as long after opening as
+    /// before]
     #[arg(long, group = "change", value_parser = times::moment)]
     closes: Option<times::Moment>,
     /// How long an attempt lasts, e.g. 60m

@@ -22,7 +22,7 @@ impl From<InvalidOptions> for Failure {
     }
 }
 
-/// Asks the first of `questions` at the terminal. If nobody can answer, it fails with a list of all of them.
+/// Asks the user about the first unknown value in `questions`. Without a terminal, it fails with a list of all of them.
 pub(crate) fn ask(questions: &[Question], file: &Path, output: &Output) -> Result<Answer, Failure> {
     while let Some(question) = questions.first() {
         let default = question
@@ -97,7 +97,7 @@ pub(crate) fn flag(name: &str, value: &str) -> String {
     }
 }
 
-/// Turns a question into an error that suggests the `--means` flag which answers it.
+/// Turns a question about an unknown value into an error that suggests the `--means` flag to add.
 pub(crate) fn advice(question: &Question) -> InputError {
     let answer = question
         .answer(question.suggestion.as_deref().unwrap_or("MEANING"))

@@ -51,7 +51,6 @@ impl From<Texts> for NewNotice {
     }
 }
 
-/// Runs a subcommand, and then prints the list of notices with their ids.
 pub(crate) async fn run(command: NoticeCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         NoticeCommand::Post(texts) => {

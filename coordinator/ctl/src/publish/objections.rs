@@ -35,7 +35,6 @@ struct QuestionPage {
     page: ObjectionPage,
 }
 
-/// The result of saving an evidence file, as `--json` prints it.
 #[derive(Debug, Serialize)]
 struct Saved {
     file: String,

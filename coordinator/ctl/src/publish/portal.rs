@@ -100,7 +100,6 @@ fn verdict(rows: &[PortalRow], waited: Option<Duration>) -> Result<(), Failure> 
     Err(Failure::Portals(why))
 }
 
-/// Fetches the schedule's row for one of an exam's publications.
 pub(crate) async fn scheduled(
     exam: &str,
     number: u32,
@@ -158,8 +157,8 @@ async fn schedule(
     Ok(())
 }
 
-/// Resolves the times in `options`. The deadline for objections counts from when the publication goes live, just as a
-/// sitting's close counts from its opening.
+/// Resolves the times in `options`. A relative deadline for objections counts from when the publication goes live, or
+/// from now if it is live already. `held_live_at` is the time that was scheduled before, if any.
 fn timing(options: &ScheduleOptions, held_live_at: Option<i64>, now: i64) -> NewTiming {
     let live_at = options.at.map(|at| at.resolve_ms(now));
     let from = live_at.or(held_live_at).map_or(now, |at| at.max(now));

@@ -29,7 +29,7 @@ use crate::{
 };
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// How long to wait for a coordinator to apply a publication that the leader has just made.
+/// How long to wait until the coordinator that answers lists a publication which the Raft leader has just made.
 const LAG_MAX: Duration = Duration::from_secs(30);
 
 /// An approval as `--json` prints it.
@@ -41,7 +41,7 @@ struct PublicationApproval<'a> {
     preview: &'a PublicationPreview,
     /// The new publication. `None` while a second officer's approval is pending.
     publication: Option<PublicationRow>,
-    /// Where the auditor's set was written.
+    /// The folder to which the publication's files were written for the auditor, if any.
     folder: Option<&'a Path>,
 }
 
@@ -84,8 +84,8 @@ async fn publish(options: &PublishOptions, client: &Client, output: &Output) -> 
     finish(exam, (decided, &preview), out, client, output).await
 }
 
-/// Prints the outcome of an approval. After the second approval, it also writes the auditor's set to `out` if that is
-/// given, and prints the root and the next steps.
+/// Prints the outcome of an approval. Once the publication is made, it also writes the auditor's files to `out` if that
+/// is given, and prints the Merkle root and the next steps.
 pub(crate) async fn finish(
     exam: &str,
     (decided, preview): (Decided, &PublicationPreview),
@@ -185,7 +185,8 @@ async fn list(options: &ListOptions, client: &Client, output: &Output) -> Result
     output.show(row, view::publication)
 }
 
-/// Runs `exam take-back` for a publication: sends the auditor's set at `path` to a restored centre.
+/// Runs `exam take-back` for a publication: uploads its signed files from the folder `path` to a centre that was
+/// restored from an older backup.
 pub(crate) async fn take_back(
     exam: &str,
     path: &Path,

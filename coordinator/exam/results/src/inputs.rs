@@ -72,7 +72,8 @@ pub struct Decisions {
     /// format 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub normalisation: Option<Normalisation>,
-    /// The equating scale that the results in `fixed_by` have frozen. Read it through [`Inputs::fixed_scale`].
+    /// The scale that makes different papers' marks comparable, as the earlier results in `fixed_by` have fixed it.
+    /// Read it through [`Inputs::fixed_scale`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fixed: Option<FixedScale>,
     /// The earlier result that froze the equating scale, and each later result that was the first to rank some paper.

@@ -1,4 +1,5 @@
-//! Handlers for accounts, named tokens and strict mode. Each change needs the approval of two officers.
+//! Handlers for accounts, named tokens and strict mode. Each change needs two officers' approval, once that rule is in
+//! force.
 
 use cluster::keys::account_secrets::invitation_parts;
 use ops_api::{

@@ -1,4 +1,5 @@
-//! Declares every act that two officers approve: its kind, its exam, its preview, and the preconditions of an approval.
+//! Declares every act (a change that two officers approve): its kind, its exam, its preview, and the preconditions of
+//! an approval.
 //!
 //! The state machine decides which commands need approval, in [`State::approval_needed`]. An act that is not declared
 //! here cannot be approved.
@@ -238,7 +239,8 @@ fn about_paper<'a>(kind: ActKind, state: &State, paper: PaperRef) -> Declaration
     })
 }
 
-/// Computes a preview on a thread that may block. The input is copied only when the future is awaited.
+/// Runs `work`, such as a preview or a check, on a thread that may block. `input` is copied only when the future is
+/// awaited.
 async fn compute<I: Clone + Send + Sync + 'static, P: Send + 'static>(
     service: &Service,
     input: &I,

@@ -61,13 +61,13 @@ pub(crate) async fn check_needs(
 }
 
 /// Checks the preconditions of `act` and submits the caller's approval. It may be the first approval, the second, or
-/// the only one needed where there are no officers.
+/// the only one needed.
 pub(crate) async fn submit(service: &Service, caller: &Caller, act: Act) -> Result<SharesMade, ServiceError> {
     check_needs(service, caller, &act, Confirmation::default()).await?;
     submit_checked(service, caller, act).await
 }
 
-/// Like [`submit`], for a handler that has checked the conditions and the code already.
+/// Like [`submit`], for a handler that has already checked the preconditions and the authenticator code.
 pub(crate) async fn submit_checked(
     service: &Service,
     caller: &Caller,
@@ -81,7 +81,7 @@ pub(crate) async fn submit_checked(
     approve(service, caller, &act, command).await
 }
 
-/// Where one approval is enough, refuses named tokens, and refuses an only officer who would lock themselves out. This
+/// Where one approval is enough, refuses named tokens, and refuses a sole officer who would lock themselves out. This
 /// is checked here because the state machine cannot distinguish a named token from the operators' token.
 fn check_approver(service: &Service, caller: &Caller, act: &Act) -> Result<(), ServiceError> {
     let (is_alone, is_lone_removal) = service
@@ -102,13 +102,13 @@ fn check_approver(service: &Service, caller: &Caller, act: &Act) -> Result<(), S
     Err(ServiceError::forbidden(why))
 }
 
-/// Like [`submit`], for an act that deals no shares.
+/// Like [`submit`], for an act that returns no key shares.
 pub(crate) async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
     Ok(submit(service, caller, act).await?.decided)
 }
 
-/// Proposes a command that approves `act`. If that was the last approval needed, also releases the paper's key or deals
-/// its shares, as the act requires.
+/// Proposes a command that approves `act`. If that was the last approval needed, also releases the paper's key or
+/// splits it into shares, as the act requires.
 pub(crate) async fn approve(
     service: &Service,
     caller: &Caller,

@@ -117,8 +117,8 @@ impl Handler for ImportRoster {
             Command::Enrol { candidates }
         };
         service.propose(&caller, command).await?;
-        // Propose this only when a move must be deferred, because coordinators at level 0 do not know the command and
-        // would halt on it.
+        // Propose `MoveLater` only when needed, because coordinators at command level 0 do not know it and would halt
+        // on it.
         if !moves.is_empty() {
             service.propose(&caller, Command::MoveLater { moves }).await?;
         }
@@ -240,7 +240,6 @@ fn placed(
     }
 }
 
-/// Parses a chunk into candidates, or fails with all of its errors.
 fn checked(service: &Service, chunk: RosterChunk) -> Result<Vec<Candidate>, ServiceError> {
     let Parsed { candidates, errors } = parse(service, chunk)?;
     if errors.is_empty() {
@@ -258,7 +257,7 @@ fn parse(service: &Service, chunk: RosterChunk) -> Result<Parsed, ServiceError> 
         )));
     }
     let is_new = |entry| seats::names_seat(entry) || choices::names_choices(entry);
-    // Pariksha's own clients check `keeps_seats` first, and omit these fields if it is false.
+    // Pariksha's own clients check `keeps_seats` first, and omit seats, mediums and electives if it is false.
     if !service.centre.read(state::State::keeps_seats) && chunk.candidates.iter().any(is_new) {
         let why = "not every machine of the main server may know halls and seats yet, nor mediums and electives; leave them out, or finish the upgrade first";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
@@ -298,8 +297,8 @@ fn parse(service: &Service, chunk: RosterChunk) -> Result<Parsed, ServiceError> 
     Ok(Parsed { candidates, errors })
 }
 
-/// Returns the hash of the access code that a candidate number keeps. A number that was removed from the roster and is
-/// in no exam keeps none, and needs a new code.
+/// Returns the hash of the candidate's current access code. Returns `None` if the number is neither on the roster nor
+/// in any exam, and so needs a new code.
 fn code_of(state: &state::State, id: CandidateId) -> Option<Hash> {
     state
         .code_hash(id)

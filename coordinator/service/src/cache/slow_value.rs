@@ -50,7 +50,7 @@ impl<V> SlowValue<V> {
         })
     }
 
-    /// Waits until a reader has been served the stored value and so requested a refresh.
+    /// Waits until [`Self::get`] has served the stored value, which requests a refresh.
     pub(crate) async fn refresh_wanted(&self) {
         self.refresh.notified().await;
     }

@@ -1,5 +1,5 @@
-//! Handlers that close an exam and export the files of its editions. [`crate::close::sheets`] writes the answer sheets
-//! once two officers have approved.
+//! Handlers that close an exam and export the files of its editions (the signed versions of its answer sheets).
+//! [`crate::close::sheets`] writes the answer sheets once two officers have approved.
 //!
 //! Known gap: a closing's preview does not say that nobody sat a whole shift. The preview of a resit's closing counts
 //! no certificates; only the next publication's preview does.
@@ -76,7 +76,8 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
         None => further::resit_changes(service, exam, &sittings).await?,
         Some(_) => Vec::new(),
     };
-    // This version ignores approvals, so that the second officer reuses the findings that were cached for the first.
+    // This cache version ignores approvals, so that the second officer reuses the findings that were cached for the
+    // first.
     let version = (
         service.feed_version().0,
         service.report_version(sittings.iter().copied()).1,

@@ -15,12 +15,10 @@ use state::{
     differences::{Arrival, Recorded},
 };
 
-/// The maximum number of rows that are read while holding the state's lock.
 pub(crate) const READ_AT_ONCE: usize = 500;
 /// The maximum number of changes in one group that a preview shows with their values.
 const GROUP_ROWS_MAX: usize = 500;
 
-/// The header of [`table`].
 pub(crate) const COLUMNS: [&str; 7] = ["time", "by", "number", "about", "field", "old", "new"];
 
 /// Iterates over the differences with the given `numbers`, a page at a time. Fetching a page may block on the disk.
@@ -35,13 +33,13 @@ fn pages(
     })
 }
 
-/// Iterates over all differences of a list, as [`pages`] does for a range.
 pub(crate) fn all_pages(centre: Centre, list: (ExamId, Arrival)) -> impl Iterator<Item = Vec<Recorded>> {
     let count = centre.read(|state| state.difference_count(list));
     pages(centre, list, 0..count)
 }
 
-/// Returns the differences with the given `numbers` among those that arrived before their closing. Blocks the thread.
+/// Returns the changes with the given `numbers` from the exam's list of changes that arrived before a closing. Blocks
+/// the thread.
 pub(crate) fn before_closing(centre: Centre, exam: ExamId, numbers: Range<u64>) -> Vec<Difference> {
     let all = pages(centre, (exam, Arrival::BeforeClosing), numbers).flatten();
     all.map(|one| one.difference).collect()

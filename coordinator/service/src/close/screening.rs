@@ -1,4 +1,5 @@
-//! Screens a closed exam for suspiciously similar or fast answers, and opens cases for the resulting leads.
+//! Screens a closed exam for suspiciously similar or fast answers. Each suspicion is a lead, for which a malpractice
+//! case can be opened.
 
 mod namer;
 
@@ -23,8 +24,8 @@ use crate::{
     publish::results::{handler::on_exam, inputs, sheets::Sheets},
 };
 
-/// The maximum number of leads of one kind that are listed for a sitting. More than that put the whole sitting in
-/// doubt.
+/// The maximum number of leads (suspicions) of one kind that are listed for a sitting. More than that put the whole
+/// sitting in doubt.
 const LEADS_MAX: usize = 1_000;
 
 impl Handler for ScreenExam {
@@ -54,7 +55,7 @@ impl Handler for OpenCasesForLeads {
     }
 }
 
-/// Returns the screening report, and the leads whose cases are not opened yet. Blocks the thread.
+/// Returns the screening report, and the suspicions that have no case yet. Blocks the thread.
 fn report(
     service: &Service,
     exam: ExamId,
@@ -111,8 +112,8 @@ fn screen(
         )));
     }
     let mut inputs = inputs::current(service, sheets, None)?;
-    // Ignore orders. The committee withholds results while it works through the leads, and that must not change the
-    // leads.
+    // Ignore officers' orders on results. The committee withholds results while it investigates, and that must not
+    // change the screening's findings.
     inputs.decisions.orders.clear();
     let root = sheets.editions.last().map(|one| one.root).unwrap_or_default();
     let key = (root, inputs.clone(), false_leads);

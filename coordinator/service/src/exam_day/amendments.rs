@@ -1,5 +1,5 @@
-//! Changes to sittings, notices, resits and telephone codes. This module turns requests into acts, and the state
-//! machine enforces the rules.
+//! Changes to sittings, notices, resits and telephone codes. This module turns requests into acts for officers to
+//! approve, and the state machine enforces the rules.
 //!
 //! The submodules cover telephone codes, the nodes that a change must reach, previews, reopened exams, and the
 //! candidates who may deserve a resit.

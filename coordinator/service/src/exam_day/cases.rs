@@ -1,5 +1,5 @@
-//! Lists and dismisses cases. The state derives the cases. This module adds names and seats, and restricts each caller
-//! to their districts.
+//! Lists and dismisses cases: matters from a sitting that the board must decide, such as unfair means or a power cut.
+//! The state derives the cases. This module adds names and seats, and restricts each caller to their districts.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -195,7 +195,6 @@ async fn reasons(service: &Service) -> BTreeMap<NodeId, Vec<String>> {
     latest(others.into_iter().chain(own))
 }
 
-/// Keeps the latest report of each node.
 fn latest(readiness: impl Iterator<Item = NodeReasons>) -> BTreeMap<NodeId, Vec<String>> {
     let mut readiness: Vec<NodeReasons> = readiness.collect();
     readiness.sort_by_key(|one| one.told);
@@ -217,7 +216,7 @@ fn not_ready(
     if let Some(reasons) = readiness.get(&NodeId(node.id)) {
         return reasons.clone();
     }
-    // This node's version does not report readiness, so the centre checks what it can.
+    // This node's version does not report readiness, so check only whether the upcoming sittings accept that version.
     site.coming(now)
         .filter_map(|sitting| {
             let why = state.versions_of(sitting.id)?.refuses(&node.version)?;

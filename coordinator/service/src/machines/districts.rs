@@ -41,7 +41,8 @@ impl Handler for AddDistrict {
 impl Handler for RenameDistrict {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (district, name) = (find(&service, &self.district)?, self.body.name.trim());
-        // Former names stay reserved, so such a name would permanently shadow other districts.
+        // Refuse names that a list of districts would misread. Former names stay reserved, so the damage would be
+        // permanent.
         if name.parse::<u64>().is_ok() || name.eq_ignore_ascii_case(ALL) || name.contains(',') {
             return Err(ServiceError::bad_request(format!(
                 "`{name}` would mean other districts in a list; choose a name that is no number, is not `{ALL}` and has no comma"

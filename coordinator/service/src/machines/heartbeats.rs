@@ -14,7 +14,6 @@ use crate::Service;
 /// several reports.
 const CUT_AFTER_MS: i64 = 10_000;
 
-/// Returns each node's most recent session, gathered from all coordinators.
 pub(crate) async fn all_sessions(service: &Service) -> BTreeMap<NodeId, NodeSession> {
     freshest(sessions_and_answers(service).await.0)
 }

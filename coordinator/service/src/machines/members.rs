@@ -165,7 +165,6 @@ impl Handler for RemoveCoordinator {
     }
 }
 
-/// Fails if removing coordinator `id` would leave the centre without a responding majority.
 async fn require_majority_without(service: &Service, id: CoordinatorId) -> Result<(), ServiceError> {
     let own = service.centre.id();
     let others = service.centre.sessions_of_others().await;

@@ -58,7 +58,6 @@ pub(crate) fn days_of(machines: &[Machine], id: Newcomer, now: Instant) -> Optio
     Some(machines.iter().find(|one| one.id == id)?.used?.days_left(now))
 }
 
-/// Returns the days until the CA expires.
 pub(crate) fn ca_days(service: &Service) -> i64 {
     let ends = service
         .certificates

@@ -226,8 +226,8 @@ fn invitation(
     }
 }
 
-/// Returns the prefix of a venue's node names, such as `pune-modern-college`. Some digits of the venue's key are
-/// appended if its name has no Latin letters, or if another venue's nodes use the same prefix.
+/// Returns the prefix of a venue's node names, such as `pune-modern-college`. Six hexadecimal digits of [`Venue::key`]
+/// are appended if the venue's name has no Latin letters, or if another venue's nodes use the same prefix.
 fn stem(state: &State, venue: &Venue, taken: &BTreeSet<String>) -> String {
     let district = label(&district_name(state, venue.district), DISTRICT_CHARS_MAX);
     let name = label(&venue.name, VENUE_CHARS_MAX);

@@ -38,8 +38,8 @@ use crate::{
     query::policy_of,
 };
 
-/// The command level from which all coordinators can read marks and tolerances that state what they are out of
-/// ([`Mark`]).
+/// The command level from which a stored mark or tolerance includes the maximum that it is out of ([`Mark`]). Older
+/// coordinators cannot read that form.
 const WORTH_LEVEL: u16 = 5;
 
 /// Loads a sitting's scripts for the items that are marked by hand, according to its latest answer key.
@@ -56,8 +56,9 @@ fn not_by_hand(sitting: SittingId, item: ItemNo) -> ServiceError {
     .remedy(Remedy::ListMarkedItems(sitting))
 }
 
-/// Returns the spelling under which `marker` has already marked the item, ignoring case and spacing, or else the name
-/// with its spacing tidied. Under two spellings, one person would count as two markers who agree.
+/// Returns the spelling under which `marker` has already marked the item, matched ignoring case and spacing. For a new
+/// marker, returns the name with its spacing tidied. Under two spellings, one person would count as two markers who
+/// agree.
 fn known_as(service: &Service, sitting: SittingId, item: ItemNo, marker: &str) -> String {
     let names = marker_names(service, sitting, item);
     let same = || names.iter().find(|name| is_same_person(name, marker));
@@ -65,7 +66,6 @@ fn known_as(service: &Service, sitting: SittingId, item: ItemNo, marker: &str) -
     known.unwrap_or_else(|| marker.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
-/// Returns the names of everybody who has marked the item.
 fn marker_names(service: &Service, sitting: SittingId, item: ItemNo) -> BTreeSet<String> {
     service.centre.read(|state| {
         let given = state
@@ -76,7 +76,6 @@ fn marker_names(service: &Service, sitting: SittingId, item: ItemNo) -> BTreeSet
     })
 }
 
-/// Reports the progress of marking for each item.
 impl Handler for GetMarkingStatus {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
@@ -230,8 +229,9 @@ fn predecessors<'a>(
     given.into_iter().filter(is_in_line).collect()
 }
 
-/// Counts the [`predecessors`] that a script has ever had, including withdrawn marks. An exported file carries this
-/// number, so an import can detect that the file is older than a mark. It reveals nothing about the other marker.
+/// Returns a script's revision: how many marks this marker (or, for a moderator, any moderator) has ever given it,
+/// including withdrawn ones. An exported file carries this number, so an import can detect that the file is older than
+/// a mark. It reveals nothing about the other marker.
 fn revision(
     state: &state::State,
     (sitting, item, script): (SittingId, ItemNo, ScriptId),

@@ -29,8 +29,8 @@ use crate::{
     prepare::papers::publish,
 };
 
-/// The number of hexadecimal digits of the answers' hash (`subject`) that an answer's id includes. They only have to
-/// distinguish the answers that one item ever had.
+/// The number of hexadecimal digits in an answer's id. They are taken from the hash of the candidate's answers to the
+/// item (`subject`), and only have to distinguish that hash's successive values.
 const ID_DIGITS: usize = 6;
 
 /// One candidate's answers to one item that need, or needed, a person's decision.
@@ -47,7 +47,7 @@ struct Reviewer {
     attempts: LoadedSitting,
     key: AnswerKey,
     /// The decrypted paper, or `None` if it is not released. A district may still have sat it, by opening it with
-    /// officers' shares.
+    /// officers' key shares.
     paper: Option<Paper>,
 }
 
@@ -142,8 +142,8 @@ impl Reviewer {
                 state.decided_items(AttemptKey { sitting, candidate }).next()?;
                 attempts.counting(candidate, policy)
             });
-            // Check the attempt both before and after decisions. A dispute is visible only before it is decided, and
-            // the chosen answer may then be one that the key cannot judge.
+            // Check the attempt both before and after decisions are applied. A dispute (conflicting answers from two
+            // devices) is visible only before, and the chosen answer may then be one that the key cannot judge.
             for attempt in merged.iter().chain(&decided) {
                 for (item, register) in self.unscorable(attempt, policy) {
                     if !cases
@@ -164,11 +164,11 @@ impl Reviewer {
         cases
     }
 
-    /// Returns the attempt's items that need review. Disputes on dropped and bonus items are included: they change no
-    /// mark, but the reconciliation lists them until they are decided.
+    /// Returns the attempt's items that need review. Conflicting answers to dropped and bonus items are included: they
+    /// change no mark, but the reconciliation lists them until they are decided.
     ///
-    /// Only the common key is used. So an answer that only one medium's QTI rules cannot judge is not listed, although
-    /// it blocks the result.
+    /// Only the key common to all mediums is used. If just one medium's own QTI rules cannot judge an answer, that
+    /// answer is not listed, although it blocks the result.
     fn unscorable(&self, attempt: &MergedAttempt, policy: LatePolicy) -> Vec<(ItemNo, Register)> {
         let counting = attempt.counting(policy);
         let unscorable = self.key.items.iter().filter_map(|(item, key)| {

@@ -71,8 +71,8 @@ fn changed(mut board: BoardDetails, change: BoardChange) -> BoardDetails {
     board
 }
 
-/// Returns the exams that should take the board's new name. An exam keeps a name that was entered specifically for it,
-/// and a closed exam keeps the name that was signed.
+/// Returns the exams that should take the board's new name. It leaves out exams that were given a board name of their
+/// own, and closed exams, whose board name is signed.
 fn exams_to_rename(state: &State, former: &str, new: &str) -> Vec<Exam> {
     let follows = |exam: &&Exam| {
         let name = &exam.settings.board;

@@ -200,8 +200,7 @@ fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[Candidat
     }
 }
 
-/// Returns the candidate's entry in the first visible list (exam or roster) that has not removed them, or else in the
-/// first that has.
+/// Returns the candidate's first registration or roster entry within `scope`, preferring one that is not removed.
 fn shown<'a>(state: &'a State, id: CandidateId, scope: &Scope) -> Option<Entrant<'a>> {
     state
         .entrants(id)

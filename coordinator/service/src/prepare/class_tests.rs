@@ -1,5 +1,5 @@
-//! Shortcuts for a class test (an exam with slips): start it, replace its paper, end it and hide it. They only choose
-//! ordinary acts, so the state machine has no special rules for them.
+//! Shortcuts for a class test (an exam made from a class list, with sign-in slips): start it, replace its paper, end it
+//! and hide it. They combine ordinary acts, so the state machine has no special rules for them.
 
 mod make_up;
 

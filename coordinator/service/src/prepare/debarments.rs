@@ -82,8 +82,9 @@ impl Handler for ImportDebarments {
     }
 }
 
-/// Returns the entries that have the candidate's number, or that have their application number and no conflicting name.
-/// Entries that only match a namesake are not the candidate's to read.
+/// Returns the candidate's debarments: entries with their candidate number, and entries without one that have their
+/// application number and no conflicting name. Entries that match only by name are left out, because they may be
+/// somebody else's.
 pub(crate) fn of_candidate(state: &State, id: CandidateId, now: Instant) -> Vec<DebarmentRow> {
     let own: Vec<_> = state
         .exams_of(id)

@@ -146,7 +146,6 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
     Ok(detail)
 }
 
-/// Returns the candidates of all the exam's resits.
 fn resitting(state: &State, exam: ExamId) -> std::collections::BTreeSet<CandidateId> {
     let own = state.sittings_in(Some(exam));
     own.filter_map(|sitting| state.replacement(sitting.id)?.candidates())
@@ -189,7 +188,7 @@ fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     let all = state
         .sittings_of(exam)
         .flat_map(|sitting| state.all_terms(sitting));
-    // In a class test, ignore closed sittings, so that the step describes its make-up.
+    // In a class test, ignore closed sittings, so that `row.step` describes its make-up test.
     let held: Vec<_> = all
         .filter(|terms| terms.takes_place() && !(row.has_slips() && state.is_closed(terms.planned.id)))
         .collect();
@@ -263,7 +262,6 @@ pub(crate) fn current_exams(state: &State, id: CandidateId, now: Instant) -> Vec
     current
 }
 
-/// Returns the candidates of an exam's sitting for whom an admit card was made.
 pub(crate) async fn with_cards(
     service: &Service,
     sitting: &Sitting,

@@ -27,12 +27,12 @@ use crate::{Service, ServiceError, blocking, query::CANDIDATES_AT_ONCE};
 /// The maximum number of duplicates that are named for one applicant. The exam's page shows the whole group.
 const DUPLICATES_MAX: usize = 3;
 
-/// The cache version of an exam's survey: the feed's revision, the version of the sanctions, and the day against which
-/// debarments are checked.
+/// The version of a cached [`PeopleToCheck`]: the feed's revision, the version of the sanctions, and the day against
+/// which debarments are checked.
 type Version = (Revision, usize, String);
 
-/// Caches the index of sanctions and each exam's survey, which every chunk of an import and every refresh of an exam's
-/// page would otherwise recompute.
+/// Caches the index of sanctions and each exam's [`PeopleToCheck`]. Otherwise every chunk of an import and every
+/// refresh of an exam's page would recompute them.
 #[derive(Default)]
 pub(crate) struct PeopleCaches {
     sanctions: Mutex<Arc<Sanctions>>,
@@ -42,8 +42,8 @@ pub(crate) struct PeopleCaches {
 /// Matches one exam's applicants against the sanctions and against its registered candidates.
 pub(crate) struct Matcher {
     exam: ExamId,
-    /// The day against which debarments are checked: the exam's first day, or today if that is earlier. A debarment
-    /// that ends before the closing was still in force when the candidate sat.
+    /// The day against which debarments are checked: the exam's first day, or today if that is earlier. This way, a
+    /// debarment that ends between the sitting and the exam's closing still counts.
     day: String,
     sanctions: Arc<Sanctions>,
 }
@@ -105,7 +105,7 @@ impl Matcher {
     }
 
     /// Finds the exam's sanctioned and duplicate candidates. It examines only those who may match a sanction, and those
-    /// whose person keys collide.
+    /// whose name and date of birth hash to the same [`PersonKey`].
     fn survey(&self, service: &Service) -> PeopleToCheck {
         let mut suspects = self.sanctions.suspects(service, self.exam);
         suspects.extend(

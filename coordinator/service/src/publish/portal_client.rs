@@ -24,7 +24,6 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 const REPLY_BYTES_MAX: usize = 2 * (PAGE_BYTES + LIST_BYTES_MAX);
 const REASON_CHARS_MAX: usize = 300;
 
-/// An error in setting up or making a call to a portal. Each message says what to do.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PortalError {
     /// The portal's address or its CA certificate is unusable.

@@ -7,8 +7,8 @@ use state::portal::Portal;
 
 use crate::Service;
 
-/// Returns a warning for each portal that is too old, or that might be and cannot be queried. `format` is the
-/// publication's format. If it is `None`, only the format of the editions is considered.
+/// Returns a warning for each portal that is too old, or whose version is unknown and might be. `format` is the
+/// publication's format. If it is `None`, only the format of the answer sheet editions is considered.
 pub(crate) fn warnings(service: &Service, format: Option<u16>) -> Vec<String> {
     let versions = service
         .caches

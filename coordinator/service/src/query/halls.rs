@@ -1,4 +1,5 @@
-//! Reads the halls' entries for the board, and applies their corrections to candidates' seats and choices.
+//! Reads the entries that exam halls record about candidates, such as attendance and incidents, and applies the halls'
+//! corrections to candidates' seats and choices.
 
 use std::{borrow::Cow, collections::BTreeMap};
 
@@ -11,7 +12,7 @@ use protocol::{
 };
 use state::State;
 
-/// The corrections that halls made at the door in one sitting.
+/// The corrections to seats, mediums and electives that invigilators made at the hall door in one sitting.
 pub(crate) struct Corrections {
     original: SittingId,
     /// Each candidate's entries, the oldest first.
@@ -27,7 +28,6 @@ impl Corrections {
         Self { original, entries }
     }
 
-    /// Iterates over the candidates who have a correction.
     pub(crate) fn candidates(&self) -> impl Iterator<Item = CandidateId> {
         self.entries.keys().copied()
     }
@@ -89,7 +89,7 @@ impl Corrections {
     }
 }
 
-/// Returns a candidate's attempts in a sitting and, if that is a reserve, in its original.
+/// Returns a candidate's attempts in a sitting and, if that is a reserve sitting, in the one that it replaces.
 fn attempts(
     state: &State,
     sitting: SittingId,
@@ -112,7 +112,7 @@ pub(crate) fn entries(state: &State, sitting: SittingId, candidate: CandidateId)
     all.iter().map(shown).collect()
 }
 
-/// Returns the total time for which the candidate's computer was silent during a sitting.
+/// Returns the total time for which the candidate's computer was out of contact with its node during a sitting.
 pub(crate) fn silent_ms(state: &State, sitting: SittingId, candidate: CandidateId) -> i64 {
     let mut all: Vec<_> = attempts(state, sitting, candidate)
         .flat_map(|attempt| Entry::all_of(&attempt))

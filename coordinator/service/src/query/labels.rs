@@ -1,5 +1,5 @@
 //! Labels for sittings. A label is a sitting's full title, followed by its number if another sitting has the same
-//! title. A reserve uses its original's number.
+//! title. A reserve sitting uses the number of the one that it replaces.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -9,8 +9,8 @@ use state::State;
 /// Computes the labels of several sittings with a single pass over the exams.
 pub(super) struct Labels<'a> {
     state: &'a State,
-    /// For each pair of exam title and sitting title, the only original sitting that has it, or `None` if there are
-    /// several.
+    /// For each pair of exam title and sitting title, the only sitting that has it, or `None` if there are several.
+    /// Reserve sittings are not counted separately.
     owners: HashMap<(Option<&'a str>, &'a str), Option<SittingId>>,
 }
 

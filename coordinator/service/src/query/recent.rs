@@ -31,7 +31,7 @@ impl<'a> Recent<'a> {
         }
     }
 
-    /// Returns whether a sitting is recent. A reserve is recent if its original is.
+    /// Returns whether a sitting is recent. A reserve sitting is recent if the one that it replaces is.
     pub(crate) fn has_sitting(&self, sitting: &Sitting) -> bool {
         let state = self.state;
         let original = state.original_of(sitting.id).unwrap_or(sitting);

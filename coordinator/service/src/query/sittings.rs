@@ -52,7 +52,7 @@ pub(crate) fn sitting(state: &State, sitting: &Sitting) -> Option<SittingRow> {
     sittings(state, [sitting], |_| true).pop()
 }
 
-/// Returns the sittings that the centre has lost, or has lost a change of, as their nodes store them.
+/// Returns the sittings, as their nodes store them, that a restored centre lacks or lacks changes to.
 pub(crate) fn lost_sittings(state: &State) -> Vec<SittingRow> {
     let rows = state.lost_sittings().filter_map(|sitting| {
         let sites = state

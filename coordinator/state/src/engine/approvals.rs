@@ -1,5 +1,6 @@
-//! The rule of two: in a cluster with officers, an [`Act`] is carried out only when two of them have approved it.
-//! Without officers, one operator acts alone. The caller has already authenticated the officers.
+//! The rule of two: in a cluster with officers, an [`Act`] is carried out only when two of them have approved it. One
+//! person acts alone if there are no officers, in one-officer mode, and to add or remove an officer while there are
+//! fewer than two. The caller has already authenticated the officers.
 //!
 //! The first approval creates a request with an id, which a second officer approves or rejects without entering the act
 //! again.
@@ -81,7 +82,7 @@ impl State {
         let name = officer.ok_or(Rejection::OfficerNeeded)?;
         self.registry.consent.require_active(name)?;
         // An officer may not approve the reset of their own account, because the other approver would then receive the
-        // whole invitation. That is tolerated only if there is no third officer.
+        // whole invitation code. That is tolerated only if there is no third officer.
         if *act == Act::Access(AccessChange::ResetAccount(name.into()))
             && self.registry.other_officers(name) >= 2
         {
@@ -118,7 +119,6 @@ impl State {
         })
     }
 
-    /// Finds a request among [`Self::pending_requests`] by its id.
     pub fn pending_request(&self, id: &str, at: Instant) -> Result<&ApprovalRow, Rejection> {
         let found = self.pending_requests(at).find(|row| row.id() == id);
         found.ok_or_else(|| Rejection::UnknownRequest(id.into()))

@@ -29,15 +29,13 @@ use crate::{
     },
 };
 
-/// What one call of [`State::evict`] removed from memory.
 #[derive(Debug)]
 #[must_use = "what is known of the logs must be stored, or all frames are read at the next start"]
 pub struct Eviction {
     /// The logs whose frames are now evicted, each with the summary that stays in memory.
     pub logs: Vec<(LogId, EvictedPrefix)>,
-    /// The sittings whose attempts left memory.
     pub sittings: Vec<SittingId>,
-    /// The tallies of the evicted `sittings`, and of previously evicted sittings that have answers in `logs`.
+    /// The progress tallies of the evicted `sittings`, and of previously evicted sittings that have answers in `logs`.
     pub tallies: Vec<EvictedTally>,
     /// The nodes' incident notes that belong to no candidate. The caller stores them, because evicted frames are not
     /// read at start-up. They also stay in memory.
@@ -46,7 +44,7 @@ pub struct Eviction {
     _attempts: Vec<OfSitting>,
 }
 
-/// The tally of an evicted sitting. It is stored so that start-up need not read the sitting's frames.
+/// The progress counts of an evicted sitting. They are stored so that start-up need not read the sitting's frames.
 #[derive(Debug, Clone, serde::Serialize, serde::Deserialize)]
 pub struct EvictedTally {
     pub sitting: SittingId,
@@ -63,7 +61,6 @@ pub struct ReloadedAttempts {
 }
 
 impl ReloadedAttempts {
-    /// Starts with no attempts; [`Self::add`] ignores records of other sittings.
     pub fn new(sitting: SittingId) -> Self {
         Self {
             sitting,
@@ -87,16 +84,15 @@ impl ReloadedAttempts {
         });
     }
 
-    /// Returns a candidate's attempt, as merged from the frames added so far.
     pub fn get(&self, candidate: CandidateId) -> Option<MergedAttempt> {
         Some(self.attempts.of(self.sitting)?.get(&candidate)?.unpack())
     }
 }
 
 impl State {
-    /// Evicts the sittings that closed before `before`, except those for which `is_wanted` returns `true`. An attempt's
-    /// records may span several logs, and a log may contain several sittings, so a sitting stays loaded while it shares
-    /// a log with another sitting that stays loaded.
+    /// Evicts the sittings that ended before `before` or have signed answer sheets, except those for which `is_wanted`
+    /// returns `true`. An attempt's records may span several logs, and a log may contain several sittings, so a sitting
+    /// stays loaded while it shares a log with another sitting that stays loaded.
     pub fn evict(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) -> Eviction {
         let over = self
             .attempts
@@ -194,7 +190,7 @@ impl State {
         self.attempts.load(sitting, attempts);
     }
 
-    /// Marks a log's prefix as evicted, so that its frames are not folded again. Call it after [`Self::restore`].
+    /// Marks a log's prefix as evicted, so that its frames are not replayed again. Call it after [`Self::restore`].
     pub fn resume_after_evicted(&mut self, log: LogId, evicted: EvictedPrefix) {
         for sitting in evicted.answered.keys() {
             if *sitting != AttemptKey::OF_NO_CANDIDATE.sitting {
@@ -227,7 +223,7 @@ impl State {
         }
     }
 
-    /// Returns whether [`Self::evict_marks`] would evict anything.
+    /// Returns whether [`Self::evict_marks`] would evict any frame's short hash.
     pub fn has_marks_to_evict(&self) -> bool {
         self.ledger.folded.values().any(Folded::has_marks_to_evict)
     }
@@ -238,7 +234,7 @@ impl State {
         self.ledger.folded.values_mut().for_each(Folded::evict_marks);
     }
 
-    /// Whether the mark of the frame that ends at `sequence` is evicted.
+    /// Whether the short hash of the frame that ends at `sequence` is evicted.
     pub fn is_evicted_at(&self, log: &LogId, sequence: Sequence) -> bool {
         let folded = self.ledger.folded.get(log);
         folded.is_some_and(|folded| folded.is_evicted_at(sequence))

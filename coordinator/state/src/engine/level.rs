@@ -17,7 +17,7 @@ impl State {
         self.registry.level.get(&()).copied().unwrap_or_default()
     }
 
-    /// Whether the cluster's level records the inputs of scores and the candidates of past sittings.
+    /// Whether the cluster's level supports recording the inputs of scores, and the candidates of past sittings.
     pub fn keeps_result_records(&self) -> bool {
         self.level() >= 5
     }
@@ -52,8 +52,8 @@ impl State {
         self.level() >= 9
     }
 
-    /// Whether the cluster's level tracks each site's deliveries and where each attempt was taken, and writes editions
-    /// and publications in format 2.
+    /// Whether the cluster's level tracks each site's deliveries and where each attempt was taken. From that level,
+    /// answer sheet editions and publications are written in format 2 or later.
     pub fn tracks_deliveries(&self) -> bool {
         self.level() >= 10
     }
@@ -63,8 +63,8 @@ impl State {
         self.level() >= 10
     }
 
-    /// Whether the cluster's level records the changes that could make a candidate number refer to another person: a
-    /// change to a candidate named in an order, a replaced photo, and a new access code after the closing.
+    /// Whether the cluster's level records changes that could give a candidate number to another person: editing a
+    /// candidate whom an order names, replacing a photo, and issuing a new access code after the closing.
     pub fn tracks_identities(&self) -> bool {
         self.level() >= 11
     }

@@ -90,20 +90,20 @@ impl State {
         }
     }
 
-    /// Folds a stored frame into the merged attempts, after [`Self::restore`].
+    /// Replays a stored frame into the merged attempts, after [`Self::restore`].
     pub fn refold(&mut self, frame: &Frame) -> Result<(), RefoldError> {
         self.ledger.refold(frame, &mut self.attempts)
     }
 
-    /// Returns each log that still lacks frames, with the sequence folded so far and the watermark that it must reach.
-    /// The receiver of a snapshot fetches the missing frames. The list must be empty before a coordinator serves
+    /// Returns each log that still lacks frames, with the sequence replayed so far and the watermark that it must
+    /// reach. The receiver of a snapshot fetches the missing frames. The list must be empty before a coordinator serves
     /// requests.
     pub fn unfolded(&self) -> Vec<(LogId, Sequence, Watermark)> {
         self.ledger.unfolded().collect()
     }
 }
 
-/// Lists the tables that belong to no subject. Omitting a [`Tag`] from the list is a compile error.
+/// Lists the tables outside the `subjects` modules. Omitting a [`Tag`] from the list is a compile error.
 macro_rules! tagged_tables {
     ($($tag:ident => $($field:ident).+,)+) => {
         impl Tables for State {

@@ -33,25 +33,22 @@ pub enum Act {
         /// The reason, which is shown to candidates.
         reason: String,
     } = 3,
-    /// Allows a paper's key to be split into shares for officers. Superseded by [`Act::DealShares`].
+    /// Allows a paper's key to be split into key shares for officers. Superseded by [`Act::DealShares`].
     Deal(PaperRef) = 4,
     /// Adds an officer. Except for a cluster's first officers, [`Act::AppointOfficer`] supersedes it.
     AddOfficer {
-        /// The name under which the new officer's approvals are recorded.
         name: String,
         /// The BLAKE3 hash of the officer's token.
         token_hash: Hash,
     } = 5,
     /// Removes an officer. Superseded by [`Act::DismissOfficer`].
     RemoveOfficer {
-        /// The name under which the officer was added.
         name: String,
     } = 6,
     /// Adds an officer who has generated their own secret. Both approvals name the same hash, so neither approver can
     /// substitute another secret. [`Act::AddOfficer`] is still proposed for a cluster's first officers, and appears in
     /// older logs.
     AppointOfficer {
-        /// The name under which the new officer's approvals are recorded.
         name: String,
         /// The BLAKE3 hash of the officer's secret.
         secret_hash: Hash,
@@ -68,25 +65,22 @@ pub enum Act {
     /// Removes an officer, provided that two others remain. Older logs contain [`Act::RemoveOfficer`], which could
     /// leave a single officer who is then free to appoint anyone.
     DismissOfficer {
-        /// The name under which the officer was added.
         name: String,
     } = 9,
-    /// Changes a sitting, or sends a notice to it.
+    /// Changes a sitting, or sends a notice to its candidates.
     ChangeSitting(SittingChange) = 10,
     /// Plans a sitting for named candidates.
     Resit(NewResit) = 11,
-    /// Changes accounts, tokens or strict mode.
     Access(AccessChange) = 12,
-    /// Corrects an answer key. A caller with the operators' token instead proposes `Command::CorrectKey`, which needs
-    /// no approval.
+    /// Corrects an answer key. For a paper outside any exam, a caller with the operators' token instead proposes
+    /// `Command::CorrectKey`, which needs no approval.
     CorrectKey(KeyCorrection) = 13,
-    /// A subject's command, applied once two officers have approved it.
+    /// A [`SubjectCommand`], applied once two officers have approved it.
     Subject(SubjectCommand) = 14,
     /// Like [`Act::ChangeSitting`], but for venues that have their own nodes. The change's `districts` is empty.
     ChangeVenues(SittingChange, BTreeSet<Site>) = 15,
 }
 
-/// The result of approving an act.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Decision {
@@ -114,7 +108,7 @@ impl Act {
         }
     }
 
-    /// The inverse of [`Self::of_change`].
+    /// Returns the change to a sitting and its venues, or `None` for any other act. The inverse of [`Self::of_change`].
     pub fn change(&self) -> Option<(&SittingChange, &BTreeSet<Site>)> {
         const NONE: &BTreeSet<Site> = &BTreeSet::new();
         match self {
@@ -146,7 +140,6 @@ impl Act {
         }
     }
 
-    /// Returns the officer's reason for the act, or an empty string if there is none.
     pub fn reason(&self) -> &str {
         match self {
             Self::Withdraw { reason, .. }
@@ -177,8 +170,8 @@ impl Act {
         }
     }
 
-    /// Returns the hash that identifies the act: two approvals belong together if their hashes match. A withdrawal's
-    /// reason is not hashed, and the first approver's reason is used.
+    /// Returns the hash that identifies the act: two approvals belong together if their hashes match. The reason for
+    /// withdrawing a paper is not hashed, so the first approver's reason is used.
     pub(crate) fn subject(&self) -> Hash {
         let text = match self {
             Self::Schedule { paper, at } => format!("schedule {paper} {}", at.0),

@@ -1,5 +1,5 @@
 //! Alarms about nodes' logs that need a person's attention. Raising an alarm of the same kind for the same log again
-//! only increments its count, so a node that repeats a fault a thousand times leaves one alarm.
+//! updates it and increments its count, so a node that repeats a fault a thousand times leaves one alarm.
 
 use numbered::numbered;
 use protocol::{ids::LogId, time::Instant};
@@ -13,9 +13,7 @@ pub struct Alarm {
     pub log: LogId,
     /// A description of the latest occurrence, and of what to do about it.
     pub detail: String,
-    /// The time of the first occurrence.
     pub first: Instant,
-    /// The time of the latest occurrence.
     pub last: Instant,
     /// The number of occurrences, including the first.
     pub count: u64,

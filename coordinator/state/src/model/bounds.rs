@@ -16,21 +16,20 @@ pub const NAME_BYTES_MAX: usize = 64;
 /// The maximum length in bytes of a candidate's name or a title: 120 Devanagari letters. It keeps a full roster page
 /// under 300 KB.
 pub const TITLE_BYTES_MAX: usize = 360;
-/// The maximum length in bytes of an address or URL. It keeps a directory of 1,000 nodes under half the size limit of a
-/// wire message.
+/// The maximum length in bytes of an address or URL. It keeps the address list of 1,000 nodes under half the size limit
+/// of a wire message.
 pub const ADDRESS_BYTES_MAX: usize = 256;
 /// The maximum number of host names of one machine: up to 64 from its certificate, plus those from its settings.
 pub const HOST_NAMES_MAX: usize = 128;
-/// The maximum length in bytes of the reason that a person gives for an act: 130 Devanagari letters. It fits into a
-/// node's note.
+/// The maximum length in bytes of the reason that a person gives for an action: 130 Devanagari letters. It fits into an
+/// incident note in a node's log.
 pub const REASON_BYTES_MAX: usize = 390;
-/// The maximum number of unexpired orders to reopen an attempt in one district. It keeps their feed document under 300
-/// KB.
+/// The maximum number of unexpired orders to reopen an attempt at one site. It keeps their feed document under 300 KB.
 pub const REOPENINGS_MAX: usize = 500;
 /// The maximum size in bytes of a PEM certificate.
 pub const CERTIFICATE_BYTES_MAX: usize = 16 * 1024;
-/// The maximum size in bytes of the signing request or the chain of a node's certificate for browsers. Chains from
-/// public CAs have 3,000 to 6,000 bytes.
+/// The maximum size in bytes of a node's HTTPS certificate chain, or of its signing request. Chains from public CAs
+/// have 3,000 to 6,000 bytes.
 pub const WEB_BYTES_MAX: usize = 16 * 1024;
 /// The maximum size in bytes of a wrapped secret. It allows for the answer key of the largest paper.
 pub const WRAPPED_BYTES_MAX: usize = 256 * 1024;
@@ -39,13 +38,13 @@ pub const WRAPPED_BYTES_MAX: usize = 256 * 1024;
 pub const DISTRICTS_MAX: usize = 200;
 /// The maximum number of nodes that have not been removed, whether or not they have joined yet.
 pub const NODES_MAX: usize = 10_000;
-/// The maximum number of a site's nodes that have not been removed. They all copy each other's logs, and share one
-/// directory.
+/// The maximum number of a site's nodes that have not been removed. They all copy each other's logs, and are listed in
+/// one feed document.
 pub const SITE_NODES_MAX: usize = 1000;
 /// The maximum number of coordinators over the cluster's lifetime, including removed ones.
 pub const COORDINATORS_MAX: usize = 1000;
-/// The maximum number of candidate numbers ever removed from the roster. People remove them one at a time, and this
-/// allows 20,000 for each of twenty tests.
+/// The maximum number of candidate numbers ever removed from the roster. Staff remove them one at a time, and this
+/// allows 20,000 in each of the twenty tests that a cluster is sized for.
 pub const REMOVED_MAX: usize = 400_000;
 /// The maximum number of versions of one paper's answer key.
 pub const KEY_VERSIONS_MAX: u16 = 100;
@@ -53,23 +52,21 @@ pub const KEY_VERSIONS_MAX: u16 = 100;
 pub const DURATION_MS: std::ops::RangeInclusive<u32> = 1000..=86_400_000;
 /// The maximum number of blob uploads in progress. When another begins, the oldest upload is dropped.
 pub const UPLOADS_MAX: usize = 8;
-/// The maximum number of frames in one command.
 pub const FRAMES_PER_COMMAND_MAX: usize = 4096;
 /// The maximum number of forked frames kept as evidence for one log. Further forks only increment the alarm's count.
 pub const FORKS_PER_LOG_MAX: usize = 8;
 /// The maximum number of forked frames kept for all logs together.
 pub const FORKS_MAX: usize = 256;
-/// The maximum number of scores in one command.
 pub const SCORES_PER_COMMAND_MAX: usize = 500;
-/// The maximum size in bytes of one score's per-item results, for every 500 items that a paper may have: 32 bytes per
-/// item.
+/// The maximum size in bytes of one score's per-item results, for each 500 items of the limit on a paper's items. That
+/// is 32 bytes per item.
 pub const SCORE_ITEMS_BYTES_MAX: usize = 16 * 1024;
 /// The maximum total size in bytes of the per-item results of all scores in one command, so that it fits into one Raft
 /// entry.
 pub const SCORES_BYTES_PER_COMMAND_MAX: usize = 512 * 1024;
-/// The maximum number of marks in one command.
 pub const MARKS_PER_COMMAND_MAX: usize = 500;
-/// The maximum number of marks of one script that are not withdrawn, including those that a marker later revised.
+/// The maximum number of marks given to one script (a manually marked answer). Revised marks count, and withdrawn ones
+/// do not.
 pub const MARKS_PER_SCRIPT_MAX: usize = 32;
 /// The maximum number of withdrawn marks of one script. It allows a full history to be withdrawn twice.
 pub const WITHDRAWN_PER_SCRIPT_MAX: usize = 2 * MARKS_PER_SCRIPT_MAX;
@@ -78,8 +75,8 @@ pub const WITHDRAWN_PER_SCRIPT_MAX: usize = 2 * MARKS_PER_SCRIPT_MAX;
 pub const DECIDED_ITEMS_MAX: usize = 1_000_000;
 /// The maximum number of review decisions on one answer, including those that were later revised.
 pub const DECISIONS_PER_ITEM_MAX: usize = 32;
-/// The maximum number of former registrations kept for one candidate number. A number gains at most one after each
-/// sitting.
+/// The maximum number of overwritten roster entries kept for one candidate number. A number gains at most one after
+/// each sitting.
 pub const FORMER_REGISTRATIONS_MAX: usize = 1000;
 /// The maximum number of names corrected in results, across all sittings: a tenth of ten million candidates.
 pub const CORRECTED_NAMES_MAX: usize = 1_000_000;
@@ -102,13 +99,12 @@ pub const NOTICES_MAX: usize = 20;
 /// The maximum length in bytes of a notice in one language: 300 Devanagari letters.
 pub const NOTICE_BYTES_MAX: usize = 900;
 
-/// The maximum number of translations of one notice.
 pub const TRANSLATIONS_MAX: usize = 10;
 
 /// The maximum number of candidates in one resit, so that their numbers fit into one Raft entry.
 pub const RESIT_CANDIDATES_MAX: usize = 40_000;
 
-/// The maximum number of lines in the audit log below level 7. Beyond it, the oldest line is dropped.
+/// The maximum number of lines in the audit log below cluster level 7. Beyond it, the oldest line is dropped.
 pub const AUDIT_MAX: usize = 10_000;
 
 /// The maximum length in bytes of an exam centre's name: 200 characters in any script.
@@ -116,7 +112,6 @@ pub const CENTRE_BYTES_MAX: usize = 800;
 /// The maximum length in bytes of a hall's name or a seat's label: 40 characters in any script.
 pub const SEAT_BYTES_MAX: usize = 160;
 
-/// The maximum length in bytes of an exam's name.
 pub const EXAM_NAME_BYTES_MAX: usize = 40;
 /// The maximum number of registrations across all exams. It equals the limit on candidates in the roster.
 pub const REGISTRATIONS_MAX: usize = 15_000_000;
@@ -124,23 +119,21 @@ pub const REGISTRATIONS_MAX: usize = 15_000_000;
 pub const PREFERENCES_MAX: usize = 10;
 /// The maximum number of seat draws for one exam.
 pub const DRAWS_MAX: usize = 1000;
-/// The maximum number of seats that one command sets, and of admit cards that one command records.
+/// The maximum number of an exam's seats that one command sets, and of admit cards that one command records.
 pub const SEATS_PER_COMMAND_MAX: usize = 2000;
 /// The maximum percentage of a hall's computers that a seat draw may keep spare.
 pub const SPARE_PERCENT_MAX: u8 = 50;
-/// The maximum number of words from imported lists whose meaning is remembered.
+/// The maximum number of remembered mappings from a word in an imported list to what it stands for.
 pub const MEANINGS_MAX: usize = 50_000;
 /// The maximum number of venues. For comparison, Maharashtra's state test has 852.
 pub const VENUES_MAX: usize = 10_000;
 /// The maximum number of halls in one venue. They fit into one row even if every name has its maximum length.
 pub const HALLS_MAX: usize = 200;
-/// The maximum number of computers in one hall.
 pub const HALL_SEATS_MAX: u16 = 2000;
 
 /// The limits that depend on the cluster's level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Capacity {
-    /// The maximum number of registered candidates.
     pub candidates: usize,
     /// The maximum number of exams, including closed ones.
     pub exams: usize,
@@ -153,7 +146,7 @@ pub struct Capacity {
     pub logs_per_node: usize,
     /// The maximum total size in bytes of all sealed papers.
     pub blobs_bytes: u64,
-    /// The maximum number of scripts that have marks.
+    /// The maximum number of manually marked answers.
     pub marked_scripts: usize,
     /// The maximum number of nodes, including removed ones.
     pub nodes: usize,
@@ -167,7 +160,6 @@ pub struct Capacity {
 }
 
 impl Capacity {
-    /// Returns the limits that apply at cluster level `level`.
     pub const fn at_level(level: u16) -> Self {
         // With the limits of level 11, a college with 50 teachers stays below the capacity alarm for 20 years, at 1,000
         // tests on 200 days each year.
@@ -209,14 +201,15 @@ impl Capacity {
     }
 }
 
-/// Checks that a seat can be stored. The limits ensure that a page of the longest seats fits into one message.
+/// Checks that a seat can be stored. The limits ensure that a feed page of seats fits into one message, even if every
+/// name has its maximum length.
 pub fn check_seat(seat: &Seat) -> Result<(), Rejection> {
     optional_text("a centre's name", &seat.hall.centre, CENTRE_BYTES_MAX)?;
     optional_text("a hall's name", &seat.hall.name, SEAT_BYTES_MAX)?;
     optional_text("a seat", &seat.label, SEAT_BYTES_MAX)
 }
 
-/// Checks that a candidate's choices can be stored.
+/// Checks that a candidate's medium and electives can be stored.
 pub fn check_choices(choices: &Choices) -> Result<(), Rejection> {
     optional_text("the code of a medium", &choices.medium, 3)?;
     count_within("electives of a candidate", choices.electives.len(), ELECTIVES_MAX)

@@ -49,7 +49,6 @@ use crate::{
     },
 };
 
-/// A command together with its timestamp and its author.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stamped {
     /// The time on the proposer's clock when the command was proposed.
@@ -85,11 +84,9 @@ pub enum Command {
     /// Creates a one-time join token, and assigns an id to the machine that will use it. Returns
     /// [`crate::Outcome::Join`].
     MakeJoin {
-        /// The kind of machine that may use the token.
         newcomer: NewNewcomer,
         /// The hash of the token's secret ([`protocol::wire::join::JoinToken::secret_hash`]).
         secret_hash: Hash,
-        /// The time at which the token expires.
         expires: Instant,
     } = 2,
     /// Admits a new machine that presents its join token. Returns [`crate::Outcome::Joined`].
@@ -102,17 +99,13 @@ pub enum Command {
         link_address: String,
         /// For a node, the URL that candidates use. For a coordinator, the URL of its ops API.
         public_url: String,
-        /// The machine's public signing key.
         signing_key: PublicKey,
         /// The time at which the token was presented.
         at: Instant,
     } = 3,
     /// Adds or updates at most [`protocol::limits::ROSTER_PAGE_MAX`] candidates in the roster. Returns
     /// [`crate::Outcome::Candidates`].
-    ImportCandidates {
-        /// The roster rows to add or to replace.
-        candidates: Vec<Candidate>,
-    } = 4,
+    ImportCandidates { candidates: Vec<Candidate> } = 4,
     /// Uploads the next chunk of a blob, of at most [`protocol::limits::BLOB_CHUNK_BYTES`]. Chunks must arrive in
     /// order. Returns [`crate::Outcome::Blob`].
     PutBlob {
@@ -166,9 +159,7 @@ pub enum Command {
     /// commands. Returns [`crate::Outcome::Scores`].
     RecordScores {
         sitting: SittingId,
-        /// The version of the answer key that was used.
         key_version: KeyVersion,
-        /// Whether late answers counted.
         policy: LatePolicy,
         /// At most [`crate::model::bounds::SCORES_PER_COMMAND_MAX`] scores, whose `items` total at most
         /// [`crate::model::bounds::SCORES_BYTES_PER_COMMAND_MAX`]. They are in an `Arc` because a Raft entry is cloned
@@ -177,26 +168,22 @@ pub enum Command {
         /// Whether this is the last batch of the scoring.
         last: bool,
     } = 11,
-    /// Adds a coordinator and its address to the directory, or updates its entry.
-    SetCoordinator {
-        /// The directory entry, which replaces any entry with the same id.
-        entry: CoordinatorEntry,
-    } = 12,
-    /// Removes a coordinator from the directory. Its id is never reused.
+    /// Adds a coordinator and its address to the cluster's list of machines, or updates its entry.
+    SetCoordinator { entry: CoordinatorEntry } = 12,
+    /// Removes a coordinator from the cluster's list of machines. Its id is never reused.
     RemoveCoordinator { id: CoordinatorId } = 13,
-    /// Sets the keys with which the cluster endorses nodes and decrypts exported logs. Only the first such command has
-    /// an effect.
+    /// Sets the keys with which the cluster signs its nodes' public keys and decrypts exported logs. Only the first
+    /// such command has an effect.
     SetEvidenceKeys(EvidenceKeys) = 14,
     /// Records a node's signed statement of how far its log goes. The proposer has verified the signature.
     NoteHead(SignedCheckpoint) = 15,
-    /// Records one person's marks for scripts of an item, either all of them or none. Returns
+    /// Records one marker's marks for candidates' answers (scripts) to an item, either all of them or none. Returns
     /// [`crate::Outcome::Marks`].
     AssignMarks {
         sitting: SittingId,
         item: ItemNo,
         /// The marker's name, a label that the operators chose.
         marker: String,
-        /// Whether the person acts as a marker or as the moderator.
         role: MarkerRole,
         /// At most [`crate::model::bounds::MARKS_PER_COMMAND_MAX`] marks, with no script listed twice.
         marks: Vec<NewMark>,
@@ -217,26 +204,21 @@ pub enum Command {
     } = 18,
     /// Stores the check value by which a paper's key is recognised. Only the first value for a paper has an effect.
     SetCheck(KeyCheck) = 19,
-    /// Sets the gate of a sitting in a district: what the district's nodes must have in order to serve it. Repeating
-    /// the command changes nothing.
+    /// Sets a sitting's gate in a district: the data and program version that its nodes need before they may serve the
+    /// sitting. Repeating the command changes nothing.
     SetGate {
-        /// The district whose feed carries the gate.
         district: DistrictId,
         /// The new gate, which replaces the district's earlier gate for the same sitting.
         gate: SittingGate,
     } = 20,
     /// Creates a sitting, unless it overlaps another sitting of its candidates. Returns [`crate::Outcome::Sitting`].
     PlanSitting {
-        /// The sitting's plan. The state machine assigns its number.
         sitting: NewSitting,
         /// The versions of the node program that may serve the sitting.
         versions: VersionRange,
     } = 21,
     /// Like [`Command::ImportCandidates`], but rejected if a candidate would have two overlapping sittings.
-    Enrol {
-        /// The roster rows to add or to replace.
-        candidates: Vec<Candidate>,
-    } = 22,
+    Enrol { candidates: Vec<Candidate> } = 22,
     /// Like [`Command::UseJoin`], but rejected if the new machine claims another machine's host name or address.
     /// Returns [`crate::Outcome::Joined`].
     Admit {
@@ -248,7 +230,6 @@ pub enum Command {
         link_address: String,
         /// For a node, the URL that candidates use. For a coordinator, the URL of its ops API.
         public_url: String,
-        /// The machine's public signing key.
         signing_key: PublicKey,
         /// The time at which the token was presented.
         at: Instant,
@@ -268,20 +249,16 @@ pub enum Command {
     } = 25,
     /// Like [`Command::PlanSitting`], but sittings of withdrawn papers do not count as overlaps.
     PlanPastWithdrawn {
-        /// The sitting's plan. The state machine assigns its number.
         sitting: NewSitting,
         /// The versions of the node program that may serve the sitting.
         versions: VersionRange,
     } = 26,
     /// Like [`Command::Enrol`], but sittings of withdrawn papers do not count as overlaps.
-    EnrolPastWithdrawn {
-        /// The roster rows to add or to replace.
-        candidates: Vec<Candidate>,
-    } = 27,
-    /// Registers a node again that joined after the backup from which the centre was restored. The proposer has checked
-    /// that the node was a member.
+    EnrolPastWithdrawn { candidates: Vec<Candidate> } = 27,
+    /// Re-registers a node that a restore from backup has lost, because it joined after that backup. The proposer has
+    /// checked that the node was a member.
     TakeBack {
-        /// The node's entry as it was in the directory before the restore.
+        /// The node's entry in the cluster's list of machines before the restore.
         entry: NodeEntry,
     } = 28,
     /// Raises the cluster's level (see [`crate::LEVEL`]). The proposer has confirmed that every coordinator supports
@@ -290,13 +267,13 @@ pub enum Command {
         /// The level whose commands are allowed from now on.
         level: u16,
     } = 29,
-    /// Removes a node that was retired or stolen, and replaces the key for candidates' tokens, which that node knew.
+    /// Removes a node that was retired or stolen. If it had joined, the key for candidates' tokens, which it knew, is
+    /// replaced.
     RemoveNode {
         node: NodeId,
-        /// The new key under which candidates' tokens are sealed.
+        /// The new key under which candidates' tokens are sealed. It is unused once sites have their own keys.
         token_key: Hash,
     } = 30,
-    /// Changes the addresses of a node.
     MoveNode {
         node: NodeId,
         /// The QUIC address at which peers reach the node.
@@ -306,7 +283,8 @@ pub enum Command {
         /// The host names and addresses that its HTTPS certificate is for.
         https_names: Vec<String>,
     } = 31,
-    /// Records sittings that nodes have but the centre has lost, so that their numbers are not reused.
+    /// Records sittings that nodes have but the centre lost in a restore from backup, so that their numbers are not
+    /// reused.
     NoteLost {
         /// The sittings as the nodes reported them.
         sittings: Vec<Sitting>,
@@ -318,7 +296,6 @@ pub enum Command {
     } = 33,
     /// Records which certificates a machine reports that it uses.
     NoteCertificates {
-        /// The node or coordinator that reports.
         machine: Newcomer,
         /// The certificates in use, which replace the machine's earlier report.
         used: CertificatesInUse,
@@ -332,13 +309,9 @@ pub enum Command {
         /// The private key of the issuing CA, wrapped under the cluster key.
         wrapped_ca_key: Vec<u8>,
     } = 35,
-    /// Orders a district's nodes to reopen an attempt.
-    Reopen {
-        /// The district in which the attempt was sat.
-        district: DistrictId,
-        /// The attempt to reopen, and the reason.
-        order: Reopening,
-    } = 36,
+    /// Orders the nodes of the attempt's site to reopen it. If that site is unknown or not in `district`, the
+    /// district's own nodes get the order.
+    Reopen { district: DistrictId, order: Reopening } = 36,
     /// Records the URL that a coordinator reports for its ops API.
     NoteOpsUrl { coordinator: CoordinatorId, url: String } = 37,
     /// Replaces the accessibility needs of registered candidates.
@@ -346,8 +319,8 @@ pub enum Command {
         /// Each candidate with their complete new needs.
         candidates: Vec<(CandidateId, Needs)>,
     } = 38,
-    /// The form in which [`crate::subjects::incidents::IncidentCommand::See`] has been stored and proposed since
-    /// level 2.
+    /// Marks incidents as seen. It is the form in which [`crate::subjects::incidents::IncidentCommand::See`] has been
+    /// stored and proposed since level 2.
     SeeIncidents {
         /// The ids of the incidents: see [`crate::Incident`].
         ids: Vec<u64>,
@@ -365,7 +338,7 @@ pub enum Command {
         /// The certificate chain, in PEM.
         chain: String,
     } = 41,
-    /// Like [`Command::Admit`], but nodes of different districts may have the same private address.
+    /// Like [`Command::Admit`], but nodes of different sites may have the same private address.
     AdmitSharingPrivate {
         /// The machine that the token was made for.
         newcomer: Newcomer,
@@ -375,14 +348,13 @@ pub enum Command {
         link_address: String,
         /// For a node, the URL that candidates use. For a coordinator, the URL of its ops API.
         public_url: String,
-        /// The machine's public signing key.
         signing_key: PublicKey,
         /// The time at which the token was presented.
         at: Instant,
         /// The host names and addresses that its HTTPS certificate is for.
         https_names: Vec<String>,
     } = 42,
-    /// Like [`Command::MoveNode`], but nodes of different districts may have the same private address.
+    /// Like [`Command::MoveNode`], but nodes of different sites may have the same private address.
     MoveSharingPrivate {
         node: NodeId,
         /// The QUIC address at which peers reach the node.
@@ -395,9 +367,7 @@ pub enum Command {
     /// Records what a set of scores was computed from.
     RecordScoreInputs {
         sitting: SittingId,
-        /// The version of the answer key that was used.
         key_version: KeyVersion,
-        /// Whether late answers counted.
         policy: LatePolicy,
         /// The new record, which replaces the score set's earlier one.
         record: ScoreRecord,
@@ -456,14 +426,14 @@ pub enum Command {
         /// The reason, which is stored with the removal.
         reason: String,
     } = 51,
-    /// Undoes a removal: the candidate has their access code, extra time and needs again.
+    /// Undoes a removal: the candidate has their access code, extra time and accessibility needs again.
     RestoreCandidate {
         /// The candidate to restore. Nothing changes if the roster already has this number.
         candidate: CandidateId,
     } = 52,
-    /// Like [`Command::PlanPastWithdrawn`], but also creates a reserve sitting, which gets the next number.
+    /// Like [`Command::PlanPastWithdrawn`], but also creates a reserve sitting (a standby with another paper), which
+    /// gets the next number.
     PlanWithReserve {
-        /// The sitting's plan. The state machine assigns its number.
         sitting: NewSitting,
         /// The versions of the node program that may serve the sitting.
         versions: VersionRange,
@@ -473,11 +443,10 @@ pub enum Command {
     /// Sets the secret with which a district checks telephone codes. Only the first secret for a district has an
     /// effect.
     SetTelephoneKey(DistrictId, Hash) = 54,
-    /// Records that a node of this district has a change to a sitting which the centre has lost.
+    /// Records that a node of this district has a change to a sitting, which the centre lost in a restore from backup.
     NoteLostChange(DistrictId, LostChange) = 55,
     /// Activates an account, or changes its password. The account's sessions end.
     SetCredentials {
-        /// The account's name.
         name: String,
         /// The account's expected [`crate::Account::generation`]. The command is rejected if that has changed.
         generation: u32,
@@ -486,7 +455,6 @@ pub enum Command {
     } = 56,
     /// Records that a person has signed in. The proposer has checked their credentials.
     SignIn {
-        /// The account's name.
         name: String,
         /// The time step of the TOTP code, if one was entered. The command is rejected unless it is later than the last
         /// step used.
@@ -496,7 +464,6 @@ pub enum Command {
     SignOut(String) = 58,
     /// Records a refused request in the audit log. The proposer limits the rate and length of these entries.
     NoteRefusal {
-        /// The name of the requested operation.
         operation: String,
         /// The request's parameters.
         subject: String,
@@ -522,7 +489,7 @@ pub enum Command {
     /// Sets the electives of the sealed paper with this blob hash. It precedes [`Self::PublishPaper`], so that no
     /// published paper ever lacks its electives.
     SetElectives(Hash, ElectiveItems) = 65,
-    /// A subject's command that needs no approvals.
+    /// A [`SubjectCommand`] that needs no approvals.
     Subject(SubjectCommand) = 66,
 }
 

@@ -36,22 +36,17 @@ pub struct Effects {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
-    /// The command succeeded and has nothing to return.
     Done = 0,
-    /// The district's id.
     District(DistrictId) = 1,
     /// The machine for which the join token was created.
     Join(Newcomer) = 2,
-    /// The new machine was admitted.
     Joined {
-        /// The machine that is now a member.
         newcomer: Newcomer,
         /// The node's name; empty for a coordinator.
         name: String,
         /// The node's district; 0 for a coordinator.
         district: DistrictId,
     } = 3,
-    /// The counts of a roster import.
     Candidates {
         /// The number of candidates who were not on the roster before.
         added: u32,
@@ -60,7 +55,6 @@ pub enum Outcome {
         /// The number of existing candidates whose data did not change.
         unchanged: u32,
     } = 4,
-    /// The progress of a blob's upload.
     Blob {
         /// The number of bytes stored so far, counted from the blob's start.
         received: u32,
@@ -69,32 +63,25 @@ pub enum Outcome {
     } = 5,
     /// The published version.
     Paper(PaperRef) = 6,
-    /// The answer key's version.
     Key(KeyVersion) = 7,
-    /// The sitting's number.
     Sitting(SittingId) = 8,
-    /// The result of a delivery of frames.
     Delivered {
         /// One result for each log that the frames belong to.
         logs: Vec<Delivery>,
         /// The parse errors of frames that are too damaged to identify their log.
         damaged: Vec<String>,
     } = 9,
-    /// A batch of scores was recorded.
     Scores {
         /// The number of candidates who now have a score in the set.
         recorded: u32,
     } = 10,
-    /// The counts of an assignment of marks.
     Marks {
         /// The number of marks that were new or revised.
         taken: u32,
         /// The number of marks that repeated the marker's current mark.
         unchanged: u32,
     } = 11,
-    /// The result of an approval.
     Decided(Decision) = 12,
-    /// The counts of a withdrawal of marks.
     MarksWithdrawn {
         /// The marker whose marks were withdrawn, for the audit log.
         marker: String,
@@ -107,7 +94,6 @@ pub enum Outcome {
     Numbers(CandidateId) = 14,
 }
 
-/// The result of delivering one log's frames.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delivery {
     pub log: LogId,

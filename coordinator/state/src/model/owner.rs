@@ -1,11 +1,12 @@
-//! The owner of the old and new values in an audit entry, and the fields whose values the entry must hide.
+//! Names the entity (the owner) that an audit entry's old and new values belong to, and lists the fields whose values
+//! must be hidden.
 
 use std::fmt;
 
 use protocol::ids::CandidateId;
 
 /// The candidate fields for which the audit log records only that they changed, because nothing can be erased from a
-/// hash chain. Each is paired with the level from which it is hidden.
+/// hash chain. Each is paired with the cluster level from which it is hidden.
 const HIDDEN: [(&str, u16); 8] = [
     ("name", 9),
     ("mother's name", 9),

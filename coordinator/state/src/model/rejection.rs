@@ -13,33 +13,20 @@ use crate::model::script::ScriptId;
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Rejection {
-    /// The cluster has not been initialised yet.
     #[error("the main server is not set up; start its first machine")]
     NotInitialised = 0,
     /// The cluster is already initialised, with different values.
     #[error("the main server is set up already, as {name}; use the data directory of that main server")]
     AlreadyInitialised { name: String } = 1,
     #[error("{what} is empty; give one")]
-    Empty {
-        /// The name of the offending field, as it appears in the message.
-        what: String,
-    } = 2,
+    Empty { what: String } = 2,
     /// A text has a control character, which would garble terminals and files.
     #[error("{what} has a control character (a tab or a line break); take it out")]
-    ControlCharacter {
-        /// The name of the offending field, as it appears in the message.
-        what: String,
-    } = 3,
+    ControlCharacter { what: String } = 3,
     #[error("{what} has {bytes} bytes; at most {max} are allowed, shorten it")]
-    TooLong {
-        /// The name of the offending field, as it appears in the message.
-        what: String,
-        bytes: u64,
-        max: u64,
-    } = 4,
+    TooLong { what: String, bytes: u64, max: u64 } = 4,
     #[error("{count} {what} are more than the {max} that are allowed")]
     TooMany {
-        /// The plural name of the counted things, as it appears in the message.
         what: String,
         /// The count that the command would result in.
         count: u64,
@@ -53,13 +40,8 @@ pub enum Rejection {
         "an exam server named {0} has joined already; give the new exam server another name, or first remove the old one"
     )]
     NodeNameTaken(String) = 8,
-    /// A node with this name is expected to join in another district.
     #[error("an exam server named {name} is planned in district {district}; give this one another name")]
-    NodeElsewhere {
-        name: String,
-        /// The district in which that name is planned.
-        district: DistrictId,
-    } = 9,
+    NodeElsewhere { name: String, district: DistrictId } = 9,
     /// The machine has no join token, or the secret does not match its token.
     #[error(
         "the join token is not one that this main server gave, or a newer one has replaced it; copy it whole, or have a new one made"
@@ -67,7 +49,6 @@ pub enum Rejection {
     JoinUnknown = 10,
     #[error("the join token has expired; have a new one made")]
     JoinExpired = 11,
-    /// The join token was already used by another machine.
     #[error("the join token was used already; have a new one made")]
     JoinUsed = 12,
     /// A removed coordinator's id is never reused. A wiped machine must join under a new id.
@@ -75,48 +56,25 @@ pub enum Rejection {
     CoordinatorRemoved(CoordinatorId) = 13,
     #[error("the main server has no machine {0}")]
     UnknownCoordinator(CoordinatorId) = 14,
-    /// One command lists the same candidate twice.
     #[error("candidate {0} stands twice in this import; keep one")]
     CandidateTwice(CandidateId) = 15,
-    /// A blob's chunk does not begin where the previous chunk ended.
     #[error("the blob continues at byte {expected}, not {given}; send from there")]
-    BlobOffset {
-        /// The byte offset at which the next chunk must begin.
-        expected: u32,
-        /// The byte offset that the chunk had.
-        given: u32,
-    } = 16,
-    /// A chunk is empty, or does not fit the declared length of its blob.
+    BlobOffset { expected: u32, given: u32 } = 16,
     #[error(
         "the piece at byte {offset} of {bytes} bytes does not fit a blob of {total}; send the blob again"
     )]
-    BlobLength {
-        /// The chunk's byte offset within the blob.
-        offset: u32,
-        /// The length of the chunk.
-        bytes: u32,
-        /// The declared length of the whole blob.
-        total: u32,
-    } = 17,
+    BlobLength { offset: u32, bytes: u32, total: u32 } = 17,
     /// The uploaded blob does not match its declared hash, so it was corrupted in transit.
     #[error("the blob that was put does not have the hash {0}; it was dropped, send it again")]
     BlobHash(Hash) = 18,
-    /// The blob was not uploaded, or its upload is incomplete.
     #[error("the blob {0} is not held whole; put it before the paper is published")]
     BlobMissing(Hash) = 19,
-    /// The paper's declared length differs from that of its uploaded blob.
     #[error("the sealed paper has {held} bytes, not {given}; import the paper again")]
-    PaperLength {
-        /// The length of the stored blob, in bytes.
-        held: u32,
-        /// The length that the command declared, in bytes.
-        given: u32,
-    } = 20,
+    PaperLength { held: u32, given: u32 } = 20,
     #[error("there is no paper {0}")]
     UnknownPaper(PaperId) = 21,
     #[error("there is no paper {0}")]
     UnknownPaperVersion(PaperRef) = 22,
-    /// Another paper or version was published after this one was sealed.
     #[error(
         "the paper was sealed as {given} but the next is {expected}: another was published meanwhile; import it again"
     )]
@@ -129,7 +87,6 @@ pub enum Rejection {
     /// The paper has no items, too many items, or wrongly numbered items.
     #[error("the paper's outline is not valid: {0}")]
     Outline(String) = 24,
-    /// The paper was already released with a different key.
     #[error("paper {0} was released with another key; exam servers hold that one, nothing was changed")]
     ReleasedOtherwise(PaperRef) = 25,
     #[error("the sitting closes before it opens")]
@@ -149,21 +106,16 @@ pub enum Rejection {
     Misrouted = 31,
     #[error("sitting {sitting} has no question {item}")]
     UnknownItem { sitting: SittingId, item: ItemNo } = 32,
-    /// One command lists the same script twice.
     #[error("script {0} stands twice; keep one line for each script")]
     ScriptTwice(ScriptId) = 33,
-    /// A third person tried to mark a script that already has two markers.
     #[error("script {script} has two markers already; {marker} can only moderate it, where the two differ")]
     ThirdMarker { script: ScriptId, marker: String } = 34,
     #[error("script {0} was moderated and is settled; only a moderator can change it")]
     Moderated(ScriptId) = 35,
-    /// A script cannot be moderated until two markers have marked it.
     #[error("script {0} does not have the marks of two markers yet; moderate it when it has")]
     NotMarkedTwice(ScriptId) = 36,
-    /// One of a script's two markers tried to moderate it.
     #[error("{marker} has marked script {script} and cannot moderate it; a third person must")]
     OwnModerator { script: ScriptId, marker: String } = 37,
-    /// The cluster has officers, and this command needs an officer's approval.
     #[error("this needs an officer's approval")]
     OfficerNeeded = 38,
     /// The person is not an officer, or was removed as one.
@@ -172,7 +124,6 @@ pub enum Rejection {
     /// A current or former officer has this name.
     #[error("an officer named {0} is known already; give another name")]
     OfficerNameTaken(String) = 40,
-    /// The same officer tried to give both approvals.
     #[error("officer {0} has approved this already; another officer must approve it too")]
     SameOfficer(String) = 41,
     #[error("paper {0} needs the approval of two officers before its key is given out")]
@@ -183,45 +134,37 @@ pub enum Rejection {
     ReleasedAlready(PaperRef) = 44,
     #[error("the time of release has passed; give a later one, or release it now")]
     ScheduleTime = 45,
-    /// The paper has no scheduled release to cancel.
     #[error("paper {0} has no time of release")]
     NotScheduled(PaperRef) = 46,
     /// A sitting's range of allowed node versions is not valid.
     #[error("{0}")]
     Version(String) = 47,
-    /// A candidate would have two overlapping sittings.
     #[error(
         "candidate {candidate} would sit two exams at once: {first}, and {second}; give them other times or districts"
     )]
     TwoAtOnce {
         candidate: CandidateId,
-        /// A description of one of the overlapping sittings.
         first: String,
-        /// A description of the other sitting.
         second: String,
     } = 48,
     /// A host name or address cannot be parsed, or could be mistaken for another.
     #[error("`{host}` cannot be used: {flaw}")]
     BadHost { host: String, flaw: String } = 49,
-    /// A machine claims a host name or address that belongs to a coordinator.
     #[error(
         "`{host}` belongs to machine {coordinator} of the main server; give host names and addresses of this machine's own. If that machine is lost, remove it first"
     )]
     HostOfCoordinator {
         host: String,
-        /// The coordinator that owns the host.
         coordinator: CoordinatorId,
     } = 50,
-    /// A machine claims a host name or address that belongs to a node of another district.
+    /// A machine claims a host name or address that belongs to a node of another site.
     #[error(
         "`{host}` belongs to exam server {node} of {district}; give host names and addresses of this machine's own. Only \
          another exam server of {district} may take it over"
     )]
     HostOfNode {
         host: String,
-        /// The name of the node that owns the host.
         node: String,
-        /// The name of that node's district.
         district: String,
     } = 51,
     /// The new officer's secret is another officer's, so one person could approve as both.
@@ -241,14 +184,13 @@ pub enum Rejection {
     /// The node was removed, perhaps because it was stolen.
     #[error("exam server {0} was removed and never returns; join the machine with a new token")]
     NodeLeft(NodeId) = 56,
-    /// Another operator changed the CA concurrently.
     #[error("somebody else has changed the CA just now")]
     AuthoritiesChanged = 57,
     #[error(
         "no request {0} is waiting; it may have been approved or rejected, or have lapsed. A request for a closing or an exception also ends when its exam is changed"
     )]
     UnknownRequest(String) = 58,
-    /// No roster has ever had this candidate number.
+    /// The candidate number is not in the roster or exam in which it was looked up.
     #[error("there is no candidate {0}; give the number on the admit card")]
     UnknownCandidate(CandidateId) = 59,
     /// A value is invalid regardless of the state. The text says why, and what to do.
@@ -270,11 +212,8 @@ pub enum Rejection {
 /// The class of a rejection, from which the API chooses a status code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RejectionKind {
-    /// Something that the command names does not exist.
     NotFound,
-    /// The command conflicts with the current state.
     Conflict,
-    /// The command's input is not valid.
     Invalid,
     /// A limit was reached.
     Full,
@@ -283,7 +222,6 @@ pub enum RejectionKind {
 }
 
 impl Rejection {
-    /// The class of the rejection, for callers that need not tell all variants apart.
     pub fn kind(&self) -> RejectionKind {
         match self {
             Self::NotInitialised | Self::Misrouted => RejectionKind::NotReady,

@@ -1,5 +1,5 @@
 //! Formats values for the audit log. Every coordinator must write the same entry, so a change of wording needs a new
-//! level.
+//! cluster level.
 
 use jiff::{Timestamp, tz::Offset};
 use protocol::{india, time::Instant};
@@ -31,7 +31,6 @@ pub(crate) fn length(seconds: u32) -> String {
     parts.collect::<Vec<_>>().join(" ")
 }
 
-/// Joins values with commas.
 pub(crate) fn list(values: impl IntoIterator<Item: ToString>) -> String {
     values
         .into_iter()

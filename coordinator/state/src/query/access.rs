@@ -48,7 +48,7 @@ impl State {
         self.registry.access.is_strict()
     }
 
-    /// Returns the claim on this problem, if somebody took it on within the last 12 hours.
+    /// Returns who is dealing with this problem, if somebody took it on within the last 12 hours.
     pub fn claim(&self, problem: &str, now: Instant) -> Option<&Claim> {
         self.duty.claim(problem, now)
     }
@@ -58,7 +58,7 @@ impl State {
         self.duty.backups.get(&id).copied()
     }
 
-    /// Returns the audit log's entries from `number` onwards. There are none below level 7.
+    /// Returns the audit log's entries from `number` onwards. There are none below cluster level 7.
     pub fn audit_from(&self, number: u64) -> impl DoubleEndedIterator<Item = &AuditEntry> {
         self.audit.chain.range(Number(number)..).map(|(_, entry)| entry)
     }

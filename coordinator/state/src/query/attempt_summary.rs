@@ -33,7 +33,7 @@ pub(super) struct AnswerDigests {
     pub(super) has_started: bool,
     /// One digest for each policy in [`POLICIES`].
     pub(super) digests: [Hash; 2],
-    /// The items for which devices sent conflicting answers, each with its register.
+    /// The items for which devices sent conflicting answers, each with those answers.
     pub(super) disputed: Vec<(ItemNo, Register)>,
 }
 
@@ -146,7 +146,6 @@ fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
     [after, before, overtaken].into_iter().flatten()
 }
 
-/// Formats item numbers as a comma-separated list, or returns `None` if there are none.
 pub(super) fn named(items: impl IntoIterator<Item = ItemNo>) -> Option<String> {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     (!items.is_empty()).then(|| items.join(", "))

@@ -46,8 +46,8 @@ impl State {
         self.attempts.of(sitting).is_some()
     }
 
-    /// Returns the attempts on a closed sitting's answer sheets. They are the same under either late policy, and are
-    /// available even if the sitting is evicted.
+    /// Returns the attempts on a closed sitting's answer sheets. They are the same whether or not late answers count,
+    /// and are available even if the sitting is evicted.
     pub fn attempts_on_sheets(&self, sitting: SittingId) -> SittingAttempts<'_> {
         SittingAttempts {
             sitting,
@@ -99,8 +99,8 @@ impl State {
         Some(self.attempts.get(key)?.remainder().get())
     }
 
-    /// Returns a counter that grows with each merged record of a sitting, its original or their reserves. It differs
-    /// between coordinators, so use it only to invalidate caches.
+    /// Returns a counter that grows with each record merged into this sitting, its original sitting or any of their
+    /// reserve sittings. It differs between coordinators, so use it only to invalidate caches.
     pub fn records_merged(&self, sitting: SittingId) -> u64 {
         let original = self.registry.original_of(sitting);
         let papers = self

@@ -47,7 +47,7 @@ impl HallRoll {
 }
 
 impl State {
-    /// Returns the stages that the candidates of a sitting and its reserves have reached.
+    /// Returns how far the candidates of a sitting and its reserve sittings have progressed.
     pub fn stages(&self, original: SittingId) -> Stages {
         let mut stages = Stages::default();
         for tally in self.tallies(original) {
@@ -63,8 +63,8 @@ impl State {
         all.map(|(node, tally)| (*node, tally))
     }
 
-    /// Returns which of `original` and its reserves are evicted and have no tally. They count as empty until they are
-    /// loaded.
+    /// Returns which of the sitting `original` and its reserves are evicted and have no stored progress counts. They
+    /// count as empty until they are loaded.
     pub fn uncounted(&self, original: SittingId) -> impl Iterator<Item = SittingId> {
         let is_missing =
             |id: &SittingId| self.attempts.is_evicted(*id) && !self.attempts.derived.tallies.contains_key(id);
@@ -98,9 +98,9 @@ impl State {
         std::iter::once(original).chain(self.reserves_of(original).map(|reserve| reserve.id))
     }
 
-    /// Groups everybody who is expected in a sitting or is in `begun` by the venue of their [place](Self::place_in),
-    /// whether or not the venue has its own nodes. A sitting by batch is grouped only by district. No returned set is
-    /// empty.
+    /// Groups a sitting's expected candidates, plus those in `begun`, by the venue [where they sit](Self::place_in),
+    /// whether or not it has its own nodes. A sitting that belongs to no exam is grouped only by district. No returned
+    /// set is empty.
     pub fn venue_rolls(&self, original: &Sitting, begun: &RoaringBitmap) -> BTreeMap<Site, RoaringBitmap> {
         let (everybody, moved) = self.expected(original, begun);
         let (exam, cohorts) = (original.exam(), &self.registry.cohorts);
@@ -128,8 +128,8 @@ impl State {
         rolls
     }
 
-    /// Groups the candidates of [`Self::venue_rolls`] by hall. Returns `None` for a sitting by batch, whose halls have
-    /// no index.
+    /// Groups the candidates of [`Self::venue_rolls`] by hall. Returns `None` for a sitting that belongs to no exam,
+    /// because its halls have no index.
     pub fn hall_rolls(&self, original: &Sitting, begun: &RoaringBitmap) -> Option<Vec<HallRoll>> {
         let (exam, (everybody, moved)) = (original.exam()?, self.expected(original, begun));
         let mut halls: BTreeMap<_, _> = self
@@ -151,8 +151,8 @@ impl State {
         begun.difference_len(&self.expected(original, &RoaringBitmap::new()).0)
     }
 
-    /// Returns the sitting's candidates (including `begun`) in two parts: those expected where their registration says,
-    /// and those with a fixed place, each with that place.
+    /// Returns the sitting's candidates (including `begun`) in two parts. The first sit where their registration says.
+    /// The second have a district and seat fixed for this sitting, which is returned with each.
     fn expected(
         &self,
         original: &Sitting,
@@ -177,7 +177,8 @@ impl State {
         (everybody, moved)
     }
 
-    /// Looks up the places of candidates who are in no index because they were removed. Unknown numbers are skipped.
+    /// Looks up the district and seat of candidates who are in no index because they were removed. Unknown numbers are
+    /// skipped.
     fn registered_places(&self, original: &Sitting, ids: &RoaringBitmap) -> Vec<(CandidateId, Placement)> {
         let place = |id| {
             let one = self.entrant(original.exam(), id)?;

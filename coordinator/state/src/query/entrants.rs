@@ -21,7 +21,6 @@ pub struct Entrant<'a> {
     /// The number on the admit card.
     pub id: CandidateId,
     pub name: &'a str,
-    /// The roll number, which may be empty.
     pub roll: &'a str,
     /// The candidate's district, or 0 if they are registered in an exam and have none yet.
     pub district: DistrictId,
@@ -29,7 +28,6 @@ pub struct Entrant<'a> {
     pub group: Group<&'a str>,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
-    /// Whether the candidate was removed from this list.
     pub is_removed: bool,
 }
 
@@ -80,7 +78,7 @@ impl State {
             .filter_map(move |exam| self.entrant(exam, id))
     }
 
-    /// Returns an entrant's seat, or `None` if they have neither a seat nor a hall.
+    /// Returns a candidate's seat, or `None` if they have neither a seat nor a hall.
     pub fn seat_of(&self, one: &Entrant<'_>) -> Option<&Seat> {
         match one.group.exam() {
             Some(exam) => Some(&self.registered(exam, one.id)?.registration.seat)
@@ -89,7 +87,7 @@ impl State {
         }
     }
 
-    /// Returns an entrant's medium and electives.
+    /// Returns a candidate's medium and electives.
     pub fn choices_of(&self, one: &Entrant<'_>) -> &Choices {
         match one.group.exam() {
             Some(exam) => self
@@ -99,7 +97,7 @@ impl State {
         }
     }
 
-    /// Returns an entrant's accessibility needs, other than extra time.
+    /// Returns a candidate's accessibility needs, other than extra time.
     pub fn needs_of(&self, one: &Entrant<'_>) -> Needs {
         let needs = match one.group.exam() {
             Some(exam) => self.registered(exam, one.id).map(|row| &row.registration.needs),

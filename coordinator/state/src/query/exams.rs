@@ -49,8 +49,9 @@ impl State {
         })
     }
 
-    /// Returns the sitting by batch that blocks a candidate's move, where `then` is their roster entry after the move.
-    /// A begun sitting blocks it while the attempt is open, or while they could begin it again in the new district.
+    /// Returns the sitting that blocks a candidate's move to another district; `then` is their roster entry after the
+    /// move. A begun sitting blocks it while the attempt is open, or while they could begin it again in the new
+    /// district. Sittings that belong to an exam are ignored.
     pub fn held_by(&self, then: &Candidate, now: Instant) -> Option<&Sitting> {
         let mut begun = self
             .begun(then.id)
@@ -65,18 +66,18 @@ impl State {
         held.map(|(sitting, _)| sitting)
     }
 
-    /// Returns a candidate's accessibility needs other than extra time, if they have any.
+    /// Returns a roster candidate's accessibility needs other than extra time, if they have any.
     pub fn needs(&self, candidate: CandidateId) -> Option<&Needs> {
         self.registry.needs.get(&candidate)
     }
 
-    /// Returns a candidate's seat in `district`, which may be their current district, the one they were removed from,
-    /// or the one they are waiting to move to.
+    /// Returns a roster candidate's seat in `district`, which may be their current district, the one they were removed
+    /// from, or the one they are waiting to move to.
     pub fn seat(&self, candidate: CandidateId, district: DistrictId) -> Option<&Seat> {
         self.registry.seats.get(&(candidate, district))
     }
 
-    /// Returns a candidate's medium and electives, which are kept after a removal.
+    /// Returns a roster candidate's medium and electives, which are kept after a removal.
     pub fn choices(&self, candidate: CandidateId) -> &Choices {
         self.registry.choices.get(&candidate).unwrap_or(Choices::NONE)
     }

@@ -1,8 +1,9 @@
 //! Builds a site's feed: the documents that its nodes must have. Each document has a revision, so that a node can
 //! resume after the last one that it stored.
 //!
-//! No two documents of a district's own site share a revision, because the oldest node versions rely on that. A venue
-//! gets an exam's sittings and papers at the revision at which the exam got its first candidate there.
+//! In a district's feed, no two documents share a revision, because the oldest node versions rely on that. In a venue's
+//! feed they can: an exam's sittings and papers all appear at the revision at which the exam's first candidate was
+//! seated there.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,9 +53,9 @@ impl State {
     /// Returns the roster and registration pages whose contents need not be compared with a node's copies in `held`.
     /// Reading the pages of all years at each connection would take minutes.
     ///
-    /// After a restore, one revision can refer to two different contents. But if the node has an identical copy of a
-    /// sitting, including its random secret, it shared this centre's history up to that sitting. If that sitting closed
-    /// before `before`, older pages are compared by revision alone.
+    /// After a restore from backup, one revision can refer to two different contents. But a node with an identical copy
+    /// of a sitting, including its random secret, shared this centre's history up to that sitting. If that sitting
+    /// closed before `before`, older pages are compared by revision alone.
     pub fn settled_pages(
         &self,
         site: impl Into<Site>,
@@ -169,7 +170,7 @@ impl State {
         })
     }
 
-    /// Lists the documents of a site's sittings, amendments and gates. Each paper's documents are listed once, with the
+    /// Lists the feed documents of a site's sittings and their papers. Each paper's documents are listed once, with the
     /// earliest sitting that needs them.
     fn sitting_documents(&self, site: Site, retired: &Retired) -> Vec<(Revision, DocumentKey)> {
         let (registry, mut index, mut papers) = (&self.registry, Vec::new(), BTreeSet::new());
@@ -301,8 +302,8 @@ impl State {
         })
     }
 
-    /// Lists the notices of signed editions. Like an exam's title, they go to every district, so that any single node
-    /// can inform a restored centre of a closing.
+    /// Lists the notices of signed answer sheet editions. They go to every district, so that any single node can tell a
+    /// restored centre that an exam was closed.
     fn edition_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
         self.all_editions().filter_map(|(exam, row)| match &row.stage {
             Stage::Signed(signature, revision) => {
@@ -329,13 +330,13 @@ impl State {
         })
     }
 
-    /// Returns the directory of all joined nodes and all coordinators, except removed ones.
+    /// Returns the addresses of all joined nodes and all coordinators, except removed ones.
     pub fn directory(&self) -> Directory {
         self.directory_of(self.nodes())
     }
 
-    /// Returns the directory in a site's feed, which lists only the site's own nodes. Until sites have their own keys
-    /// it lists all nodes, because older coordinators may send the whole directory.
+    /// Returns the list of machines for a site's feed: the coordinators and the site's own nodes. Until sites have
+    /// their own keys it lists all nodes, because older coordinators may send the whole list.
     fn directory_at(&self, site: Site) -> Directory {
         if self.has_site_keys() {
             self.directory_of(self.nodes_at(site))

@@ -17,7 +17,6 @@ use crate::{
 pub struct LogCounts {
     /// The last stored sequence, and the hash of its frame.
     pub watermark: Watermark,
-    /// The number of stored frames.
     pub frames: u64,
     /// The number of records that are answers.
     pub answered: u64,
@@ -33,7 +32,6 @@ impl State {
         self.ledger.watermark(log)
     }
 
-    /// Returns all logs with their watermarks.
     pub fn watermarks(&self) -> impl Iterator<Item = (LogId, Watermark)> {
         self.ledger
             .watermarks
@@ -41,7 +39,6 @@ impl State {
             .map(|(log, watermark)| (*log, *watermark))
     }
 
-    /// Returns one node's logs with their watermarks.
     pub fn logs_of(&self, node: NodeId) -> impl Iterator<Item = (LogId, Watermark)> {
         let [first, last] = [0, u64::MAX].map(|incarnation| LogId {
             node,
@@ -76,12 +73,12 @@ impl State {
         }
     }
 
-    /// Returns the latest signed head of each log.
+    /// Returns each log's latest position (head) that its node has signed.
     pub fn signed_heads(&self) -> impl Iterator<Item = (LogId, &SignedCheckpoint)> {
         self.evidence.heads.iter().map(|(log, signed)| (*log, signed))
     }
 
-    /// Returns the latest head that a log's node signed and the centre accepted.
+    /// Returns a log's latest position (head) that its node signed and the centre accepted.
     pub fn signed_head(&self, log: &LogId) -> Option<&SignedCheckpoint> {
         self.evidence.heads.get(log)
     }
@@ -93,7 +90,6 @@ impl State {
         self.ledger.contradicts(log, mark)
     }
 
-    /// Returns the forked frames of a log that are kept as evidence.
     pub fn forks(&self, log: LogId) -> impl Iterator<Item = &Fork> {
         self.ledger.forks_of(log)
     }

@@ -9,7 +9,6 @@ use crate::{
 };
 
 impl State {
-    /// Returns a script's marks, or `None` if it has not been marked.
     pub fn script_marks(&self, sitting: SittingId, item: ItemNo, script: ScriptId) -> Option<&ScriptMarks> {
         self.marks.scripts.get(&((sitting, item), script))
     }

@@ -37,7 +37,6 @@ impl State {
         self.registry.releases.contains(&paper)
     }
 
-    /// Returns when a paper's key was released to the nodes.
     pub fn released_at(&self, paper: PaperRef) -> Option<Instant> {
         Some(self.registry.releases.get(&paper)?.at)
     }
@@ -52,23 +51,20 @@ impl State {
         self.registry.consent.approvals.values()
     }
 
-    /// Returns who authorised a paper's release, or `None` if nobody has.
     pub fn authorised(&self, paper: PaperRef) -> Option<&AuthorisedRow> {
         self.registry.consent.authorised.get(&paper)
     }
 
-    /// Returns a paper's scheduled release, if it has one.
     pub fn schedule(&self, paper: PaperRef) -> Option<&ScheduleRow> {
         self.registry.consent.schedules.get(&paper)
     }
 
-    /// Returns a paper's withdrawal and its reason, if it was withdrawn.
     pub fn withdrawal(&self, paper: PaperRef) -> Option<&WithdrawalRow> {
         self.registry.consent.withdrawals.get(&paper)
     }
 
-    /// Whether any paper was withdrawn. Only then are `PlanPastWithdrawn` and `EnrolPastWithdrawn` needed, which would
-    /// stop a coordinator of level 0.
+    /// Whether any paper was withdrawn. Only then are `PlanPastWithdrawn` and `EnrolPastWithdrawn` needed; a
+    /// coordinator of level 0 would stop at either.
     pub fn has_withdrawals(&self) -> bool {
         self.registry.consent.withdrawals.iter().next().is_some()
     }
@@ -86,7 +82,7 @@ impl State {
         due
     }
 
-    /// Papers that have no check value yet.
+    /// Returns the papers that do not yet have the check value by which their key is recognised.
     pub fn unchecked_papers(&self) -> Vec<PaperRef> {
         let papers = self.registry.papers.iter().map(|(paper, _)| *paper);
         papers

@@ -35,14 +35,14 @@ impl State {
             .or_else(|| Some(&self.removal(candidate)?.candidate))
     }
 
-    /// Returns every candidate number that has [`Self::entrants`], in ascending order. Looking them all up loads the
-    /// rosters of all years.
+    /// Returns every candidate number that is or was in the roster or an exam, in ascending order. Looking them all up
+    /// loads the rosters of all years.
     pub fn candidate_ids(&self) -> Vec<CandidateId> {
         self.candidate_ids_since(Instant(i64::MIN))
     }
 
-    /// Like [`Self::candidate_ids`], but leaves out finished batches and exams: those that had a sitting of their own
-    /// and have none that closes at or after `since`.
+    /// Like [`Self::candidate_ids`], but leaves out finished batches and exams. One is finished if it has had a sitting
+    /// of its own, and all its sittings closed before `since`.
     pub fn candidate_ids_since(&self, since: Instant) -> Vec<CandidateId> {
         let is_over = |sitting: &&Sitting| self.last_close(sitting) < since;
         let all: (Vec<_>, Vec<_>) = self.sittings().partition(is_over);
@@ -111,7 +111,8 @@ impl State {
         ids
     }
 
-    /// Returns the person who has this candidate number in a sitting and its results.
+    /// Returns a candidate's name, roll number, district and group as they apply to a sitting and its results,
+    /// unaffected by later roster changes.
     pub fn person(&self, sitting: SittingId, candidate: CandidateId) -> Option<Person<'_>> {
         Some(match self.sitting(sitting).and_then(Sitting::exam) {
             None => self.roster_history.person(sitting, self.roster_entry(candidate)?),
@@ -121,7 +122,6 @@ impl State {
         })
     }
 
-    /// Whether a candidate's name or roll number was corrected in a sitting's results.
     pub fn is_name_corrected(&self, sitting: SittingId, candidate: CandidateId) -> bool {
         self.roster_history.corrections.contains(&(sitting, candidate))
     }

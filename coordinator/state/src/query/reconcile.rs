@@ -1,9 +1,9 @@
 //! The reconciliation of a sitting: it checks that the answers which nodes acknowledged equal those merged and scored,
 //! and lists every difference.
 //!
-//! A candidate counts in the district where they are registered. An answer counts in the district of the node that
-//! acknowledged it, both in `acknowledged` (counted in the logs' frames) and in `committed` (counted in the merged
-//! attempts).
+//! A candidate counts in the district where they are registered or, if they began but the sitting no longer admits
+//! them, where they sat. An answer counts in the district of the node that acknowledged it, both in `acknowledged`
+//! (counted in the logs' frames) and in `committed` (counted in the merged attempts).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,6 @@ use crate::{state::State, tables::scores::ScoreSetKey};
 const NOT_SCORED: &str = "the sitting is not scored yet";
 const OUTDATED: &str = "the scores of the sitting are out of date";
 
-/// The result of reconciling one sitting.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Reconciliation {
     pub sitting: SittingId,
@@ -31,15 +30,12 @@ pub struct Reconciliation {
     pub districts: Vec<DistrictReconciliation>,
 }
 
-/// The reconciliation of a sitting within one district.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq, Default)]
 pub struct DistrictReconciliation {
     pub district: DistrictId,
-    /// The number of candidates who are registered for the sitting.
     pub registered: u64,
     /// The number of registered candidates who never started.
     pub absent: u64,
-    /// The number of candidates who started.
     pub started: u64,
     /// The number of candidates who started and handed in.
     pub submitted: u64,
@@ -54,12 +50,10 @@ pub struct DistrictReconciliation {
     pub differences: Vec<Difference>,
 }
 
-/// A discrepancy that a reconciliation found.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Difference {
     /// The affected candidate, or `None` if the discrepancy concerns no single candidate.
     pub candidate: Option<CandidateId>,
-    /// A description of the discrepancy.
     pub what: String,
 }
 
@@ -89,7 +83,6 @@ impl DistrictReconciliation {
 }
 
 impl Reconciliation {
-    /// Whether every district balances.
     pub fn balances(&self) -> bool {
         self.districts.iter().all(DistrictReconciliation::balances)
     }
@@ -143,7 +136,7 @@ impl State {
         Some(self.begin_reconciliation(sitting)?.finish(self))
     }
 
-    /// Begins a reconciliation by counting candidates and answers, which must be counted in the same state. Returns
+    /// Begins a reconciliation by counting candidates and answers; both counts must come from the same state. Returns
     /// `None` if the sitting is unknown or evicted. Keep the sitting loaded until the draft is finished.
     pub fn begin_reconciliation(&self, sitting: SittingId) -> Option<ReconciliationDraft> {
         let row = self.sitting(sitting)?;
@@ -238,7 +231,7 @@ impl ReconciliationDraft {
         for (id, candidate) in state.rostered_people(sitting) {
             let attempt = participants.remove(&id);
             let started = attempt.as_ref().is_some_and(|attempt| attempt.has_started);
-            // A candidate who began on another paper (the original or a reserve) is counted in that paper's sitting.
+            // A candidate who began the original sitting or another of its reserves is counted there instead.
             if !started && self.began_another_paper(state, id) {
                 continue;
             }
@@ -260,8 +253,8 @@ impl ReconciliationDraft {
         }
     }
 
-    /// Whether the candidate began this sitting's original or another of its reserves. It also checks their tallies,
-    /// because their attempts may be evicted.
+    /// Whether the candidate began this sitting's original or another of its reserves. It also checks their stored
+    /// progress counts, because their attempts may be evicted.
     fn began_another_paper(&self, state: &State, candidate: CandidateId) -> bool {
         let original = state.registry.original_of(self.sitting);
         let papers = state.reserves_of(original).map(|one| one.id).chain([original]);

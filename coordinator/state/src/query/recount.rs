@@ -49,7 +49,6 @@ pub struct RecountPart {
     attempts: HashMap<CandidateId, PackedAttempt>,
 }
 
-/// The summaries that a finished [`RecountPart`] produced.
 pub struct RecountedPart {
     /// The logs of the merged site in the first round, or `None` in the second.
     site: Option<Logs>,

@@ -45,7 +45,7 @@ impl State {
         rows.map(|(_, row)| row)
     }
 
-    /// Returns the inputs from which a set was computed, or `None` for a set from before level 5.
+    /// Returns the inputs from which a score set was computed, or `None` for a set from before cluster level 5.
     pub fn score_record(&self, set: ScoreSetKey) -> Option<ScoreRecord> {
         self.scores.records.get(&set).copied()
     }
@@ -72,7 +72,6 @@ impl State {
         }
     }
 
-    /// How many candidates have a score in a set.
     pub fn score_count(&self, set: ScoreSetKey) -> u32 {
         self.scores.count(set)
     }

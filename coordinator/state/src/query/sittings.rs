@@ -27,13 +27,13 @@ use crate::{
 };
 
 impl State {
-    /// Returns a sitting's current terms in one district or at one venue.
+    /// Returns a sitting's times and paper in one district or at one venue, after the board's changes.
     pub fn terms<'a>(&'a self, sitting: &'a Sitting, site: impl Into<Site>) -> Terms<'a> {
         self.registry.terms(sitting, site)
     }
 
-    /// Returns a sitting's terms for one candidate: those at the venue of their seat, whether or not it has its own
-    /// nodes. `district` must be the candidate's district according to [`Self::person`].
+    /// Returns a sitting's times and paper for one candidate: those at the venue of their seat, whether or not it has
+    /// its own nodes. `district` must be the candidate's district according to [`Self::person`].
     pub fn terms_for<'a>(
         &'a self,
         sitting: &'a Sitting,
@@ -50,13 +50,13 @@ impl State {
         )
     }
 
-    /// Returns a sitting's terms in each district, each followed by those of its venues that may differ. Use it to test
-    /// whether a condition holds anywhere or everywhere.
+    /// Returns a sitting's times and paper in each district, and after each district at its venues where they may
+    /// differ. Use it to test whether a condition holds anywhere or everywhere.
     pub fn all_terms<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = Terms<'a>> {
         self.registry.all_terms(sitting)
     }
 
-    /// Returns a sitting's terms in each of its districts, ignoring changes at single venues.
+    /// Returns a sitting's times and paper in each of its districts, ignoring changes at single venues.
     pub fn district_terms<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = Terms<'a>> {
         sitting
             .districts
@@ -64,7 +64,7 @@ impl State {
             .map(|district| self.terms(sitting, *district))
     }
 
-    /// Returns a sitting's terms at each venue that one of the board's changes has named.
+    /// Returns a sitting's times and paper at each venue that one of the board's changes has named.
     pub fn venue_terms<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = Terms<'a>> {
         let venues = self
             .registry
@@ -72,23 +72,24 @@ impl State {
         venues.map(|site| self.terms(sitting, site))
     }
 
-    /// Returns the terms at `site` of each sitting in the site's district.
+    /// Returns the times and paper at `site` of each sitting in the site's district.
     pub fn terms_in(&self, site: impl Into<Site>) -> impl Iterator<Item = Terms<'_>> {
         self.registry.terms_in(site)
     }
 
-    /// Returns the terms of the sitting that is selected at a site: `original` itself, or one of its reserves.
+    /// Returns the times and paper in force at a site: those of `original`, or of the reserve sitting that has replaced
+    /// it there.
     pub fn selected<'a>(&'a self, original: &'a Sitting, site: impl Into<Site>) -> Terms<'a> {
         self.registry.selected(original, site)
     }
 
-    /// Returns the selected terms at the sites that `plan` changes, as they would be after the change.
+    /// Returns the times and paper that would be in force after `plan`, at each site that it changes.
     pub fn terms_after<'a>(&'a self, original: &'a Sitting, plan: &'a ChangePlan) -> Vec<Terms<'a>> {
         self.registry.terms_after(original, &plan.amendments)
     }
 
-    /// Returns the latest [`Terms::ends`] of any site. It includes changes that the centre has lost and only nodes
-    /// still have.
+    /// Returns the latest [`Terms::ends`] of any site. It includes changes that the centre lost in a restore, which
+    /// only nodes still have.
     pub fn last_close(&self, sitting: &Sitting) -> Instant {
         let (registry, original) = (&self.registry, self.registry.original_of(sitting.id));
         let districts = (original, DistrictId(0))..=(original, DistrictId(u16::MAX));
@@ -224,12 +225,12 @@ impl State {
     }
 
     /// Returns the other sittings that overlap in time with `own`, each with the candidates who are in both. `own` has
-    /// one sitting's terms in some districts.
+    /// one sitting's times in some districts.
     pub fn overlaps(&self, own: &[Terms<'_>]) -> Vec<(&Sitting, Vec<CandidateId>)> {
         self.registry.overlaps(own, Clashes::NotWithdrawn)
     }
 
-    /// Returns the candidates to whom `terms` apply, in ascending order. A district's terms exclude the venues that
+    /// Returns the candidates who sit under `terms`, in ascending order. For a district, that excludes the venues that
     /// [`Self::all_terms`] lists separately.
     pub fn members(&self, terms: &Terms<'_>) -> Vec<CandidateId> {
         self.registry
@@ -250,12 +251,13 @@ impl State {
         self.registry.lacks(site.into(), change)
     }
 
-    /// Returns a site's amendment of a sitting, merged with the lost changes that only the site's nodes still have.
+    /// Returns a site's amendment of a sitting, merged with the changes that the centre lost in a restore and the
+    /// site's nodes still have.
     pub fn with_lost(&self, sitting: &Sitting, site: impl Into<Site>) -> Amendment {
         self.registry.with_lost(sitting, site.into())
     }
 
-    /// Returns the sites whose nodes have a change to this sitting that the centre has lost.
+    /// Returns the sites whose nodes have a change to this sitting that the centre lost in a restore.
     pub fn sites_with_lost(&self, sitting: &Sitting) -> impl Iterator<Item = Site> {
         let lost = self
             .registry
@@ -263,8 +265,8 @@ impl State {
         lost.map(|(site, _)| site)
     }
 
-    /// Returns the sittings that nodes have but the centre has lost, and the sittings of which the centre has lost a
-    /// change.
+    /// Returns the sittings that the centre lost in a restore, wholly or only a change to them, and that nodes still
+    /// have.
     pub fn lost_sittings(&self) -> impl Iterator<Item = &Sitting> {
         let amendments = &self.registry.amendments;
         let in_districts = amendments.lost.iter().map(|((id, _), _)| *id);

@@ -21,7 +21,6 @@ const VERSION: u8 = 1;
 
 /// A key of fixed width.
 pub(crate) trait RowKey: Ord + Clone + Sized {
-    /// The length of every encoded key of this type.
     const BYTES: usize;
     /// Appends exactly [`Self::BYTES`] bytes.
     fn write(&self, out: &mut Vec<u8>);

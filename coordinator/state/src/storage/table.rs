@@ -13,8 +13,8 @@ use crate::{
     storage::row::{RowKey, key_bytes, read_value, value_bytes},
 };
 
-/// The first byte of a row's key, for the tables that belong to no subject. Numbers are never reused. `restore.rs` maps
-/// each tag to its field. Subjects choose their own tags, and a test detects duplicates.
+/// The first byte of a row's key, for the tables outside the `subjects` modules. Numbers are never reused. `restore.rs`
+/// maps each tag to its field. Subjects choose their own tags, and a test detects duplicates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum Tag {
@@ -95,7 +95,6 @@ impl From<Tag> for u8 {
     }
 }
 
-/// The reason why the state could not be restored from stored rows.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RestoreError {
     /// A row has an unknown tag, so a newer version wrote it.
@@ -109,14 +108,12 @@ pub enum RestoreError {
         /// The table's tag: the first byte of the row's key.
         table: u8,
     },
-    /// A value cannot be decoded.
     #[error(
         "a stored row of table {table} cannot be read: {reason}; restore this coordinator from the others"
     )]
     Value {
         /// The table's tag: the first byte of the row's key.
         table: u8,
-        /// The decoder's error message.
         reason: String,
     },
 }
@@ -149,7 +146,6 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
         }
     }
 
-    /// Inserts or replaces a value, and records its row in `changes`.
     pub(crate) fn put(&mut self, changes: &mut Changes, key: K, value: V) {
         changes
             .rows
@@ -172,7 +168,6 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
         }
     }
 
-    /// Removes a key if it is present, and records the deletion in `changes`.
     pub(crate) fn remove(&mut self, changes: &mut Changes, key: &K) {
         if self.map.remove(key).is_some() {
             changes.rows.insert(key_bytes(self.tag, key), None);

@@ -25,20 +25,20 @@ use crate::{
 
 /// The number of minutes for which a failed try counts towards the limits.
 pub const WINDOW_MINUTES: u32 = 15;
-/// The maximum number of failed tries at one account from one place within the window.
+/// The maximum number of failed tries at one account from one network address within the window.
 pub const TRIES_BY_PLACE: usize = 5;
-/// The maximum number of failed tries at one account within the window, from all unfamiliar places together. Passwords
-/// and TOTP codes are counted separately.
+/// The maximum number of failed tries at one account within the window, from all unfamiliar addresses together.
+/// Passwords and TOTP codes are counted separately.
 pub const TRIES_BY_STRANGERS: usize = 30;
 /// The account number used for every unknown name, so that unknown names get the same responses as real accounts.
 pub const NO_ACCOUNT: u64 = 0;
-/// The place used for a caller who already has a session of the account. It always counts as one of the account's own
-/// places.
+/// The stand-in for the network address hash (place) of a caller who already has a session of the account. It always
+/// counts as familiar.
 pub const SESSION_PLACE: u64 = 0;
 
 const OWN_PLACES_MAX: usize = 8;
-/// The maximum number of tries stored per account. The rate limits allow fewer, as long as the account's own places do
-/// not change.
+/// The maximum number of tries stored per account. The rate limits allow fewer, as long as the account's familiar
+/// addresses do not change.
 const TRIES_KEPT_MAX: usize = 128;
 const READING_BYTES_MAX: usize = 1_200;
 
@@ -51,18 +51,16 @@ pub enum AccessCommand {
     BeginTry(Try) = 0,
     /// Stops counting a try, because its secret was correct. Earlier failed tries still count.
     ReleaseTry(Try) = 1,
-    /// Records a successful sign-in from a place. The account's least recently used place may be forgotten.
+    /// Records a successful sign-in from a network address. The account's least recently used address may be forgotten.
     NotePlace {
-        /// The account's number.
         account: u64,
-        /// The place, which becomes one of the account's own: failed tries from elsewhere no longer lock it out.
+        /// The keyed hash of the address, which becomes familiar: failed tries from elsewhere no longer lock it out.
         place: u64,
     } = 2,
     /// Records in the audit log that somebody entered this account's correct password, but no TOTP code.
     NotePassword(String) = 3,
     /// Marks a TOTP code as used, without signing in.
     UseCode {
-        /// The account's name.
         name: String,
         /// The code's time step, which must be later than [`crate::Account::totp_step`].
         totp_step: u64,
@@ -81,11 +79,12 @@ pub struct Try {
     pub id: u64,
     /// The keyed hash of the caller's network address.
     pub place: u64,
-    /// Which of the two allowances for unfamiliar places the try counts against.
+    /// Selects which limit the try counts against if its address is unfamiliar: that for passwords, or that for TOTP
+    /// codes.
     pub guessed: Guessed,
 }
 
-/// The secret that a caller from an unfamiliar place may be guessing.
+/// The secret that a caller from an unfamiliar address may be guessing.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Guessed {
@@ -101,9 +100,10 @@ pub enum Guessed {
 pub enum Admission {
     /// The try is within the limits.
     Open,
-    /// The try's place has already had [`TRIES_BY_PLACE`] failed tries.
+    /// The try's network address has already had [`TRIES_BY_PLACE`] failed tries.
     Locked,
-    /// The try comes from an unfamiliar place, and such places have together had [`TRIES_BY_STRANGERS`] failed tries.
+    /// The try comes from an unfamiliar address, and such addresses have together had [`TRIES_BY_STRANGERS`] failed
+    /// tries.
     Crowded,
 }
 
@@ -111,7 +111,7 @@ tables! {
     pub(crate) struct AccessRecords {
         /// Each account's failed tries, oldest first. Tries outside the window are removed at the account's next try.
         tries: Table<Number, Vec<(Try, Instant)>> = Table::new(93_u8),
-        /// The places from which each account has signed in, with the most recent last.
+        /// The hashed network addresses from which each account has signed in, with the most recent last.
         places: Table<Number, Vec<u64>> = Table::new(94_u8),
     }
 }
@@ -122,13 +122,14 @@ impl State {
         self.level() >= 9
     }
 
-    /// Returns the places from which the account has signed in, with the most recent last.
+    /// Returns the hashed network addresses from which the account has signed in, with the most recent last.
     pub fn own_places(&self, account: u64) -> &[u64] {
         let places = self.subjects.access.places.get(&Number(account));
         places.map_or(&[], Vec::as_slice)
     }
 
-    /// Whether `place` is one of the account's own, which failed tries from other places cannot lock out.
+    /// Whether the hashed network address `place` is familiar to the account, so that failed tries from elsewhere
+    /// cannot lock it out.
     pub fn is_own_place(&self, account: u64, place: u64) -> bool {
         place == SESSION_PLACE || self.own_places(account).contains(&place)
     }

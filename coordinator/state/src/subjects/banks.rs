@@ -24,18 +24,18 @@ use crate::{
     storage::{any_table::tables, paged_table::PagedTable, row::Offset, table::Table},
 };
 
-/// The maximum size in bytes of one paper's wrapped tags, or of one wrapped deal.
+/// The maximum size in bytes of one paper's encrypted question tags, or of one encrypted deal (the assignment of
+/// questions to papers).
 pub const WRAPPED_BYTES_MAX: usize = 512 * 1024;
 const TAGS_PER_ROW_MAX: usize = 8;
 /// The bytes reserved at the end of a drawn paper's title for its position in the draw.
 const SUFFIX_BYTES: usize = 12;
 
-/// A draw that officers have approved.
+/// An approved draw of new papers from a question bank.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draw {
     /// The sealed papers from which questions are drawn.
     pub sources: BTreeSet<PaperRef>,
-    /// The specification of the papers to produce.
     pub blueprint: Blueprint,
     /// The names of the officers who approved the draw.
     pub by: String,
@@ -43,7 +43,7 @@ pub struct Draw {
     pub at: Instant,
     /// The drawn papers that have been sealed so far.
     pub papers: Vec<PaperRef>,
-    /// The reason why no deal could be found, if the draw failed. A failed draw has no papers.
+    /// Why the questions could not be assigned to papers, if the draw failed. A failed draw has no papers.
     pub failure: Option<String>,
 }
 
@@ -87,7 +87,7 @@ impl State {
         self.subjects.banks.draws.get(&Offset(number))
     }
 
-    /// Returns a draw's wrapped deal, once the leader has stored it.
+    /// Returns a draw's encrypted assignment of questions to papers, once the leader has stored it.
     pub fn wrapped_deal(&self, number: u32) -> Option<&Vec<u8>> {
         self.subjects.banks.deals.get(&Offset(number))
     }
@@ -99,11 +99,11 @@ impl State {
 
     /// Whether a paper was drawn and is not yet released. While that is so, no reply may depend on which questions it
     /// has.
-    pub fn is_hand_secret(&self, paper: PaperRef) -> bool {
+    pub fn is_drawn_and_unreleased(&self, paper: PaperRef) -> bool {
         self.draw_of(paper).is_some() && !self.is_released(paper)
     }
 
-    /// Whether a draw has made this paper a part of a bank.
+    /// Whether a draw has made this paper part of a question bank.
     pub fn is_in_bank(&self, paper: PaperRef) -> bool {
         self.subjects.banks.sources.contains(&paper)
     }

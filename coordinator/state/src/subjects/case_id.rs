@@ -14,19 +14,19 @@ use crate::storage::row::Number;
 const LEAD: u64 = 3;
 
 /// The id of a case. Its text form is `sitting-district-source`, such as `7-2-5e1ca07b33d0` for a hall's incident. A
-/// lead from screening has `s` before those 12 digits. The other sources are a letter and a candidate number:
-/// `7-2-n100234` did not begin, `t` began twice, and `w` began at the wrong site.
+/// lead from statistical screening has `s` before those 12 digits. Other sources are a letter and a candidate number,
+/// as in `7-2-n100234`: `n` means that the candidate did not begin, `t` that they began twice, and `w` that they began
+/// at the wrong site.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct CaseId {
     /// The original sitting, never a reserve.
     pub sitting: SittingId,
-    /// The district of the node that recorded the case, or for a lead the district where its candidates sat.
+    /// The district of the node that recorded the case or, for a screening lead, the district where its candidates sat.
     pub district: DistrictId,
     /// The case's origin, which distinguishes it from others in the same sitting and district.
     pub source: Source,
 }
 
-/// The record from which a case is derived.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Source {
@@ -36,13 +36,12 @@ pub enum Source {
     NotBegun(CandidateId) = 1,
     /// A candidate began at two sites.
     SatTwice(CandidateId) = 2,
-    /// A [`super::cases::Lead`] from screening.
+    /// A suspicion raised by statistical screening of the answers: see [`super::cases::Lead`].
     Lead(EntryId) = 3,
     /// A candidate began at a site other than their registered one.
     SatElsewhere(CandidateId) = 4,
 }
 
-/// A text that names no case.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("a case has a name like 7-2-5e1ca07b33d0; take it from the list of cases")]
 pub struct InvalidCaseId;

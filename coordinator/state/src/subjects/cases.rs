@@ -1,8 +1,8 @@
 //! Cases: the events in the halls on which the board must decide.
 //!
-//! A **case** is never stored as such. It is derived from what the halls' staff wrote or what screening found, and it
-//! counts as decided once the board has acted: by a resit, an order about the result, or a dismissal. Attempts may be
-//! evicted and are too many to scan, so `index` copies the few relevant entries into tables.
+//! A **case** is never stored as such. It is derived from what the halls' staff wrote or what statistical screening
+//! found. It counts as decided once the board has acted: by a resit, an order about the result, or a dismissal.
+//! Attempts may be evicted and are too many to scan, so `index` copies the few relevant entries into tables.
 
 mod command;
 #[cfg(test)]
@@ -48,16 +48,17 @@ use crate::{
 /// Smaller faults are routine.
 pub const HIT_MIN: u64 = 5;
 
-/// An original sitting in a district.
+/// A sitting (never a reserve) and one of its districts.
 type DistrictSitting = (SittingId, DistrictId);
 type Attempt = (SittingId, CandidateId);
 
 tables! {
     pub(crate) struct Cases {
-        /// The halls' incidents and the leads, keyed by [`Source::number`]. An entry about many candidates has a single
-        /// row.
+        /// The halls' incidents and the screening leads, keyed by [`Source::number`]. An entry about many candidates
+        /// has a single row.
         incidents: PagedTable<(DistrictSitting, Number), IncidentRow> = PagedTable::new(113_u8),
-        /// The continuation parts of long entries, by record id. They are kept until the entry's head record arrives.
+        /// The continuation parts of hall entries that span several records, by record id. They are kept until the
+        /// entry's head record arrives.
         parts: Table<(NodeId, (Attempt, Number)), String> = Table::new(114_u8),
         /// The halls' corrections to registrations, by record id.
         corrections: PagedTable<(Attempt, Number), CorrectionRow> = PagedTable::new(115_u8),
@@ -74,7 +75,7 @@ tables! {
 }
 
 /// The kind of a case. The variants' order is the sort order: the halls' reports (gravest first), then screening leads,
-/// then lock waivers and starts at the wrong site.
+/// then unlocked computers and starts at the wrong site.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
@@ -82,11 +83,9 @@ pub enum Kind {
     UnfairMeans = 0,
     /// One attempt was begun at two sites.
     SatTwice = 1,
-    /// Misconduct without a report.
+    /// Misconduct without a written report of unfair means.
     Conduct = 2,
-    /// Somebody fell ill.
     Illness = 3,
-    /// A power cut.
     Power = 4,
     /// A fault of the hall's network that affected at least [`HIT_MIN`] candidates.
     Network = 5,
@@ -110,7 +109,7 @@ pub struct Statement {
     /// The kind of case. It is never [`Kind::NotBegun`], [`Kind::SatTwice`] or [`Kind::SatElsewhere`], which nobody
     /// writes down.
     pub kind: Kind,
-    /// When it was written. A hall's entry has district time, the clock that nodes use for deadlines.
+    /// When it was written. For a hall's entry this is district time, the clock that nodes use for deadlines.
     pub at: Instant,
     /// The name under which the author was signed in.
     pub by: String,
@@ -127,7 +126,8 @@ pub struct Statement {
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 struct IncidentRow {
-    /// The incident's account. It is `None` if a cross-out from another node has arrived before the entry itself.
+    /// The incident's written account. It is `None` if the entry was crossed out at another node, and that record
+    /// arrived before the entry itself.
     account: Option<Statement>,
     named: RoaringBitmap,
     crossed_out: RoaringBitmap,
@@ -162,7 +162,6 @@ pub struct DoorCorrection {
     pub record: (LogId, Sequence, When),
 }
 
-/// An incident or suspicion on which the board must decide.
 #[derive(Debug, Clone)]
 pub struct Case<'a> {
     /// The case's id, which is the same on every coordinator.
@@ -177,8 +176,8 @@ pub struct Case<'a> {
     pub account: Option<&'a Statement>,
     /// The candidates concerned, in ascending order. Never empty.
     pub candidates: Vec<CandidateId>,
-    /// The person who crossed this report of unfair means out, if any. It remains a case, because anybody with the
-    /// hall's code can cross it out.
+    /// Who crossed this report of unfair means out, if anybody. The case remains, because anybody with the hall's code
+    /// can cross a report out.
     pub crossed_out_by: Option<&'a str>,
     /// The subset of `candidates` whom no resit or order covers.
     pub unsettled: Vec<CandidateId>,
@@ -189,7 +188,7 @@ pub struct Case<'a> {
 /// How the board decided a case. If its candidates were treated differently, this describes the first candidate.
 #[derive(Debug, Clone, Copy)]
 pub enum Resolution<'a> {
-    /// The candidate is named in this resit, which takes place.
+    /// The candidate is named in this resit, which has not been called off.
     Resit(SittingId),
     /// This order is in force for the candidate, and decides the case.
     Order(&'a Approved<Order>),
@@ -228,7 +227,6 @@ impl State {
         all
     }
 
-    /// Returns the case with this id, if it exists at time `now`.
     pub fn case(&self, id: CaseId, now: Instant) -> Option<Case<'_>> {
         let mut case = self.undecided_case(id, now)?;
         Remedies::of(self, self.sitting(id.sitting)?).settle(&mut case);
@@ -319,7 +317,7 @@ impl IncidentRow {
     fn case(&self, id: CaseId) -> Option<Case<'_>> {
         let account = self.account.as_ref()?;
         let is_report = account.kind == Kind::UnfairMeans;
-        // Crossing out has no effect on a report of unfair means or on a lock waiver.
+        // Crossing out has no effect on a report of unfair means, or on an entry that allowed an unlocked computer.
         let standing = if is_report || account.kind == Kind::Unlocked {
             self.named.clone()
         } else {

@@ -29,12 +29,11 @@ use crate::{
 #[numbered::numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Countersigned {
-    /// A command for which [`State::approval_needed`] requires a countersignature.
+    /// A command for which [`State::approval_needed`] requires a second officer.
     Command(Box<Command>) = 0,
 }
 
 impl Countersigned {
-    /// Returns the wrapped command, which is applied once both officers have approved.
     pub fn command(&self) -> &Command {
         let Self::Command(command) = self;
         command
@@ -148,7 +147,8 @@ impl State {
         Ok(why.filter(|_| exam.is_some()))
     }
 
-    /// Applies an exam's stricter rules to an act, which needs two officers in any case.
+    /// Applies an exam's stricter rules to an [`Act`]. They can only refuse it, because an act already comes under the
+    /// rule of two.
     pub(crate) fn check_exam_act(&self, act: &Act) -> Result<(), Rejection> {
         let exam_of = |id: SittingId| self.sitting(id).and_then(Sitting::exam);
         if let Act::ChangeVenues(asked, venues) = act {

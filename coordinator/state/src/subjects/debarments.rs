@@ -39,9 +39,9 @@ use crate::{
 
 /// The maximum number of entries in one staged part. With the longest texts they take 240 KB.
 pub const PART_ENTRIES_MAX: usize = 200;
-/// The maximum number of entries that one act adds or lifts.
+/// The maximum number of entries that one approved command adds or deletes.
 pub const ACT_ENTRIES_MAX: usize = 10_000;
-/// The maximum number of candidate numbers that an act's audit entry lists.
+/// The maximum number of candidate numbers that one command's audit entry lists.
 pub const NAMED_MAX: usize = 20;
 /// The maximum length of the list. For comparison, the state's examination council has debarred 7,880 people.
 const ENTRIES_MAX: usize = 100_000;
@@ -52,13 +52,12 @@ tables! {
         entries: Table<Offset, Approved<Debarment>> = Table::new(161_u8),
         /// The number of the newest entry. No number is given out twice.
         last: Table<(), u32> = Table::new(162_u8),
-        /// The staged parts by hash, each with the time at which it was staged. Every debarment command deletes the
-        /// parts that are older than a request's lifetime.
+        /// The staged parts of long lists by hash, each with the time at which it was staged. Every debarment command
+        /// deletes the parts that are older than an approval request's lifetime.
         staged: Table<Hash, (Instant, Vec<Debarment>)> = Table::new(163_u8),
     }
 }
 
-/// The commands that change the list of debarred people.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DebarmentCommand {
@@ -71,11 +70,11 @@ pub enum DebarmentCommand {
     Lift(BTreeSet<u32>, Caption) = 2,
 }
 
-/// The summary of an act for its request and its audit entry. The command carries it, because the affected rows are
-/// already deleted when the audit entry is written.
+/// The summary of a change to the list, for the approval request and the audit entry. The command carries it, because
+/// the affected rows are already deleted when the audit entry is written.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Caption {
-    /// How many entries the act adds or lifts.
+    /// How many entries the command adds or deletes.
     pub count: u32,
     /// The entries' candidate numbers, unless there are more than [`NAMED_MAX`].
     pub candidates: BTreeSet<CandidateId>,
@@ -98,7 +97,7 @@ impl State {
         self.subjects.debarments.entries.get(&Offset(entry))
     }
 
-    /// Returns the entries of these staged parts.
+    /// Returns the entries that were staged under these hashes, skipping unknown hashes.
     pub fn staged_debarments(&self, parts: &[Hash]) -> impl Iterator<Item = &Debarment> {
         let found = parts
             .iter()
@@ -119,7 +118,8 @@ impl State {
             .collect()
     }
 
-    /// Returns a counter that grows with each change to the list of debarred people, and with each order in any exam.
+    /// Returns a counter that grows with each change to the list of debarred people, and with each order on results
+    /// (such as a disqualification) in any exam.
     pub fn sanctions_version(&self) -> usize {
         let tables = &self.subjects.debarments;
         let added = tables.last.get(&()).map_or(0, |last| *last as usize);

@@ -34,9 +34,10 @@ use crate::{
 };
 
 tables! {
-    /// The delivery records. Every sitting in these keys is an original, and its rows cover its reserves too.
+    /// The delivery records. The keys name only original sittings, whose rows also cover the reserve sittings that
+    /// replace them.
     pub(crate) struct Deliveries {
-        /// When the cluster reached level 10. Sittings that had ended by then are not tracked.
+        /// When the cluster reached feature level 10. Sittings that had ended by then are not tracked.
         since: Table<(), Instant> = Table::new(144_u8),
         /// For each sitting and node, the time up to which the centre has all of the node's records.
         confirmed: Table<(SittingId, NodeId), Instant> = Table::new(145_u8),
@@ -54,7 +55,7 @@ tables! {
 /// A site that has not delivered a sitting.
 #[derive(Debug, Clone)]
 pub struct Shortfall<'a> {
-    /// The sitting's terms at the site.
+    /// The sitting's current times, paper and candidates at the site.
     pub terms: Terms<'a>,
     /// The nodes that have not confirmed the sitting, including removed ones. Never empty.
     pub nodes: Vec<NodeId>,
@@ -67,11 +68,12 @@ pub struct Shortfall<'a> {
 }
 
 /// The sittings in which one frame shows activity. Each has the time at which an attempt last began, was reopened or
-/// got more time, or `None` if the frame has only late answers and hand-ins.
+/// got more time, or `None` if the only activity is late answers or submissions.
 #[derive(Default)]
 pub(crate) struct Activity(BTreeMap<SittingId, Option<Instant>>);
 
-/// The candidates with a fixed place in a sitting: all of them, and grouped by venue.
+/// The candidates whose venue for a sitting is stored separately from their registration: all of them, and grouped by
+/// venue.
 struct Moves {
     all: RoaringBitmap,
     by_venue: BTreeMap<Site, RoaringBitmap>,
@@ -99,7 +101,7 @@ impl State {
         since.is_some_and(|since| *since < self.last_close(original))
     }
 
-    /// Returns the original sittings that may have a [`Shortfall`], including future sittings.
+    /// Returns the sittings, excluding reserves, that may have a [`Shortfall`]. Future sittings are included.
     pub fn unsettled_sittings(&self) -> impl Iterator<Item = &Sitting> {
         let is_open =
             |one: &Sitting| !self.is_settled(one) || self.written_off_sites(one.id).next().is_some();
@@ -107,8 +109,8 @@ impl State {
             .filter(move |one| self.tracks(one) && is_open(one))
     }
 
-    /// Returns the sites that have not delivered a sitting, considering only those whose terms pass `is_wanted`. Before
-    /// the sitting ends, that is normally every site that serves it.
+    /// Returns the sites that have not delivered a sitting, among those that pass `is_wanted`. Before the sitting ends,
+    /// that is normally every site that serves it.
     pub fn shortfalls<'a>(
         &'a self,
         original: &'a Sitting,
@@ -134,7 +136,8 @@ impl State {
             .collect()
     }
 
-    /// Returns all of a sitting's shortfalls, in the form that an edition or a publication signs.
+    /// Returns the sites that have not delivered a sitting, in the form that is signed in an exam's closing or a
+    /// publication of results.
     pub fn undelivered_sites(&self, original: &Sitting) -> Vec<UndeliveredSite> {
         let all = self.shortfalls(original, |_| true);
         all.iter().map(|one| self.signed_form(one)).collect()
@@ -234,8 +237,8 @@ impl State {
         self.nodes_ever_at(site).filter_map(opened).max()
     }
 
-    /// Returns the candidates whose place is at the site of `terms`. A district's own site includes the venues that had
-    /// no nodes of their own when the sitting closed.
+    /// Returns the candidates who sit at the site of `terms`. A district's own site includes the venues that had no
+    /// nodes of their own when the sitting closed.
     fn roll_at(&self, terms: &Terms<'_>, moves: &Moves) -> RoaringBitmap {
         let mut roll = self.registry.members(terms) - &moves.all;
         if terms.site.venue.is_some() {

@@ -22,14 +22,14 @@ use crate::{
     tables::registry::ApprovalRow,
 };
 
-/// How long before a sitting opens the rule applies, because a replacement node may not arrive in time.
+/// From this long before a sitting opens, removing its site's last node needs an officer's approval. A replacement node
+/// may not arrive in time.
 const AHEAD_MS: i64 = 24 * 3_600_000;
 
 /// The maximum number of pending removal requests. It is far below [`crate::model::bounds::APPROVALS_MAX`], so that an
 /// engineer cannot crowd out the officers' own requests.
 const REQUESTS_MAX: usize = 50;
 
-/// The two steps of removing a site's last node: the request, and the approved removal.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DepartureCommand {
@@ -48,12 +48,14 @@ pub enum DepartureCommand {
 pub struct Departure {
     /// The node to remove, which must have joined.
     pub node: NodeId,
-    /// The new key for candidates' tokens, because the node knows the old one.
+    /// The new key for candidates' tokens, because the node knows the old one. It is unused once sites have their own
+    /// keys.
     pub token_key: Hash,
 }
 
 impl Act {
-    /// Returns the node that this act removes, if it is such a removal. Its requester need not be an officer.
+    /// Returns the node to remove, if this act is a [`DepartureCommand::Remove`]. The requester of that act need not be
+    /// an officer.
     pub fn leaving_node(&self) -> Option<NodeId> {
         match self {
             Self::Subject(SubjectCommand::Departures(DepartureCommand::Remove(one))) => Some(one.node),
@@ -63,8 +65,8 @@ impl Act {
 }
 
 impl State {
-    /// Returns an exam's sitting that is running at the node's site or opens within a day, if the node is the only one
-    /// that has joined there.
+    /// Returns an exam's sitting that is running at the node's site or opens within a day, provided that no other node
+    /// has joined that site.
     pub fn sitting_that_needs(&self, node: NodeId, at: Instant) -> Option<&Sitting> {
         let site = self.member(node).and(self.site_of_node(node))?;
         if self

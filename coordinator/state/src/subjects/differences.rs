@@ -1,5 +1,6 @@
 //! Records every change (a **difference**) to an exam, from the first moment at which anybody could begin it until its
-//! closing. For a candidate who is named in an order, recording begins with that order.
+//! closing. For a candidate who is named in an order on results, such as a disqualification, recording begins with that
+//! order.
 //!
 //! [`State::apply`] compares the exam before and after each command, so a new command needs no code here. The old
 //! registrations and access codes come from the rows that the command overwrote, and everything else from a snapshot.
@@ -49,11 +50,10 @@ type RecordKey = ((SittingId, CandidateId), (Offset, Number));
 pub enum Arrival {
     /// The exam's next closing signs the difference.
     BeforeClosing = 0,
-    /// The difference is signed only if an exception admits its record.
+    /// The difference is signed only if officers admit its record by an exception (a change to a closed exam).
     AfterClosing = 1,
 }
 
-/// A difference as it is stored.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Recorded {
     /// What changed, and who changed it.
@@ -66,13 +66,13 @@ tables! {
     pub(crate) struct Differences {
         /// The differences, numbered from 0 within each exam and [`Arrival`].
         all: PagedTable<((ExamId, Offset), Number), Recorded> = PagedTable::new(200_u8),
-        /// The earliest opening time that each exam ever had while a paper's key was out. An offline node may still use
-        /// that time.
+        /// The earliest opening time that each exam ever had while a node could have a paper's key. An offline node may
+        /// still use that time.
         opens: Table<ExamId, Instant> = Table::new(201_u8),
         /// How many differences the exam had when the closing with this edition number was approved.
         closed: Table<(ExamId, Offset), u64> = Table::new(202_u8),
-        /// The highest amount seen for each record from a hall. It deduplicates a copy of the record in another node's
-        /// log.
+        /// The highest amount seen for each grant from a hall: milliseconds for extra time, otherwise 1. It
+        /// deduplicates a copy of the record in another node's log.
         amounts: PagedTable<RecordKey, u32> = PagedTable::new(203_u8),
     }
 }
@@ -84,7 +84,7 @@ pub(crate) struct Before {
     opens: Vec<(ExamId, Instant)>,
     /// The exams that have begun and await a closing.
     running: BTreeMap<ExamId, Snapshot>,
-    /// The exams that have orders but have not begun.
+    /// The exams that have orders on results, such as a disqualification, but have not begun.
     ordered: Vec<ExamId>,
     /// For each exam with a pending request for a closing or an exception, the labels that the edition would sign.
     requested: BTreeMap<ExamId, Option<EditionLabels>>,
@@ -98,7 +98,7 @@ impl State {
         all.map(|one| &one.difference)
     }
 
-    /// Returns the differences with these numbers from one of an exam's two lists.
+    /// Returns the differences with these numbers from one of an exam's two lists (one per [`Arrival`]).
     pub fn differences_in(
         &self,
         list: (ExamId, Arrival),
@@ -108,7 +108,7 @@ impl State {
         self.subjects.differences.all.range(keys).map(|(_, one)| one)
     }
 
-    /// Returns the length of one of an exam's two lists of differences.
+    /// Returns how many of an exam's differences have this [`Arrival`].
     pub fn difference_count(&self, list: (ExamId, Arrival)) -> u64 {
         let all = &self.subjects.differences.all;
         let last = all.range(key(list, 0)..=key(list, u64::MAX)).next_back();
@@ -125,8 +125,8 @@ impl State {
         self.differences_closed_before(exam, number)..self.differences_closed_before(exam, number + 1)
     }
 
-    /// Returns the candidates whom a change to a sitting's plan affects: those who are assigned to it, or have no
-    /// sitting and could get it by default.
+    /// Returns the candidates affected by a change to a sitting's plan: those assigned to it, and unassigned candidates
+    /// who could get it by default.
     pub fn touched_by_plan(&self, sitting: SittingId) -> Vec<CandidateId> {
         let Ok(original) = self.original_of(sitting) else {
             return Vec::new();
@@ -200,7 +200,7 @@ impl State {
     }
 
     /// Returns the earliest time at which anybody could begin a sitting, or `None` while no node can have the paper's
-    /// key. If a start has already arrived, returns `at`, however the paper was opened.
+    /// key. Returns `at` if the centre already knows that somebody has begun.
     fn earliest_start(&self, sitting: &Sitting, at: Instant) -> Option<Instant> {
         if self.has_anybody_begun(sitting.id) {
             return Some(at);
@@ -303,8 +303,9 @@ impl State {
         }
         let next = key(list, self.difference_count(list));
         self.subjects.differences.all.put(changes, next, one);
-        // Withdraw pending requests for an edition, because their requester has not seen this difference. One that
-        // arrives after the closing needs no withdrawal: an exception's request fixes the logs' heads.
+        // Withdraw pending requests for a closing or an exception, because their requester has not seen this
+        // difference. A difference that arrives after the closing needs no withdrawal: an exception's request pins the
+        // logs' heads.
         if arrival == Arrival::BeforeClosing {
             self.withdraw_edition_requests(exam, changes);
         }

@@ -1,9 +1,9 @@
 //! Exams and their registrations. An exam's sittings are ordinary sittings whose batch names the exam
 //! ([`protocol::exam`]).
 //!
-//! Every command that assigns a seat or a time keeps two invariants, with extra time included: nobody sits two exams at
-//! once, and no seat has two people at once. Only a late start or more time on the day can break them, because those
-//! changes must never be refused.
+//! Commands that assign a seat or a time keep two invariants, with extra time included: nobody sits two exams at once,
+//! and no seat has two people at once. A late start or more time on the day can break them, because a clash must never
+//! block those changes. Resits are checked less strictly: see `clashes`.
 
 mod cards;
 mod clashes;
@@ -92,7 +92,6 @@ pub struct Exam {
 /// The editable settings of an exam, which its admit cards show.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExamSettings {
-    /// The title shown to candidates.
     pub title: String,
     /// The name of the examination board, as admit cards print it.
     pub board: String,
@@ -100,7 +99,6 @@ pub struct ExamSettings {
     pub report_before_minutes: u16,
 }
 
-/// A registration as it is stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistrationRow {
     /// The registration's details, from imported lists and later corrections.
@@ -123,8 +121,8 @@ impl RegistrationRow {
         })
     }
 
-    /// Returns the venue that the seat names, whether or not it has its own nodes, or the district's own site if the
-    /// seat names none. Returns `None` while there is no district.
+    /// Returns the seat's venue, whether or not it has its own nodes, or the district's own site if the seat names no
+    /// venue. Returns `None` while there is no district.
     pub fn seated_at(&self) -> Option<Site> {
         seated_at(&self.registration)
     }
@@ -135,7 +133,6 @@ pub fn seated_at(one: &Registration) -> Option<Site> {
     Some(exams::Venue::site_named(one.district?, &one.seat.hall.centre))
 }
 
-/// The record of a candidate's removal from an exam.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Removed {
     pub at: Instant,
@@ -144,30 +141,27 @@ pub struct Removed {
     pub reason: String,
 }
 
-/// A person's data that all their exams share.
+/// The data about a person that is common to all their exams.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct PersonRow {
-    /// The hash of their access code. If the roster also has this number, it has the same hash.
+    /// The hash of the person's access code. If the roster also has this number, it has the same hash.
     code_hash: Hash,
-    /// Their exams, in the order of registration.
+    /// The person's exams, in the order of registration.
     exams: Vec<ExamId>,
 }
 
 /// One seat draw, which assigns seats by lot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draw {
-    /// The seed of the draw's random numbers.
     pub seed: u64,
     /// The percentage of computers that the draw kept spare.
     pub spare_percent: u8,
     /// When the draw was recorded, before its seats were written.
     pub at: Instant,
-    /// Who requested the draw.
     pub by: String,
 }
 
 impl Exam {
-    /// Returns the exam's id, which is derived from its name and used in row keys.
     pub fn id(&self) -> ExamId {
         ExamId::of(&self.name)
     }
@@ -247,7 +241,7 @@ impl State {
             .map(|((_, id), _)| *id)
     }
 
-    /// Returns the manual corrections to a registration, if there are any.
+    /// Returns the manual corrections to a registration, with the values that they replaced.
     pub fn corrections(&self, exam: ExamId, id: CandidateId) -> Option<&Corrections> {
         self.subjects.exams.corrections.get(&(exam, id))
     }
@@ -335,7 +329,7 @@ impl State {
         all.map(|(_, draw)| draw)
     }
 
-    /// Returns the meanings that the board has given to words in imported lists, in no meaningful order.
+    /// Returns the board's mappings from words in imported lists to known values, in no meaningful order.
     pub fn meanings(&self) -> impl Iterator<Item = &Meaning> {
         self.subjects.exams.meanings.values()
     }

@@ -1,8 +1,8 @@
 //! Counts how often each hall's code for a day was replaced. That count is the code's **generation**. The codes
 //! themselves are derived, and are stored nowhere.
 //!
-//! A generation only grows: by the board's command, or when a node's entry names a later generation, which happens
-//! after a restore.
+//! A generation only grows: by the board's command, or when a node's log entry names a later generation, which happens
+//! after the centre is restored from a backup.
 
 use std::collections::BTreeMap;
 
@@ -40,7 +40,6 @@ tables! {
     }
 }
 
-/// The command that replaces a hall's code.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HallCodeCommand {
@@ -55,7 +54,6 @@ pub enum HallCodeCommand {
         /// The new generation. It must be the current one plus one, so that only one of two concurrent requests
         /// succeeds.
         generation: u32,
-        /// The reason, for the audit log.
         reason: String,
     } = 0,
 }

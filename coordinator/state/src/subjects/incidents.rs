@@ -26,7 +26,6 @@ const SEEN_MAX: usize = 1_000_000;
 /// The maximum number of incidents in one [`IncidentCommand::See`].
 pub const SEEN_PER_COMMAND_MAX: usize = 5000;
 
-/// The command that acknowledges incidents.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum IncidentCommand {
@@ -51,12 +50,10 @@ pub struct Incident {
     /// The id by which [`IncidentCommand::See`] refers to the incident. An alarm gets a new id each time that it is
     /// raised again.
     pub id: u64,
-    /// The incident's origin and details.
     pub source: IncidentSource,
     pub is_seen: bool,
 }
 
-/// The origin of an incident, with its details.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum IncidentSource {
     /// The centre found a fault in a log.
@@ -116,8 +113,8 @@ impl Rules for IncidentCommand {
 
     fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
         match self {
-            // Do not check that the incidents exist: that could depend on what is evicted, which differs between
-            // coordinators.
+            // Do not check that the incidents exist: that could depend on which data is evicted from memory, which
+            // differs between coordinators.
             Self::See { ids } => {
                 let seen = state.subjects.incidents.seen.len();
                 count_within("incidents at once", ids.len(), SEEN_PER_COMMAND_MAX)?;
@@ -151,8 +148,8 @@ impl Rules for IncidentCommand {
 }
 
 impl SubjectCommand {
-    /// Converts [`crate::Command::SeeIncidents`] to the equivalent subject command. That variant remains only because
-    /// its number was released; new commands need no such duplicate.
+    /// Converts [`crate::Command::SeeIncidents`] to the equivalent [`SubjectCommand`]. That variant remains only
+    /// because a released version encodes it; new commands need no such duplicate.
     pub(crate) fn see_incidents(ids: &[u64]) -> Self {
         Self::Incidents(IncidentCommand::See { ids: ids.to_vec() })
     }

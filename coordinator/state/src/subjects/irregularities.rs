@@ -2,8 +2,8 @@
 //! are recorded permanently. Each appears as an incident, as a warning on the sitting's scores, and in the preview of a
 //! closing.
 //!
-//! A cluster without officers records only the irregularities found in frames, such as answers after a closing. Whoever
-//! has the operators' token there is accountable to nobody.
+//! A cluster without officers, or in which one officer approves alone, records only the irregularities found in frames,
+//! such as answers after a closing. Whoever runs it is accountable to nobody.
 
 use std::collections::BTreeSet;
 
@@ -40,7 +40,7 @@ tables! {
     }
 }
 
-/// All occurrences of one kind in one sitting, by one person or node.
+/// All occurrences of one kind of irregularity in one sitting, by one person or node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Irregularity {
     /// The sitting whose results may be affected.
@@ -56,13 +56,12 @@ pub struct Irregularity {
     pub candidates: BTreeSet<CandidateId>,
 }
 
-/// The kinds of [`Irregularity`].
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
     /// Outside an exam: an attempt began, was reopened or received answers after its answer key was opened.
     AnsweredAfterKey = 0,
-    /// Like `AnsweredAfterKey`, for late answers, which count only under a policy that counts them.
+    /// Like `AnsweredAfterKey`, for late answers. They affect a result only if the scoring policy counts them.
     LateAfterKey = 1,
     /// Outside an exam: candidates' names were changed in the results.
     Renamed = 2,
@@ -84,7 +83,8 @@ pub enum Kind {
 #[derive(Default)]
 pub(crate) struct Watch {
     found: Vec<(SittingId, Kind, Vec<CandidateId>)>,
-    /// The candidates of each sitting by batch that has not closed, to detect who the command takes out.
+    /// The candidates of each sitting that belongs to no exam and has not closed, to detect whom the command removes
+    /// from it.
     members: Vec<(SittingId, RoaringBitmap)>,
     is_further_sitting: bool,
 }
@@ -152,13 +152,12 @@ pub fn is_material(record: &Record) -> bool {
 }
 
 impl State {
-    /// Returns the irregularities of all sittings.
     pub fn irregularities(&self) -> impl Iterator<Item = &Irregularity> {
         self.subjects.irregularities.all.values()
     }
 
-    /// Whether `one` reports records after a closing, and an exception for their district's logs has admitted them
-    /// since.
+    /// Whether `one` reports records that arrived after a closing, and officers have since admitted their district's
+    /// logs by an exception.
     pub fn is_admitted(&self, one: &Irregularity) -> bool {
         let admitted = || {
             let original = self.original_of(one.sitting).ok()?;
@@ -211,7 +210,7 @@ impl State {
                     );
                 }
             }
-            // From level 10 on, the module `differences` detects these changes instead.
+            // From feature level 10 on, the module `differences` detects these changes instead.
             Command::Subject(SubjectCommand::Exam(command)) if !self.records_differences() => {
                 if let Some((sitting, changed)) = self.changed_after_opening(command, *at) {
                     add(sitting, Kind::Registrations, changed);

@@ -29,14 +29,12 @@ tables! {
     }
 }
 
-/// The command that records a seat draw across several exams. The seats follow in [`ExamCommand::Seat`] commands.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JointDrawCommand {
     /// Applies [`ExamCommand::Draw`] to each exam, and records that the draws belong together.
     Draw {
         exams: BTreeSet<ExamId>,
-        /// The seed of the draw's random numbers.
         seed: u64,
         /// The percentage of computers that the draw keeps spare.
         spare_percent: u8,

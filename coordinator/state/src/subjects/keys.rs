@@ -36,8 +36,8 @@ use crate::{
 /// key is right.
 const COMPARISONS_PER_DAY_MAX: usize = 10;
 const DAY_MS: i64 = 24 * 3_600_000;
-/// The level from which a closed exam's key stays open. Below it, planning another version of the paper seals the key
-/// again.
+/// The feature level from which a closed exam's key stays open. Below it, planning another version of the paper seals
+/// the key again.
 const KEYS_STAY_OPEN_LEVEL: u16 = 10;
 
 /// The commands that record a use of an answer key.
@@ -55,13 +55,15 @@ tables! {
         opened: Table<PaperRef, Instant> = Table::new(87_u8),
         /// For each key that is not open, the times of its comparisons in the last 24 hours.
         comparisons: Table<PaperRef, Vec<Instant>> = Table::new(88_u8),
-        /// The candidates who were taken out of a sitting by batch before it closed.
+        /// For each sitting that belongs to no exam, the candidates who were removed from it before it closed. They are
+        /// recorded only while the two-officer rule is in force.
         pub(crate) taken_out: Table<SittingId, roaring::RoaringBitmap> = Table::new(89_u8),
     }
 }
 
 impl State {
-    /// Whether there are officers, and the rule of two applies to them. Otherwise the operators' token does everything alone.
+    /// Whether there are officers and the two-officer rule is in force. Otherwise the operators' token can do
+    /// everything alone.
     pub fn has_officers(&self) -> bool {
         !self.approves_alone() && self.registry.consent.active().next().is_some()
     }
@@ -79,7 +81,7 @@ impl State {
         exam.is_some() && !self.is_closed(sitting)
     }
 
-    /// Returns the sittings with sealed answers of which a log has any record, even just a sign-in.
+    /// Returns the sittings in `log` whose answers are sealed. Any record counts, even just a sign-in.
     pub fn sealed_sittings_in(&self, log: &LogId) -> BTreeSet<SittingId> {
         let held = self.ledger.folded.get(log);
         let sittings = held.into_iter().flat_map(Folded::sittings);
@@ -102,8 +104,8 @@ impl State {
         sittings.any(|one| self.has_answers(one.id) || (self.is_released(paper) && took_place(one)))
     }
 
-    /// Whether a candidate was taken out of a sitting and has not handed in its paper in any sitting. A single officer
-    /// could put them back.
+    /// Whether a candidate who was removed from this sitting has not yet handed in its paper anywhere. A single officer
+    /// could put them back, to sit the paper later.
     pub fn may_be_refilled(&self, sitting: &Sitting) -> bool {
         let same_paper: Vec<_> = self.sittings_on(sitting.paper).map(|one| one.id).collect();
         let has_handed_in = |candidate| {
@@ -125,8 +127,8 @@ impl State {
         !taken_out.map(CandidateId).all(has_handed_in)
     }
 
-    /// Returns the name of the open exam that keeps a paper's key sealed, or else of the last exam that used this
-    /// version. Any earlier exam had it only as an unused reserve.
+    /// Returns the name of the open exam that keeps a paper's key sealed, or else of the last exam that planned this
+    /// version of the paper. Any earlier exam had it only as an unused reserve.
     pub fn exam_of_paper(&self, paper: PaperRef) -> Option<&str> {
         let own = || self.sittings_on(paper).filter_map(Sitting::exam_name).last();
         self.sittings_sealing(paper)
@@ -164,7 +166,7 @@ impl State {
             .filter(move |one| one.exam_name().is_some() && !self.is_closed(one.id))
     }
 
-    /// Checks that a paper may be sat in `exam`, or in a sitting by batch if `exam` is `None`.
+    /// Checks that a paper may be sat in `exam`, or outside any exam if `exam` is `None`.
     pub(crate) fn check_paper_for(&self, exam: Option<ExamId>, paper: PaperRef) -> Result<(), Rejection> {
         let refused = |why: String| Err(Rejection::NotPossible(format!("paper {paper} {why}")));
         if let Some(other) = self.open_sittings_of(paper).find(|one| one.exam() != exam) {

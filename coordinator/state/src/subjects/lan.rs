@@ -42,10 +42,9 @@ pub struct LanAuthority {
     pub wrapped_key: Vec<u8>,
 }
 
-/// The short address of the exam page, as printed on slips.
+/// The short address of the exam page, as printed on candidates' sign-in slips.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TypedAddress {
-    /// The current address.
     pub address: String,
     /// The address before the last change, and the time of that change.
     pub former: Option<(String, Instant)>,

@@ -27,7 +27,6 @@ tables! {
     }
 }
 
-/// The command that records a paper's languages.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LanguageCommand {
@@ -37,7 +36,8 @@ pub enum LanguageCommand {
 }
 
 impl State {
-    /// Returns the codes of the languages in which a paper is complete, or `None` if it was sealed before level 10.
+    /// Returns the codes of the languages in which a paper is complete, or `None` if it was sealed before feature
+    /// level 10.
     pub(crate) fn paper_languages(&self, paper: PaperRef) -> Option<&Vec<String>> {
         self.subjects.languages.by_blob.get(&self.paper(paper)?.blob)
     }

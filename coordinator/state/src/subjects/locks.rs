@@ -24,12 +24,11 @@ tables! {
     }
 }
 
-/// The command that changes whether an exam requires locked computers.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LockCommand {
-    /// Sets whether an exam requires a lock. Attempts that have begun continue either way. Removing the requirement
-    /// must be [countersigned](crate::subjects::countersigned).
+    /// Sets whether an exam requires locked computers. Attempts that have begun continue either way. Removing the
+    /// requirement must be [countersigned](crate::subjects::countersigned).
     Require(ExamId, bool) = 0,
 }
 
@@ -40,8 +39,8 @@ impl State {
         row.is_some_and(|(_, is_required)| *is_required)
     }
 
-    /// Returns an exam's lock as it appears in a site's feed, or `None` if the exam has never required one. Its secret
-    /// stays the same when the lock is switched off and on again.
+    /// Returns an exam's locked-computer setting as it appears in a site's feed, or `None` if it was never switched on.
+    /// Its secret stays the same when the setting is switched off and on again.
     pub fn exam_lock(&self, site: Site, exam: ExamId) -> Option<ExamLock> {
         let (_, is_required) = self.subjects.locks.required.get(&exam)?;
         Some(ExamLock::new(
@@ -51,7 +50,7 @@ impl State {
         ))
     }
 
-    /// Lists the lock documents for a feed index. Like the exams' titles they go to every site, so that they arrive
+    /// Lists the feed index entries of the exams' locked-computer settings. They go to every site, so that they arrive
     /// before the site's first candidate does.
     pub(crate) fn lock_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
         let all = self.subjects.locks.required.iter();

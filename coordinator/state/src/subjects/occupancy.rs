@@ -1,5 +1,5 @@
-//! Reconstructs who had a seat where while a sitting ran. An annulment queries this once and stores the candidate
-//! numbers, so a later move exempts nobody from it.
+//! Reconstructs who had a seat where while a sitting ran. An order that annuls results queries this once and stores the
+//! candidate numbers, so a later change of seat exempts nobody from it.
 
 use std::collections::BTreeMap;
 
@@ -21,13 +21,14 @@ use crate::{state::State, subjects::places::Placement, tables::cohorts::Group};
 pub struct Occupancy {
     exam: ExamId,
     original: Sitting,
-    /// The sittings that each registration named earlier, oldest first, each with the time until which it applied.
+    /// The sittings to which each candidate was assigned earlier, oldest first, each with the time until which it
+    /// applied.
     former_sittings: BTreeMap<CandidateId, Vec<(Instant, Option<SittingId>)>>,
     door_entries: BTreeMap<CandidateId, Vec<(EntryId, FullEntry)>>,
 }
 
 impl Occupancy {
-    /// Reads the history of an original sitting of an exam.
+    /// Reads the history of an exam's sitting, which must not be a reserve.
     pub fn of(state: &State, exam: ExamId, original: &Sitting) -> Self {
         let mut found = Self {
             exam,
@@ -58,8 +59,8 @@ impl Occupancy {
         found
     }
 
-    /// Returns every place at which a candidate began the sitting, or had a seat in it between its opening and its end.
-    /// The list may contain duplicates.
+    /// Returns every district and seat at which a candidate began the sitting, or was seated between its opening and
+    /// its end. The list may contain duplicates.
     pub fn places(&self, state: &State, id: CandidateId) -> Vec<Placement> {
         let (original, row) = (&self.original, state.registered(self.exam, id));
         let mut places = row.map_or_else(Vec::new, |row| {
@@ -83,7 +84,7 @@ impl Occupancy {
         places
     }
 
-    /// Returns a candidate's registered places during this sitting. It splits the registration's history at each change
+    /// Returns a candidate's registered seats during this sitting. It splits the registration's history at each change
     /// of seat or sitting, and keeps the periods that overlap the sitting.
     fn registered_places(&self, state: &State, id: CandidateId, now: &Registration) -> Vec<Placement> {
         let seats = state.former_places(self.exam, id);

@@ -45,7 +45,7 @@ tables! {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum Mode {
     OneOfficer = 0,
-    /// The rule of two applies. The value is the number of exams that existed when it began.
+    /// Approvals need two officers. The value is the number of exams that existed when this mode began.
     TwoOfficers(u32) = 1,
 }
 
@@ -66,8 +66,8 @@ pub enum OnePcCommand {
     FetchBackup = 4,
     /// Records in the audit log that a person has confirmed the current time.
     ConfirmTime(Instant) = 5,
-    /// Records in the audit log the drive that the officer chose for the continuous backup. `None` means that they
-    /// stopped the backup.
+    /// Records in the audit log the drive that the officer chose for the continuous backup. `None` means that the
+    /// officer stopped the backup.
     ChooseBackupDrive(Option<String>) = 6,
 }
 
@@ -112,13 +112,12 @@ impl State {
         self.subjects.one_pc.key.get(&()) == Some(&true)
     }
 
-    /// When a backup was last downloaded.
     pub fn backup_downloaded(&self) -> Option<Instant> {
         self.subjects.one_pc.backup.get(&()).copied()
     }
 
-    /// Whether `by` needs officers' approval for the commands that an exam requires to be countersigned. A marker or
-    /// other non-officer does, even while one officer approves alone.
+    /// Whether `by` needs approval for the commands that an exam restricts to two officers. While one officer approves
+    /// alone, a marker or other non-officer still does.
     pub fn needs_countersignature(&self, by: &str) -> bool {
         self.has_officers()
             || (self.approves_alone() && matches!(Actor::parse(by), Some(Actor::User(_) | Actor::Token(_))))
@@ -131,7 +130,8 @@ impl State {
             && self.registry.consent.has_officers_for(act)
     }
 
-    /// Whether an act removes an officer before there are two. No act leads from two officers back to one, so this never ends the rule of two.
+    /// Whether an act removes an officer while the two-officer rule is not yet in force. No act reduces two officers to
+    /// one, so this cannot end that rule.
     pub fn removes_lone_officer(&self, act: &Act) -> bool {
         let consent = &self.registry.consent;
         let (Act::Access(AccessChange::RemoveAccount(name)) | Act::DismissOfficer { name }) = act else {
@@ -142,7 +142,7 @@ impl State {
             && (self.approves_alone() || consent.active().count() == 1)
     }
 
-    /// Returns the approvers `by` as an exam's signed files name them. It adds a note if one person could have decided
+    /// Formats the approvers `by` for an exam's signed files. It adds a note if one person could have decided
     /// everything, because outsiders must be able to see that.
     pub(crate) fn signed_by(&self, exam: ExamId, by: &str) -> String {
         if self.approves_alone() {
@@ -161,7 +161,7 @@ impl State {
         }
     }
 
-    /// Whether a paper was released, or its release approved, before the rule of two began.
+    /// Whether a paper was released, or its release approved, before the two-officer rule began.
     fn was_released_alone(&self, paper: PaperRef) -> bool {
         let consent = &self.registry.consent;
         let second_since = consent.officers.values().nth(1).map(|row| row.since);

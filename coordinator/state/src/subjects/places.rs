@@ -23,7 +23,7 @@ use crate::{
     tables::cohorts::Group,
 };
 
-/// The maximum number of former places kept for one registration. Beyond it, the oldest is dropped.
+/// The maximum number of former seats kept for one registration. Beyond it, the oldest is dropped.
 const FORMER_MAX: usize = 32;
 
 /// If a candidate is moved less than this long before a sitting opens, their old site may not learn of the move, and
@@ -32,10 +32,11 @@ const UNHEARD_MOVE_MS: i64 = 24 * 3_600_000;
 
 tables! {
     pub(crate) struct Places {
-        /// Each registration's former places, oldest first, each with the time until which it applied.
+        /// Each registration's former districts and seats, oldest first, each with the time until which it applied.
         former: PagedTable<(ExamId, CandidateId), Vec<(Instant, Placement)>> = PagedTable::new(141_u8),
-        /// The places that differ from the registration, by original sitting. A candidate who had not begun when the
-        /// sitting closed keeps the place at which they were expected.
+        /// Where each candidate took a sitting, if that differs from their registration. A candidate who had not begun
+        /// when the sitting closed keeps the seat at which they were expected. Reserves use their original sitting's
+        /// key.
         fixed: PagedTable<(SittingId, CandidateId), Placement> = PagedTable::new(142_u8),
     }
 }
@@ -56,8 +57,8 @@ impl Placement {
         })
     }
 
-    /// Returns the venue that the seat names, whether or not it has its own nodes, or the district's own site if the
-    /// seat names none.
+    /// Returns the seat's venue, whether or not it has its own nodes, or the district's own site if the seat names no
+    /// venue.
     pub fn venue(&self) -> Site {
         Venue::site_named(self.district, &self.seat.hall.centre)
     }
@@ -71,7 +72,7 @@ impl State {
         fixed.or_else(|| Placement::of(&self.registered(original.exam()?, id)?.registration))
     }
 
-    /// Returns a registration's former places, oldest first, each with the time until which it applied.
+    /// Returns a registration's former districts and seats, oldest first, each with the time until which it applied.
     pub fn former_places(&self, exam: ExamId, id: CandidateId) -> &[(Instant, Placement)] {
         self.subjects
             .places
@@ -80,7 +81,7 @@ impl State {
             .map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the places in a sitting that are stored separately, because they no longer follow the registrations.
+    /// Returns the candidates' seats in a sitting that were frozen, and so no longer follow the registrations.
     pub(crate) fn fixed_places(
         &self,
         original: SittingId,
@@ -90,8 +91,8 @@ impl State {
         fixed.map(|((_, id), place)| (*id, place))
     }
 
-    /// Preserves a candidate's old place for the sittings that a move must not change, and records departures from
-    /// sites. Call it before the new registration is written.
+    /// Freezes a candidate's old seat for the sittings that they have begun or that have closed, and records departures
+    /// from sites. Call it before the new registration is written.
     pub(crate) fn note_move(
         &mut self,
         key @ (exam, id): (ExamId, CandidateId),
@@ -140,8 +141,8 @@ impl State {
         places.former.put(changes, key, former);
     }
 
-    /// Fixes the place of an attempt whose first start record has arrived. If the candidate was registered at another
-    /// site at that time, returns that site.
+    /// Determines and freezes an attempt's seat once its first start record has arrived. If the candidate was
+    /// registered at another site at the start, returns that site.
     pub(crate) fn fix_place(
         &mut self,
         attempt @ (original, id): (SittingId, CandidateId),

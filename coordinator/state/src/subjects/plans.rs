@@ -69,7 +69,8 @@ impl State {
             );
         }
         for paper in registry.reserves_of(id).chain([held]).map(|one| one.paper) {
-            // Check the authorisation too, because shares and bundles can bring a key to the nodes without a release.
+            // Check the authorisation too, because key shares and offline bundles can bring a key to the nodes without
+            // a release.
             if self.is_released(paper) || self.authorised(paper).is_some() || self.withdrawal(paper).is_some()
             {
                 return refused(format!(

@@ -56,20 +56,20 @@ tables! {
         board: Table<(), Board> = Table::new(105_u8),
         board_details: Table<(), BoardDetails> = Table::new(175_u8),
         timings: Table<Round, Timing> = Table::new(106_u8),
-        /// The revision of each exam's timings and answers to objections.
+        /// For each exam, when its publications' timings or the answers to objections last changed.
         schedule_revisions: Table<ExamId, Instant> = Table::new(107_u8),
         /// For each published exam, the revision of the latest change to a candidate's access code.
         code_revisions: Table<ExamId, Instant> = Table::new(108_u8),
         /// The latest version of each objection. An objection to a result has item number 0.
         objections: PagedTable<(Round, (CandidateId, ItemNo)), Objection> = PagedTable::with_paging(109_u8, OBJECTIONS),
-        /// For each objection, the `at` of its last version whose promised evidence file had not arrived.
+        /// For each objection, the `at` of the latest version that promised an evidence file which had not arrived.
         awaited_evidence: PagedTable<(Round, (CandidateId, ItemNo)), Instant> = PagedTable::with_paging(171_u8, OBJECTIONS),
         question_answers: Table<(Round, (PaperRef, ItemNo)), Answered<QuestionAnswer>> = Table::new(110_u8),
         result_answers: PagedTable<(Round, CandidateId), Answered<ResultAnswer>> = PagedTable::with_paging(111_u8, OBJECTIONS),
         /// How far each portal's objections in an exam have been collected, keyed by the BLAKE3 hash of the portal's
         /// URL.
         cursors: Table<(Hash, ExamId), String> = Table::new(112_u8),
-        /// The irregular changes to the portals, numbered in the order in which they happened.
+        /// One person's changes to the portals that somebody else should review, numbered in order.
         irregularities: Table<Number, PortalIrregularity> = Table::new(225_u8),
         /// The replacements of access codes after a closing, numbered from 0 for each registration.
         new_codes: PagedTable<((ExamId, CandidateId), Number), NewCode> = PagedTable::new(226_u8),
@@ -104,7 +104,6 @@ pub struct Portal {
     pub takes_objections: bool,
 }
 
-/// An answer to objections, with its author.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answered<T> {
     /// The answer that candidates see.
@@ -139,14 +138,14 @@ impl State {
         self.subjects.portal.board.get(&()).cloned().unwrap_or_default()
     }
 
-    /// Whether the cluster's level supports personal objections in the round of a provisional key, and records which
-    /// evidence is awaited.
+    /// Whether the cluster's feature level lets candidates object to their own answer sheet while the key is
+    /// provisional, and records which evidence files are awaited.
     pub fn takes_sheet_objections(&self) -> bool {
         self.level() >= 10
     }
 
-    /// Returns the revision of the portals' board file. That file also reports [`Self::takes_sheet_objections`], so the
-    /// upgrade to level 10 raises the revision by one.
+    /// Returns the revision of the file with the board's details that portals receive. That file also reports
+    /// [`Self::takes_sheet_objections`], so the upgrade to feature level 10 raises the revision by one.
     pub fn board_revision(&self) -> Instant {
         self.portal_board()
             .revision
@@ -183,8 +182,8 @@ impl State {
         all.map(|((_, number), timing)| (number.0, *timing))
     }
 
-    /// Like [`Self::timings`], but with the effective closing times at `now`: a round ends early once a later
-    /// publication is live.
+    /// Like [`Self::timings`], but with the effective closing times at `now`: objections to a publication close early
+    /// once a later publication is live.
     pub fn timings_at(&self, exam: ExamId, now: Instant) -> impl Iterator<Item = (u32, Timing)> {
         self.timings(exam).map(move |(number, timing)| {
             let later = self.timings(exam).filter(|(other, _)| *other > number);
@@ -204,8 +203,8 @@ impl State {
         let signed = || self.editions(exam).filter(|row| row.signature().is_some());
         let new_code = self.subjects.portal.code_revisions.get(&exam).copied();
         let newest = signed().map(|row| row.edition.at).chain(new_code).max();
-        // An edition may add people, but carries the time at which it began. Adding the count of signed editions raises
-        // the revision even if a new code came between that time and the signature.
+        // An edition (a closing or an exception) may add people, but its `at` precedes its signature. Adding the count
+        // of signed editions raises the revision even if a new code came in between.
         Instant(
             newest
                 .unwrap_or_default()

@@ -39,7 +39,8 @@ pub const PART_BYTES_MAX: usize = 256 * 1024;
 /// The maximum number of parts of one publication, which allows 256 MiB.
 pub const PARTS_MAX: u32 = 1024;
 
-/// The maximum number of cases that one order decides. If there are more, the least grave ones stay open.
+/// The maximum number of cases (events in the halls that need a ruling) that one order decides. If there are more, the
+/// least grave ones stay open.
 pub const ORDER_CASES_MAX: usize = 10_000;
 
 /// An exam, and a sequence number within it that starts at 1.
@@ -53,17 +54,18 @@ tables! {
         /// The parts of each publication's files. The draft is stored under the next publication's number.
         parts: PagedTable<(Numbered, Offset), Bytes> = PagedTable::with_paging(103_u8, Paging::BLOB_CHUNKS),
         drafts: Table<ExamId, Draft> = Table::new(104_u8),
-        /// The cases that each order names. An order from before level 10 has no row.
+        /// The cases (events in the halls that need a ruling) that each order decides. An order from before feature
+        /// level 10 has no row.
         order_cases: Table<Numbered, BTreeSet<CaseId>> = Table::new(220_u8),
         adjustments: Table<Numbered, Approved<Adjustment>> = Table::new(151_u8),
     }
 }
 
-/// A value together with who approved it, and when.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approved<T> {
     pub value: T,
-    /// The names of the approving officers, or `ops` for the operators' token.
+    /// The names of the approving officers, or `ops` for the operators' token. A note follows if one person could have
+    /// decided everything.
     pub by: String,
     /// The time of the final approval.
     pub at: Instant,
@@ -75,11 +77,10 @@ pub struct Order {
     pub kind: Hold,
     /// The affected candidates. The proposer has checked that each has an answer sheet, or will get one at the closing.
     pub candidates: BTreeSet<CandidateId>,
-    /// The reason that the first officer gave.
     pub reason: String,
 }
 
-/// An order with the cases that its officers were shown.
+/// An order, with the cases (events in the halls that need a ruling) that its officers were shown.
 #[derive(Debug, Clone, Copy)]
 pub struct GivenOrder<'a> {
     pub order: &'a Approved<Order>,
@@ -111,7 +112,6 @@ pub struct Draft {
 }
 
 impl Draft {
-    /// Returns the draft that results from appending `part`.
     #[must_use]
     pub fn with(self, part: &[u8]) -> Self {
         Self {
@@ -132,8 +132,8 @@ impl State {
         of_exam(&self.subjects.publications.orders, exam)
     }
 
-    /// Returns an exam's annulments, awards and revocations, oldest first. After a restore, the exam's publications may
-    /// contain more.
+    /// Returns an exam's orders that annul attempts, award marks or revoke such an order, oldest first. After a
+    /// restore, the exam's publications may contain more.
     pub fn adjustments_of(&self, exam: ExamId) -> impl Iterator<Item = &Approved<Adjustment>> {
         of_exam(&self.subjects.publications.adjustments, exam)
     }
@@ -161,7 +161,6 @@ impl State {
         of_exam(&self.subjects.publications.published, exam)
     }
 
-    /// The number of an exam's next publication.
     pub fn next_publication(&self, exam: ExamId) -> u32 {
         self.publications(exam).count() as u32 + 1
     }

@@ -32,8 +32,8 @@ use crate::{
     tables::registry::Terms,
 };
 
-/// The time after its end at which a sitting is retired. By default nodes keep their logs for 30 days, and accept late
-/// answers for 7.
+/// The time after its end at which a sitting is retired. An exam's sitting must also be closed. By default nodes keep
+/// their logs for 30 days, and accept late answers for 7.
 pub const RETIRED_AFTER_MS: i64 = 90 * 86_400_000;
 
 tables! {
@@ -42,11 +42,11 @@ tables! {
     }
 }
 
-/// The command by which the leader retires past sittings.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RetirementCommand {
-    /// Retires a district's sittings that are long over, and brings back whatever a current sitting needs.
+    /// Retires a district's sittings that are long over, and brings back whatever a current sitting needs. The leader
+    /// proposes it.
     Review(DistrictId) = 0,
 }
 
@@ -172,7 +172,7 @@ impl State {
         Some(document)
     }
 
-    /// Whether a review of the district would change anything.
+    /// Whether [`RetirementCommand::Review`] would change anything in the district.
     pub fn is_retirement_due(&self, district: DistrictId, at: Instant) -> bool {
         let (before, now) = self.review(district, at);
         before != now
@@ -222,8 +222,8 @@ impl State {
             }
         }
         let rostered = |terms: &Terms<'_>| terms.exam.is_none().then(|| self.registry.admitted(terms));
-        // Retire only the people of newly retired sittings. Somebody who joins a batch after its sitting was retired is
-        // waiting for another sitting.
+        // Retire only the people of newly retired sittings. Somebody who joins a roster batch after its sitting was
+        // retired is waiting for another sitting.
         let newly = over
             .into_iter()
             .filter(|terms| !before.listed.sittings.contains(&terms.planned.id));

@@ -33,13 +33,13 @@ use crate::{
     storage::{any_table::tables, table::Table},
 };
 
-/// The commands that assign and fetch the shares of a paper's key.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ShareCommand {
-    /// Replaces the paper's dealing. Shares that were fetched from an earlier dealing still work with each other.
+    /// Assigns the shares of a paper's key to accounts, replacing any earlier assignment. Shares that were fetched
+    /// earlier still work with each other.
     Deal(NewDealing) = 0,
-    /// Records that an account fetches its share. The service reveals the share only after this is applied.
+    /// Records that an account fetches its key share. The service reveals the share only after this is applied.
     Fetch {
         paper: PaperRef,
         /// The [`Dealing::number`] that the service will derive the share from.
@@ -49,7 +49,7 @@ pub enum ShareCommand {
     } = 1,
 }
 
-/// A dealing as two officers approve it.
+/// A proposed assignment of a paper's key shares to accounts, which two officers approve.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewDealing {
     pub paper: PaperRef,
@@ -59,10 +59,10 @@ pub struct NewDealing {
     pub need: u8,
 }
 
-/// The latest dealing of a paper's key to accounts.
+/// An approved assignment of a paper's key shares to accounts. Only the latest is kept.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Dealing {
-    /// The dealing's number among the paper's dealings, starting at 1.
+    /// Counts how often the paper's key shares have been assigned, starting at 1.
     pub number: u32,
     /// When the second officer approved it.
     pub at: Instant,
@@ -70,19 +70,19 @@ pub struct Dealing {
     pub by: String,
     /// The number of shares needed to recover the key.
     pub need: u8,
-    /// The holders, in the order of their shares' numbers.
+    /// The holders, in the order of their key shares' numbers.
     pub holders: Vec<Holder>,
 }
 
-/// The account that one share belongs to.
+/// The account that one key share belongs to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Holder {
-    /// The account's name, in its own spelling. A name is never reused for another person.
+    /// The account's name, spelt as the account spells it. A name is never reused for another person.
     pub name: String,
-    /// When the holder first fetched the share.
+    /// When the holder first fetched the key share.
     pub fetched: Option<Instant>,
-    /// Whether the account was reset or removed since the dealing. An officer may have seen its new invitation, so the
-    /// share is no longer given out.
+    /// Whether the account was reset or removed since it was assigned the key share. An officer may have seen its new
+    /// invitation, so the share is no longer given out.
     pub is_forfeited: bool,
 }
 
@@ -90,7 +90,7 @@ pub struct Holder {
 struct PaperShares {
     was_dealt_openly: bool,
     dealing: Option<Dealing>,
-    /// The accounts that have fetched a share of this or any earlier dealing.
+    /// The accounts that have ever fetched a share of the paper's key.
     fetchers: BTreeSet<String>,
 }
 
@@ -116,31 +116,30 @@ impl Dealing {
 }
 
 impl State {
-    /// Whether one person was given all shares of this paper's key. Dealings from before level 9 are recovered from the
-    /// audit log. Below level 7 that kept only its latest lines, so very old dealings may be missed.
+    /// Whether one person was given all shares of this paper's key. Cases from before feature level 9 are recovered
+    /// from the audit log. Below level 7 the log kept only its latest lines, so very old cases may be missed.
     pub fn was_dealt_openly(&self, paper: PaperRef) -> bool {
         let row = self.subjects.shares.papers.get(&paper);
         row.is_some_and(|row| row.was_dealt_openly)
     }
 
-    /// Returns each account that has fetched a share, in any dealing, together with the paper.
+    /// Returns each account that has ever fetched a key share, together with the paper.
     pub fn share_fetchers(&self) -> impl Iterator<Item = (PaperRef, &str)> {
         let rows = self.subjects.shares.papers.iter();
         rows.flat_map(|(paper, row)| row.fetchers.iter().map(move |name| (*paper, name.as_str())))
     }
 
-    /// Returns a paper's latest dealing, whose shares can be fetched now.
+    /// Returns the latest assignment of a paper's key shares, which are the ones that can be fetched now.
     pub fn dealing(&self, paper: PaperRef) -> Option<&Dealing> {
         self.subjects.shares.papers.get(&paper)?.dealing.as_ref()
     }
 
-    /// The latest dealing of each paper that has one.
     pub fn dealings(&self) -> impl Iterator<Item = (PaperRef, &Dealing)> {
         let rows = self.subjects.shares.papers.iter();
         rows.filter_map(|(paper, row)| Some((*paper, row.dealing.as_ref()?)))
     }
 
-    /// Refuses to give one officer all shares of an exam's paper.
+    /// Refuses to give one officer all key shares of an exam's paper, unless one officer may approve alone.
     pub(crate) fn check_open_dealing(&self, act: &Act) -> Result<(), Rejection> {
         let Some(paper) = dealt_openly_by(act).filter(|_| self.has_exams()) else {
             return Ok(());
@@ -154,8 +153,8 @@ impl State {
         }
     }
 
-    /// Updates the share records after an act was carried out: notes a dealing that gave one person all shares, and
-    /// forfeits the shares of reset or removed accounts.
+    /// Updates the records of key shares after `act`: notes if one person got all shares of a key, and forfeits the
+    /// shares of reset or removed accounts.
     pub(crate) fn update_shares_after(&mut self, act: &Act, changes: &mut Changes) {
         if !self.has_exams() {
             return;
@@ -168,8 +167,8 @@ impl State {
         }
     }
 
-    /// Searches the audit log for dealings by earlier versions that gave one person all shares. It runs once, when an
-    /// upgrade reaches level 9.
+    /// Searches the audit log for papers whose key shares an earlier version gave all to one person. It runs once, when
+    /// an upgrade reaches feature level 9.
     pub(crate) fn recall_open_dealings(&mut self, level_before: u16, changes: &mut Changes) {
         if level_before >= 9 || !self.has_exams() {
             return;
@@ -190,8 +189,8 @@ impl State {
         shares.update(paper, changes, |row| row.was_dealt_openly = true);
     }
 
-    /// Forfeits the shares of every account that has no password now, and drops the pending requests that would deal
-    /// such an account a share.
+    /// Forfeits the key shares of every account that has no password now, and drops the pending requests that would
+    /// give such an account a share.
     fn forfeit_shares(&mut self, changes: &mut Changes) {
         let is_lost = |name: &str| !self.account(name).is_ok_and(|one| one.credentials.is_some());
         let mut lost = Vec::new();
@@ -243,8 +242,8 @@ impl State {
         Ok(())
     }
 
-    /// Returns the paper's dealing and the index of this account's share in it. Fails if the account has no share, or
-    /// has forfeited it.
+    /// Returns the assignment of a paper's key shares, and the index of this account's share in it. Fails if the
+    /// account has no share, or has forfeited it.
     pub fn share_of(&self, paper: PaperRef, account: &str) -> Result<(&Dealing, usize), Rejection> {
         let held = self.dealing(paper);
         let found = held.and_then(|dealing| Some((dealing, dealing.place_of(account)?)));
@@ -260,7 +259,7 @@ impl State {
 }
 
 impl Act {
-    /// Returns the dealing that this act requests, if it is a dealing to accounts.
+    /// Returns the requested assignment of key shares, if this act is a [`ShareCommand::Deal`].
     pub fn dealing(&self) -> Option<&NewDealing> {
         match self {
             Self::Subject(SubjectCommand::Shares(ShareCommand::Deal(dealing))) => Some(dealing),
@@ -276,8 +275,8 @@ fn dealt_openly_by(act: &Act) -> Option<PaperRef> {
     }
 }
 
-/// Extracts the paper from the released audit wording of [`Act::Deal`] or [`Act::DealShares`]. Below level 7, that
-/// wording is embedded in the command's outcome.
+/// Extracts the paper from the audit text that released versions write for [`Act::Deal`] or [`Act::DealShares`]. Below
+/// feature level 7, that text is embedded in the command's outcome.
 fn paper_dealt_in(text: &str) -> Option<PaperRef> {
     let act = text.strip_prefix("Decided(Done { what: \"").unwrap_or(text);
     let words = act

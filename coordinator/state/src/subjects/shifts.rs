@@ -1,5 +1,5 @@
-//! Support for an exam in many shifts: its own choice of venues, one approval for all releases, and a record of who got
-//! their shift by lot.
+//! Support for an exam in many shifts: its own choice of venues, one approval for all its papers' releases, and a
+//! record of who got their shift by lot.
 
 #[cfg(test)]
 mod golden;
@@ -32,18 +32,18 @@ use crate::{
     storage::{any_table::tables, row::Offset, table::Table},
 };
 
-/// The maximum number of releases in one request.
+/// The maximum number of papers whose release one request schedules.
 const RELEASES_MAX: usize = 200;
-/// The number of consecutive candidate numbers that one row of `drawn` covers. It keeps the rows small that one command
-/// of a draw rewrites.
+/// The number of consecutive candidate numbers that one row of `drawn` covers. Each command of a seat draw rewrites
+/// whole rows, so they must be small.
 const NUMBERS_PER_ROW: u32 = 8192;
 
 tables! {
     pub(crate) struct Shifts {
-        /// When each exam was created, recorded from level 11 on. An earlier exam has no row, has no record of who was
-        /// assigned by lot, and keeps its older method.
+        /// When each exam was created, recorded from feature level 11 on. An earlier exam has no row and no record of
+        /// who got their shift by lot, so it keeps the older method of normalising marks.
         created: Table<ExamId, Instant> = Table::new(181_u8),
-        /// For each sitting, the candidates whom a draw assigned to it.
+        /// For each sitting, the candidates whom a seat draw assigned to it.
         drawn: Table<(SittingId, Offset), RoaringBitmap> = Table::new(182_u8),
         venues: Table<ExamId, BTreeSet<Site>> = Table::new(183_u8),
     }
@@ -60,7 +60,7 @@ pub enum ShiftCommand {
 }
 
 impl State {
-    /// Whether the cluster's level supports [`ShiftCommand`] and publications in format 3.
+    /// Whether the cluster's feature level supports [`ShiftCommand`] and publications in format 3.
     pub fn has_shifts(&self) -> bool {
         self.level() >= 11
     }

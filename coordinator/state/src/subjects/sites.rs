@@ -1,7 +1,7 @@
 //! Venues with their own nodes: inviting those nodes, and finding which site serves which candidate. [`protocol::site`]
 //! defines a site.
 //!
-//! A venue's nodes serve only exams. A sitting by batch is always served by the district's own nodes.
+//! A venue's nodes serve only exams. A sitting that belongs to no exam is always served by the district's own nodes.
 
 mod command;
 
@@ -24,8 +24,8 @@ use crate::{
     tables::registry::{NodeRow, Terms},
 };
 
-/// A site's hall codes are not renewed if a sitting opens within this time, because nobody could print and hand out new
-/// sheets.
+/// A site's hall codes are not renewed if a sitting is running or opens within this time, because nobody could print
+/// and hand out new sheets.
 const HALL_KEY_AHEAD_MS: i64 = 12 * 3_600_000;
 
 impl State {
@@ -59,8 +59,8 @@ impl State {
         self.registry.sites_in(district)
     }
 
-    /// Returns the sites whose feed has a sitting: each of its districts' own sites, and the venues that have or had
-    /// candidates in its exam.
+    /// Returns the sites whose feed has a sitting: each of its districts' own sites, and those venues with their own
+    /// nodes that serve or served candidates of its exam.
     pub fn sites_of<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = Site> {
         let all = sitting
             .districts
@@ -88,7 +88,7 @@ impl State {
         }
     }
 
-    /// Returns the site that serves a venue's halls in `exam`, or in a sitting by batch if `exam` is `None`.
+    /// Returns the site that serves a venue's halls in `exam`, or in a sitting outside any exam if `exam` is `None`.
     pub fn site_serving(&self, exam: Option<ExamId>, district: DistrictId, venue: &str) -> Site {
         match exam {
             Some(_) => self.registry.serving(Venue::site_named(district, venue)),
@@ -96,7 +96,7 @@ impl State {
         }
     }
 
-    /// Returns the site at which a candidate can begin `exam`, or a sitting by batch if `exam` is `None`.
+    /// Returns the site at which a candidate can begin `exam`, or a sitting outside any exam if `exam` is `None`.
     pub fn site_of_candidate(&self, exam: Option<ExamId>, id: CandidateId) -> Option<Site> {
         match exam {
             Some(exam) => self.registered(exam, id)?.site(),
@@ -108,7 +108,8 @@ impl State {
         self.site_of_candidate(self.sitting(attempt.sitting)?.exam(), attempt.candidate)
     }
 
-    /// Returns the subset of [`Self::members`] that `site` serves. `terms` must be the terms at that site.
+    /// Returns the subset of a sitting's [`Self::members`] that `site` serves. `terms` must describe the sitting at
+    /// that site.
     pub fn members_at(&self, site: Site, terms: &Terms<'_>) -> Vec<CandidateId> {
         let admitted = self.admitted_at(site, terms).into_iter().map(CandidateId);
         admitted
@@ -133,8 +134,8 @@ impl State {
         own.filter(move |terms| terms.is_selected() && !terms.is_cancelled() && terms.is_near(ahead_ms, at))
     }
 
-    /// Whether `key` is the site's code key, which proves that a node belongs to the site. A restored centre uses it to
-    /// take back a node that joined after the backup.
+    /// Whether `key` is the site's key for hashing access codes, which proves that a node belongs to the site. A
+    /// restored centre uses it to re-register a node that joined after the backup.
     pub fn is_code_key(&self, site: Site, key: &Hash) -> bool {
         // Convert to `blake3::Hash`, which compares in constant time.
         self.registry
@@ -166,13 +167,13 @@ impl State {
         self.registry.serving(venue)
     }
 
-    /// When a node was removed.
+    /// When a node was removed, or `None` if it was not.
     pub fn left_at(&self, node: NodeId) -> Option<Instant> {
         Some(self.registry.left.get(&node)?.at)
     }
 
-    /// Returns when a node joined. It is `None` for a district's own node that joined before level 10, and for a node
-    /// that a restored centre took back.
+    /// Returns when a node joined. It is `None` for a node that has not joined, a district's own node that joined
+    /// before feature level 10, and a node that a restored centre re-registered.
     pub fn joined_at(&self, node: NodeId) -> Option<Instant> {
         let row = self.registry.sites.rows.get(&self.site_of_node(node)?)?;
         row.joined.get(&node).copied()
@@ -186,7 +187,8 @@ impl State {
             .map_or(0, RoaringBitmap::len)
     }
 
-    /// Returns the sites whose hall and telephone codes are exposed and can be renewed now.
+    /// Returns the sites whose hall and telephone codes a removed node knows, and which have no sitting near enough to
+    /// prevent their renewal.
     pub fn due_hall_keys(&self, at: Instant) -> Vec<Site> {
         let rows = self.registry.sites.rows.iter();
         let exposed = rows.filter(|(_, row)| row.hall_generation < row.generation);

@@ -1,5 +1,5 @@
-//! Records which exams were created from a list of names. Their candidates get slips instead of seats and admit cards,
-//! and the centre derives the access codes on those slips from the cluster key.
+//! Records which exams were created from a list of names. Their candidates get printed sign-in slips instead of seats
+//! and admit cards, and the centre derives the access codes on those slips from the cluster key.
 
 use numbered::numbered;
 use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
@@ -31,16 +31,15 @@ tables! {
     }
 }
 
-/// The commands for exams that use slips.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SlipCommand {
-    /// Makes an exam use slips. This cannot be undone.
+    /// Makes an exam use sign-in slips instead of admit cards. This cannot be undone.
     Use(ExamId) = 0,
-    /// Advances a person's derived access code. The new code takes effect when a later command writes it to their
+    /// Derives a new access code for a person's sign-in slip. It takes effect when a later command writes it to their
     /// registration.
     Renew(CandidateId) = 1,
-    /// Hides an exam from the console's lists, or shows it again.
+    /// Hides an exam from the console's lists if the bool is true, or else shows it again.
     Hide(ExamId, bool) = 2,
 }
 
@@ -51,8 +50,8 @@ impl State {
         self.subjects.slips.since.get(&exam).copied()
     }
 
-    /// Returns a person's first exam, if it uses slips. Their access code is derived there, and stays the same in their
-    /// later exams.
+    /// Returns a person's first exam, if it uses sign-in slips. Their access code is derived from that exam, and stays
+    /// the same in their later exams.
     pub fn first_slip(&self, id: CandidateId) -> Option<ExamId> {
         self.exams_of(id)
             .first()
@@ -60,7 +59,7 @@ impl State {
             .filter(|exam| self.slips_since(*exam).is_some())
     }
 
-    /// When a person's slip last got a new access code.
+    /// When a person's sign-in slip last got a new access code.
     pub fn slip_renewed(&self, id: CandidateId) -> Option<Instant> {
         self.subjects.slips.renewed.get(&id).copied()
     }

@@ -22,13 +22,11 @@ use crate::{
     storage::{any_table::tables, row::Number, table::Table},
 };
 
-/// The commands that add, replace and remove venues.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum VenueCommand {
     /// Adds venues, or replaces those of the same district and name.
     Put(Vec<Venue>) = 0,
-    /// Removes the venue of this district and name.
     Remove(DistrictId, String) = 1,
 }
 
@@ -49,7 +47,6 @@ impl State {
         self.subjects.venues.all.get(&(district, Number(key)))
     }
 
-    /// Whether any venue was imported for a district.
     pub fn has_venues(&self, district: DistrictId) -> bool {
         let all = &self.subjects.venues.all;
         all.range((district, Number(0))..=(district, Number(u64::MAX)))
@@ -95,8 +92,8 @@ impl State {
         self.check_seated(venue.district, &venue.name, Some(venue), now)
     }
 
-    /// Checks that replacing a venue with `new`, or removing it if `new` is `None`, takes nobody's seat for a coming
-    /// sitting away.
+    /// Checks that nobody loses their seat for a coming sitting if a venue is replaced with `new`, or removed if `new`
+    /// is `None`.
     fn check_seated(
         &self,
         district: DistrictId,
@@ -179,7 +176,7 @@ impl Rules for VenueCommand {
             }
             Self::Remove(district, name) => all.remove(changes, &(*district, Number(Venue::key(name)))),
         }
-        // Advance the revision, because cached views of exams are invalidated by it.
+        // Advance the revision, to invalidate cached views of exams.
         state.registry.bump(changes);
         Ok(Outcome::Done)
     }

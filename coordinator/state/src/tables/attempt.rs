@@ -24,7 +24,8 @@ use super::{
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Attempts {
     sittings: BTreeMap<SittingId, OfSitting>,
-    /// The sittings whose attempts are evicted. Any of their attempts in memory has only records that arrived since.
+    /// The sittings whose attempts are evicted from memory. Any attempt of theirs that is in memory has only the
+    /// records that arrived after the eviction.
     evicted: BTreeSet<SittingId>,
     pub(crate) derived: Derived,
 }
@@ -48,7 +49,6 @@ impl PartialEq for Derived {
 
 impl Eq for Derived {}
 
-/// The attempts of one sitting, by candidate.
 pub(crate) type OfSitting = BTreeMap<CandidateId, PackedAttempt>;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -123,8 +123,8 @@ impl PackedAttempt {
         self.summarise();
     }
 
-    /// Recomputes the attendance from the hall's entries. They are JSON, so they are parsed when one arrives, and not
-    /// each time attempts are counted.
+    /// Recomputes the attendance from the invigilators' entries. They are JSON, so they are parsed when one arrives,
+    /// and not each time attempts are counted.
     fn read_attendance(&mut self) {
         self.summary.milestones.is_present = hall::is_present(&hall::Entry::all_of(&self.remainder.get()));
     }
@@ -164,12 +164,11 @@ impl PackedAttempt {
         self.remainder.shrink();
     }
 
-    /// Unpacks the whole attempt.
     pub(crate) fn unpack(&self) -> MergedAttempt {
         self.items.unpack(&self.remainder.get())
     }
 
-    /// Unpacks only the register of each item that counts under `policy`, which is all that scoring needs.
+    /// Unpacks only each item's register (its answer) that counts under `policy`, which is all that scoring needs.
     pub(crate) fn unpack_under(&self, policy: LatePolicy) -> MergedAttempt {
         self.items.unpack_under(&self.remainder.get(), policy)
     }
@@ -187,7 +186,7 @@ impl PackedAttempt {
         self.summary.milestones
     }
 
-    /// Returns the register of one item that counts under `policy`, without unpacking the other items.
+    /// Returns the register (the answer) that counts for one item under `policy`, without unpacking the other items.
     pub(crate) fn register(&self, item: ItemNo, policy: LatePolicy) -> Option<Register> {
         let state = self.items.get(item)?;
         self.remainder
@@ -238,7 +237,6 @@ impl Attempts {
         self.of(key.sitting)?.get(&key.candidate)
     }
 
-    /// The sittings that have attempts in memory.
     pub(crate) fn loaded(&self) -> impl Iterator<Item = SittingId> {
         self.sittings.keys().copied()
     }

@@ -1,5 +1,5 @@
-//! The audit log's tables. From level 7 on, the log is a hash chain from which nothing is ever removed. Below that,
-//! coordinators keep only the latest lines.
+//! The audit log's tables. From feature level 7 on, the log is a hash chain from which nothing is ever removed. Below
+//! that, coordinators keep only the latest lines.
 
 use protocol::{audit::AuditEntry, time::Instant};
 use serde::{Deserialize, Serialize};
@@ -19,12 +19,12 @@ use crate::{
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Audit {
-    /// The audit log below level 7. It is moved into `chain` when the first entry is appended there.
+    /// The audit log below feature level 7. It is moved into `chain` when the first entry is appended there.
     pub(crate) lines: Table<Number, Line>,
     pub(crate) chain: PagedTable<Number, AuditEntry>,
 }
 
-/// A command's audit record below level 7.
+/// A command's audit record below feature level 7.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Line {
     pub(crate) at: Instant,

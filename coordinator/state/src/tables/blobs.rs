@@ -157,7 +157,7 @@ impl Blobs {
         Hash(*hasher.finalize().as_bytes())
     }
 
-    /// Returns a blob's head only if its upload is complete.
+    /// Returns a blob's upload record, or `None` unless its upload is complete.
     pub(crate) fn whole(&self, hash: &Hash) -> Option<&BlobHead> {
         self.heads.get(hash).filter(|head| head.is_whole())
     }

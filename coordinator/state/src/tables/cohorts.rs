@@ -39,7 +39,6 @@ pub(crate) struct Cohorts {
 }
 
 impl Group<&str> {
-    /// The exam; `None` for a batch.
     pub fn exam(self) -> Option<ExamId> {
         match self {
             Self::Batch(_) => None,
@@ -56,7 +55,6 @@ impl Group<&str> {
 }
 
 impl Group<String> {
-    /// The inverse of [`Group::owned`].
     pub fn borrowed(&self) -> Group<&str> {
         match self {
             Self::Batch(name) => Group::Batch(name),
@@ -82,7 +80,6 @@ impl Cohort<'_> {
         }
     }
 
-    /// Returns the subset of `ids` that is in this cohort.
     pub(crate) fn among(&self, ids: &RoaringBitmap) -> RoaringBitmap {
         self.ids & ids
     }
@@ -180,7 +177,6 @@ impl Cohorts {
             })
     }
 
-    /// Returns the candidate numbers of all cohorts for which `is_wanted` returns `true`.
     pub(crate) fn select(&self, is_wanted: impl Fn(&Cohort<'_>) -> bool) -> RoaringBitmap {
         self.iter().filter(is_wanted).map(|cohort| cohort.ids).union()
     }

@@ -26,13 +26,12 @@ use crate::{
     storage::table::{Table, Tag},
 };
 
-/// A decision with who made it and when.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReviewDecision {
     pub decision: NewDecision,
     /// Who made the decision, in the form that the audit log uses.
     pub by: String,
-    /// The centre's time when the decision was made.
+    /// When the decision was made, by the centre's clock.
     pub at: Instant,
 }
 

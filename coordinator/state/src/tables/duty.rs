@@ -12,7 +12,7 @@ use crate::{
     storage::table::{Table, Tag},
 };
 
-/// The time after which a claim expires: one exam day.
+/// The time after which a person's claim to be handling a problem expires: one exam day.
 const CLAIM_LIFE_MS: i64 = 12 * 3_600_000;
 const CLAIMS_MAX: usize = 10_000;
 
@@ -26,9 +26,8 @@ pub(crate) struct Duty {
 /// A person's statement that they are dealing with a problem.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Claim {
-    /// The name of the person's account.
+    /// The name of the person's account or of the named token, or `ops` for the operators' token.
     pub by: String,
-    /// When the person took the problem on.
     pub at: Instant,
 }
 

@@ -1,5 +1,5 @@
-//! The data that makes statements by the centre and the nodes provable: the cluster's own keys, and the latest head
-//! that each node signed for each log.
+//! The data that makes statements by the centre and the nodes provable: the cluster's own keys, and for each log the
+//! latest head that its node signed.
 
 use protocol::{checkpoint::SignedCheckpoint, ids::LogId};
 

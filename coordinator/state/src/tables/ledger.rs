@@ -31,7 +31,7 @@ pub(crate) struct Ledger {
     pub(crate) forks: Table<(LogId, Number), Fork>,
     /// The summary of each log's frames. It is derived from the frames, and is not stored as rows.
     pub(crate) folded: BTreeMap<LogId, Folded>,
-    /// The marks of evicted frames that the next command refers to. They are cleared after that command.
+    /// The short hashes of evicted frames that the next command refers to. They are cleared after that command.
     pub(crate) prefetched: BTreeMap<LogId, BTreeMap<Sequence, Mark>>,
 }
 
@@ -45,7 +45,7 @@ pub struct RefoldError {
     pub log: LogId,
     /// The first sequence of the offending frame.
     pub first: Sequence,
-    /// The last sequence that was folded before it.
+    /// The log's last sequence before the offending frame.
     pub held: Sequence,
 }
 
@@ -63,7 +63,7 @@ impl Ledger {
         self.watermarks.get(log).copied().unwrap_or_default()
     }
 
-    /// Folds a stored frame again while restoring. Each log's frames must be passed in order.
+    /// Replays a stored frame into memory while restoring. Each log's frames must be passed in order.
     pub(crate) fn refold(&mut self, frame: &Frame, attempts: &mut Attempts) -> Result<(), RefoldError> {
         let log = frame.log();
         let held = self.folded.get(&log).map_or(Sequence(0), Folded::last);
@@ -112,8 +112,8 @@ impl Ledger {
         self.folded.get(log)?.mark_at(sequence, prefetched)
     }
 
-    /// Returns the logs that are not folded up to their watermark, each with its last folded sequence and its
-    /// watermark.
+    /// Returns the logs whose replayed frames do not end at their watermark, each with its last replayed sequence and
+    /// its watermark.
     pub(crate) fn unfolded(&self) -> impl Iterator<Item = (LogId, Sequence, Watermark)> {
         self.watermarks.iter().filter_map(|(log, watermark)| {
             let folded = self.folded.get(log);

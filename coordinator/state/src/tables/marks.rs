@@ -1,7 +1,8 @@
 //! Manual marks for responses that no rule can judge: who gave which marks to which script, and when. Each script has
-//! two markers, who cannot see each other's marks, and a moderator if they differ. Decimals are stored as text; the
-//! reader (`content::manual`) decides whether two marks differ by more than the tolerance. Nothing is overwritten: a
-//! revised mark is a further entry, and a withdrawn mark moves to a separate table.
+//! two markers, who cannot see each other's marks, and a moderator if they differ. In an exam that was created while
+//! one officer approved alone, one marker is enough. Decimals are stored as text; the reader (`content::manual`)
+//! decides whether two marks differ by more than the tolerance. Nothing is overwritten: a revised mark is a further
+//! entry, and a withdrawn mark moves to a separate table.
 //!
 //! A script is identified by a [`ScriptId`], which the caller derives from the candidate and the exact response, so
 //! marks never apply to a response that the marker did not read. These tables do not identify the candidate.
@@ -31,7 +32,7 @@ use crate::{
     },
 };
 
-/// The number of markers for one script.
+/// The maximum number of markers for one script (one candidate's response to a manually marked item).
 pub const MARKERS: usize = 2;
 
 /// One mark that a person gave to a script.
@@ -39,9 +40,9 @@ pub const MARKERS: usize = 2;
 pub struct GivenMark {
     /// The marker's name, a label that the operators chose.
     pub marker: String,
-    /// Whether the person acts as a marker or as the moderator.
     pub role: MarkerRole,
-    /// The marks and their maximum, such as `3/10`. A mark that was stored below level 5 has no maximum, such as `3`.
+    /// The marks and their maximum, such as `3/10`. A mark that was stored below feature level 5 has no maximum, such
+    /// as `3`.
     pub marks: String,
     /// The leader's time when the mark was recorded.
     pub at: Instant,
@@ -52,7 +53,6 @@ pub struct GivenMark {
 pub struct WithdrawnMark {
     pub given: GivenMark,
     pub at: Instant,
-    /// The operator's reason for the withdrawal.
     pub reason: String,
 }
 
@@ -83,7 +83,7 @@ impl ScriptMarks {
         latest
     }
 
-    /// Returns the latest moderator's mark.
+    /// Returns the latest mark that a moderator gave.
     pub fn moderation(&self) -> Option<&GivenMark> {
         self.of_role(MarkerRole::Moderator).last()
     }
@@ -142,7 +142,6 @@ impl ScriptMarks {
     }
 }
 
-/// An item of a sitting, under which its scripts are stored.
 pub(crate) type OfItem = (SittingId, ItemNo);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -283,7 +282,6 @@ impl ManualMarks {
         given.chain(withdrawn).sum::<usize>() as u64
     }
 
-    /// Returns the marked scripts of an item.
     pub(crate) fn of(&self, of: OfItem) -> impl Iterator<Item = (ScriptId, &ScriptMarks)> {
         self.scripts
             .range((of, ScriptId(0))..=(of, ScriptId(u64::MAX)))

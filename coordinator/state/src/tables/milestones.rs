@@ -6,9 +6,9 @@ use protocol::{ids::NodeId, merge::MergedAttempt, record::SubmittedBy, time::Ins
 /// attempt's maps.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Milestones {
-    /// Whether a sign-in was recorded.
     pub has_signed_in: bool,
-    /// The hall's attendance mark, or `None` if there is none. Only the attempt in an original sitting has it.
+    /// Whether the invigilator marked the candidate present, or `None` if attendance was not taken. It is set only in
+    /// the original sitting, never in a reserve.
     pub is_present: Option<bool>,
     /// The time of the earliest start.
     pub started: Option<Instant>,

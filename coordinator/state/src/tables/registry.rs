@@ -80,28 +80,28 @@ use crate::{
 pub(crate) struct Registry {
     pub(crate) counters: Table<(), Counters>,
     pub(crate) cluster: Table<(), Cluster>,
-    /// The cluster's level ([`crate::engine::level`]). No row means level 0.
+    /// The cluster's feature level ([`crate::engine::level`]). No row means level 0.
     pub(crate) level: Table<(), u16>,
-    /// The former keys for candidates' tokens, keyed by the feed revision at which each was replaced.
+    /// The former cluster-wide keys for candidates' tokens, keyed by the feed revision at which each was replaced. A
+    /// site's own former keys are in `sites`.
     pub(crate) former_keys: Table<Number, FormerTokenKey>,
     pub(crate) districts: Table<DistrictId, DistrictRow>,
     /// Each district's former names, oldest first.
     pub(crate) former_district_names: Table<DistrictId, Vec<String>>,
     /// All nodes. Removed ones are kept, because their logs remain.
     pub(crate) nodes: Table<NodeId, NodeRow>,
-    /// The nodes that were removed.
     pub(crate) left: Table<NodeId, LeftRow>,
     pub(crate) coordinators: Table<CoordinatorId, CoordinatorRow>,
     pub(crate) joins: Table<Newcomer, JoinRow>,
     /// The host names in each machine's certificate, as far as it has reported them.
     pub(crate) hosts: Table<Newcomer, HostsRow>,
     pub(crate) candidates: PagedTable<CandidateId, CandidateRow>,
-    /// The moves to another district that wait until the candidate's exam is over.
+    /// Candidates' moves to another district, deferred until their exam is over.
     pub(crate) moves: Table<CandidateId, MoveRow>,
     pub(crate) pages: Table<(DistrictId, Offset), PageRow>,
     /// The accessibility needs of the candidates who have any.
     pub(crate) needs: PagedTable<CandidateId, Needs>,
-    /// The feed pages on which any candidate has or had needs.
+    /// The feed pages on which any candidate has or had accessibility needs.
     pub(crate) needs_pages: Table<(DistrictId, Offset), PageRow>,
     /// The candidates' seats. A candidate with a pending move may have a seat in both districts. A removed candidate's
     /// seat is kept, so that the removal can be undone.
@@ -116,7 +116,7 @@ pub(crate) struct Registry {
     pub(crate) papers: Table<PaperRef, PaperRow>,
     pub(crate) answer_keys: Table<(PaperRef, KeyVersion), AnswerKeyRow>,
     pub(crate) sittings: Table<SittingId, SittingRow>,
-    /// The sittings that nodes have but the centre has lost.
+    /// The sittings that nodes have but the centre lost when it was restored from a backup.
     pub(crate) lost: Table<SittingId, Sitting>,
     pub(crate) releases: Table<PaperRef, ReleaseRow>,
     /// The certificates that each machine last reported using.
@@ -130,11 +130,10 @@ pub(crate) struct Registry {
     pub(crate) web: Table<NodeId, WebRow>,
     /// The officers, their pending approvals and their decisions about papers.
     pub(crate) consent: Consent,
-    /// Accounts and named tokens.
     pub(crate) access: Access,
     /// The board's changes to sittings.
     pub(crate) amendments: Amendments,
-    /// The gates of sittings (what nodes must have in order to serve them), and the check values of papers.
+    /// What nodes must have in order to serve each sitting, and the check values with which they verify papers' keys.
     pub(crate) gates: Gates,
     /// The site of each node, and the keys of each site.
     pub(crate) sites: Sites,
@@ -144,7 +143,7 @@ pub(crate) struct Registry {
     pub(crate) cohorts: Cohorts,
     /// The sittings of each exam without reserves and resits, derived from `sittings`.
     pub(crate) shifts: BTreeMap<ExamId, BTreeSet<SittingId>>,
-    /// An index of sittings by their exam (`None` for a sitting by batch), derived from `sittings`.
+    /// An index of sittings by their exam (`None` for a sitting outside any exam), derived from `sittings`.
     pub(crate) sittings_by_exam: BTreeSet<(Option<ExamId>, SittingId)>,
     /// An index of sittings by their paper regardless of version, derived from `sittings`.
     pub(crate) sittings_by_paper: BTreeSet<(protocol::ids::PaperId, SittingId)>,
@@ -205,7 +204,6 @@ impl Registry {
         self.counters.get(&()).copied().unwrap_or_default()
     }
 
-    /// Applies `change` to the counters, stores them, and returns the closure's result.
     pub(crate) fn count<T>(&mut self, changes: &mut Changes, change: impl FnOnce(&mut Counters) -> T) -> T {
         let mut counters = self.counters();
         let out = change(&mut counters);
@@ -221,7 +219,8 @@ impl Registry {
         })
     }
 
-    /// Gives the directory a new revision, so that every site receives it again.
+    /// Gives the directory (the list of machines and their addresses) a new revision, so that every site receives it
+    /// again.
     pub(crate) fn bump_directory(&mut self, changes: &mut Changes) {
         let revision = self.bump(changes);
         self.count(changes, |counters| counters.directory = revision);

@@ -32,19 +32,17 @@ use crate::{
 /// The number of a snapshot of the roster, starting at 1.
 type Generation = u32;
 
-/// The person who has a candidate number in one sitting.
+/// The person who has a candidate number in one sitting. A later roster may give the number to somebody else.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Person<'a> {
     pub name: &'a str,
     /// The roll number, which may be empty.
     pub roll: &'a str,
-    /// The district in which the person was registered.
     pub district: DistrictId,
     /// The person's batch, or their exam and sitting.
     pub group: Group<&'a str>,
 }
 
-/// A stored [`Person`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RosterEntry {
     name: String,
@@ -53,7 +51,6 @@ pub(crate) struct RosterEntry {
     batch: String,
 }
 
-/// The saved history of one candidate number.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(crate) struct NumberHistory {
     /// The newest snapshot that lacks this number, or 0 if all snapshots have it.
@@ -65,13 +62,12 @@ pub(crate) struct NumberHistory {
 /// A candidate whose roster entry a command changes, with the previous entry, or `None` for a new number.
 pub(crate) type Overwritten = (CandidateId, Option<RosterEntry>);
 
-/// The snapshots of the roster, and the corrections to names in results.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct RosterHistory {
     pub(crate) snapshots: Table<SittingId, Generation>,
     pub(crate) numbers: PagedTable<CandidateId, NumberHistory>,
     pub(crate) corrections: PagedTable<(SittingId, CandidateId), CorrectedName>,
-    /// The cohorts of all former roster entries, derived from `numbers`.
+    /// An index of all former roster entries by district and batch, derived from `numbers`.
     pub(crate) former_cohorts: Cohorts,
 }
 
@@ -165,7 +161,6 @@ impl RosterHistory {
         }
     }
 
-    /// Adds a number's former entries to `former_cohorts`.
     pub(crate) fn index(&mut self, id: CandidateId) {
         for (_, former) in self
             .numbers
@@ -202,7 +197,7 @@ impl RosterHistory {
         }
     }
 
-    /// Whether a number came into the roster only after the sitting was past.
+    /// Whether a number was added to the roster only after the sitting had closed or been scored.
     pub(crate) fn is_later(&self, sitting: SittingId, id: CandidateId) -> bool {
         let both = self.snapshots.get(&sitting).zip(self.numbers.get(&id));
         both.is_some_and(|(snapshot, history)| history.enrolled_after >= *snapshot)

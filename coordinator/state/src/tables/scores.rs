@@ -27,11 +27,9 @@ use crate::{
     },
 };
 
-/// The key that identifies a set of scores.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreSetKey {
     pub sitting: SittingId,
-    /// The version of the answer key that was used.
     pub key_version: KeyVersion,
     /// Whether late answers counted.
     pub policy: LatePolicy,
@@ -89,7 +87,6 @@ impl RowKey for ScoreSetKey {
 pub struct ScoreSet {
     /// When the scoring finished, or `None` while rows are still being recorded.
     pub finished: Option<Instant>,
-    /// Who requested the scoring.
     pub by: String,
 }
 
@@ -97,7 +94,7 @@ pub struct ScoreSet {
 pub(crate) struct Scores {
     pub(crate) sets: Table<ScoreSetKey, ScoreSet>,
     pub(crate) rows: Table<(ScoreSetKey, CandidateId), ScoreRow>,
-    /// The inputs from which each set was computed. Sets from before level 5 have no record.
+    /// The inputs from which each set was computed. Sets from before feature level 5 have no record.
     pub(crate) records: Table<ScoreSetKey, ScoreRecord>,
     /// The number of rows in each set, derived from the rows.
     pub(crate) counts: BTreeMap<ScoreSetKey, u32>,
@@ -160,7 +157,7 @@ impl Scores {
             self.rows.put(changes, row, score.clone());
         }
         let recorded = *count;
-        // A batch that is retried after the last one changes nothing, so the set must stay finished.
+        // Retrying an earlier batch after the last one changes no row, and must leave the set finished.
         if last || is_changed || !self.sets.contains(&key) {
             let set = ScoreSet {
                 finished: last.then_some(stamped.at),

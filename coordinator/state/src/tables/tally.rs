@@ -25,17 +25,13 @@ pub(crate) type ReadyHalls = BTreeMap<(NodeId, HallId), (Instant, String)>;
 /// The candidates who have reached each stage of a sitting.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Stages {
-    /// The candidates who have signed in.
     pub signed_in: RoaringBitmap,
-    /// The candidates who have started.
     pub begun: RoaringBitmap,
     /// The subset of `begun` whose attempt is currently handed in.
     pub handed_in: RoaringBitmap,
     /// The subset of `handed_in` whose attempt was handed in by a person, and not by the deadline.
     pub handed_in_by_person: RoaringBitmap,
-    /// The candidates whom the hall marked present.
     pub present: RoaringBitmap,
-    /// The candidates whom the hall marked absent.
     pub absent: RoaringBitmap,
 }
 
@@ -46,7 +42,7 @@ pub struct NodeTally {
     pub minutes: BTreeMap<i64, [u32; 2]>,
     /// The deadlines of the open attempts.
     deadlines: BTreeSet<(Instant, CandidateId)>,
-    /// The latest time at which any attempt that is now handed in accepted answers. It never decreases.
+    /// The latest time up to which any handed-in attempt accepted answers. It never decreases.
     last_end: Instant,
 }
 
@@ -106,7 +102,7 @@ impl NodeTally {
         Some([coming.clone().next()?.0, coming.next_back()?.0])
     }
 
-    /// Returns the latest time at which any of these attempts accepts, or accepted, answers as in time.
+    /// Returns the latest deadline for in-time answers among these attempts, including the grace period.
     pub(crate) fn busy_until(&self) -> Instant {
         let last_deadline = self.deadlines.last().map(|(at, _)| at.plus_ms(GRACE_MS));
         self.last_end.max(last_deadline.unwrap_or_default())

@@ -60,7 +60,7 @@ macro_rules! previews {
 }
 
 previews! {
-    /// The terms after a change to a sitting, a notice or a resit.
+    /// The times and paper after a change to a sitting, a notice or a resit.
     Change(AmendmentPreview) in preview,
     /// What a key correction changes, and who gains and loses.
     Key(KeyPreview) in key,
@@ -72,7 +72,7 @@ previews! {
     Rules(RulesPreview) in rules,
     /// Whom an order concerns.
     Order(OrderPreview) in order,
-    /// Whom an annulment, an award or a revocation concerns.
+    /// Whom an annulment, an award of marks or a revocation concerns.
     Adjustment(AdjustmentPreview) in adjustment,
     /// What a publication declares.
     Publication(PublicationPreview) in publication,

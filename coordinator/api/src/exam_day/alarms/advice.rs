@@ -1,5 +1,5 @@
-//! The text of an alarm for somebody at a terminal. Where a command helps, it replaces the general remedy. Only
-//! adapters call this module.
+//! The text of an alarm for somebody at a terminal. Where a command helps, it replaces the general remedy. The service
+//! layer never calls this module.
 
 use super::{Alarm, AlarmKind as Kind, CertificateCause as Cause, venues::VenueCause};
 

@@ -9,7 +9,8 @@ use super::Severity;
 /// The maximum number of venues that a sentence names. The others are only counted.
 const NAMED_MAX: usize = 3;
 
-/// What is wrong at a venue, the most urgent first. Most concern a sitting that is open, or opens within 30 minutes.
+/// What is wrong at a venue. The most urgent cause comes first. Most concern a sitting that is open, or opens within 30
+/// minutes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -22,10 +23,11 @@ pub enum VenueCause {
     NoAnswers,
     /// The venue was cut off before the paper was released, so it lacks the key.
     CutBeforeRelease,
-    /// The venue is cut off and has not confirmed that it has the sitting with its paper. This cause is reported a day
+    /// The venue is cut off and has not confirmed that it has the sitting with its paper. This is reported from a day
     /// before the sitting.
     NotDelivered,
-    /// The venue is cut off, or its answers arrive late. If only the line is down, the exam goes on.
+    /// The venue is cut off, or its answers arrive late. If only its connection to the centre is down, the exam goes
+    /// on.
     NotHeard,
     /// A sitting has ended, and the venue has not confirmed that it has delivered all answers. The alarm stays until
     /// the venue confirms, or is written off.
@@ -34,7 +36,7 @@ pub enum VenueCause {
     JoinedLate,
     /// A node says that it is not ready.
     NotReady,
-    /// One node is silent, or the nodes do not reach each other. New answers are on one disk.
+    /// One node is out of contact, or the nodes do not reach each other, so new answers are stored on only one disk.
     OneDisk,
     /// A certificate expires soon, or something else needs an engineer.
     Upkeep,
@@ -46,8 +48,8 @@ pub enum VenueCause {
 pub struct TroubledVenue {
     /// The venue's name, as it was imported.
     pub name: String,
-    /// The number of the venue's candidates in the alarm's sitting who have not handed in. Zero if the alarm has no
-    /// sitting.
+    /// The number of the venue's candidates in the alarm's sitting who could be affected. Zero if the alarm has no
+    /// sitting, and for `not-delivered` until 30 minutes before the sitting opens.
     pub candidates: u64,
     /// When the problem began at this venue, in milliseconds since 1970 (UTC). Absent if the centre does not know.
     #[serde(default, skip_serializing_if = "Option::is_none")]

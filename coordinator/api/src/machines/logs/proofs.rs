@@ -23,7 +23,7 @@ pub struct SignedHead {
     pub sequence: u64,
     /// The hash of the frame that ends with that record.
     pub hash: String,
-    /// When the node signed the head, in district time.
+    /// When the node signed the head, by its site's clock.
     pub at: i64,
 }
 
@@ -57,7 +57,8 @@ pub struct ReceiptAnswer {
     pub genuine: bool,
     /// Whether the centre has this submission in the log that the receipt names.
     pub held: bool,
-    /// Whether the published score was computed from exactly these responses. Null until the sitting is scored.
+    /// Whether the score or the signed answer sheet was made from exactly these responses. Null until the sitting is
+    /// scored or, in an exam, closed.
     pub scored_from_it: Option<bool>,
     /// The digest in the receipt.
     pub receipt_digest: String,
@@ -66,7 +67,7 @@ pub struct ReceiptAnswer {
     pub held_digest: Option<String>,
     /// The digest of the responses that were scored.
     pub scored_digest: Option<String>,
-    /// The candidate's total marks. Null if there is no score.
+    /// The candidate's total marks. Null if there is no stored score, or the caller may not see it yet.
     pub total: Option<String>,
     /// What differs, each in a sentence; empty when all agrees.
     pub differences: Vec<String>,
@@ -77,7 +78,7 @@ pub struct ReceiptAnswer {
     /// The warnings about the sitting's scores.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<crate::ScoreWarning>,
-    /// The scores' policy on late answers. Absent until the sitting is scored.
+    /// The stored scores' policy on late answers. Absent if there are none, or while the answers are sealed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy: Option<String>,
 }

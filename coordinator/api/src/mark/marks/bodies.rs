@@ -13,7 +13,8 @@ pub struct MarkingRow {
     pub max: String,
     /// By how many marks two markers may differ.
     pub tolerance: String,
-    /// Whether one mark is enough, as in an exam that was begun under one officer. A marked response then counts under `agreed`.
+    /// Whether one marker's mark is enough, as in an exam that began while one officer approved alone. A marked
+    /// response then counts under `agreed`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub one_marker: bool,
     /// How many responses there are to mark.
@@ -28,8 +29,8 @@ pub struct MarkingRow {
     pub differing: u32,
     /// The number of responses that a moderator has decided.
     pub moderated: u32,
-    /// The number of marked scripts that are no longer any candidate's response, because more of the attempt arrived
-    /// later.
+    /// The number of marked scripts that are not now any candidate's response, because more of the attempt arrived
+    /// later, or because of `count_late`.
     pub outdated: u32,
 }
 
@@ -49,7 +50,7 @@ pub struct MarksTaken {
     /// What a person should check, although the file was accepted.
     #[serde(default)]
     pub warnings: Vec<String>,
-    /// The items of which every mark is the same as another marker's. A warning names that marker.
+    /// The items in which every mark in the file equals another marker's. A warning names the other marker.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub suspected_copies: Vec<SittingItem>,
 }
@@ -64,7 +65,7 @@ pub struct SittingItem {
     pub item: ItemNo,
 }
 
-/// A mark that replaces another. Both are scaled to what the item is worth now.
+/// A mark that replaces another. Both are scaled to the item's current maximum.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ChangedMark {
@@ -129,7 +130,7 @@ pub struct ScriptToMark {
     pub marks: Option<String>,
     /// For a moderator, what the two markers gave.
     pub differing: Vec<String>,
-    /// How often the answer's mark was given or changed.
+    /// How often this marker, or for a moderator any moderator, has given or changed the answer's mark.
     pub revision: u32,
     /// How many answers to the item this person has marked.
     pub marked: usize,
@@ -144,7 +145,7 @@ pub struct NewMark {
     pub ticket: String,
     /// The mark, from 0 to `max`, as decimal text.
     pub marks: String,
-    /// The `max` that came with the answer. The item's worth may have changed since.
+    /// The `max` that came with the answer. The item's maximum may have changed since.
     pub max: String,
     /// The `revision` that came with the answer, which keeps a stale page from undoing a correction.
     pub revision: u32,

@@ -1,4 +1,4 @@
-//! Scores, results, merged attempts, the reconciliation, as JSON.
+//! The JSON bodies for scores, results, merged attempts and the reconciliation.
 
 use protocol::{
     ids::{CandidateId, SittingId},
@@ -13,7 +13,7 @@ use crate::{MarksChange, ScoreWarning};
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ScoreRequest {
-    /// Whether responses count that came after the deadline.
+    /// Whether to count responses that came after the deadline.
     pub count_late: bool,
 }
 
@@ -29,7 +29,7 @@ pub struct Scored {
     pub scored: u64,
     /// The number of scored attempts with items that a person must decide.
     pub under_review: u64,
-    /// The number of candidates whose total differs from their previous result.
+    /// The number of candidates whose total is new or differs from the previous scores. It is 0 at the first scoring.
     #[serde(default)]
     pub changed: u64,
     /// The first 1,000 changed totals, each with its cause.
@@ -38,7 +38,8 @@ pub struct Scored {
     /// The warnings about the new scores.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
-    /// The sitting's reserves that a district sat, each scored by its own key.
+    /// The scoring of each reserve (stand-by) paper that a district or venue sat instead. Each is scored by its own
+    /// key.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reserves: Vec<Scored>,
 }
@@ -55,7 +56,7 @@ pub struct ResultRow {
     pub name: String,
     /// The name of the candidate's district.
     pub district: String,
-    /// Total marks as exact decimal text; empty when not scored.
+    /// Total marks as exact decimal text.
     pub total: String,
     /// The maximum marks that the candidate could get.
     pub max: String,
@@ -67,7 +68,8 @@ pub struct ResultRow {
     pub omitted: u16,
     /// The number of items that a person must decide.
     pub review: u16,
-    /// The digest of the responses that were scored: the candidate's receipt shows the same.
+    /// The digest of the responses that were scored. It can differ from the receipt's, for example if late answers
+    /// count.
     pub digest: String,
     /// The answer key's version.
     pub key_version: u16,
@@ -111,7 +113,7 @@ pub struct ResponseRow {
     pub seq: u32,
     /// The response. Null if it was cleared, or if devices disagree.
     pub response: Option<protocol::response::Response>,
-    /// Whether marked for review by the candidate.
+    /// Whether the candidate flagged the item for review.
     pub marked: bool,
     /// Whether it came after the deadline.
     pub late: bool,
@@ -123,7 +125,7 @@ pub struct ResponseRow {
 pub struct SubmissionRow {
     /// The id in the candidate's receipt, in hexadecimal digits.
     pub id: String,
-    /// Whether the candidate or the node handed it in.
+    /// Who or what handed it in: the candidate, an invigilator or the deadline.
     pub by: protocol::record::SubmittedBy,
     /// When it was handed in.
     pub at: i64,
@@ -143,7 +145,7 @@ pub struct AttemptRow {
     pub started: Option<i64>,
     /// Its deadline, with extensions.
     pub deadline: Option<i64>,
-    /// The latest response to each item, whether it was late or not.
+    /// The latest response to each item, whether it was late or not. Answers that the hand-in excludes are left out.
     pub responses: Vec<ResponseRow>,
     /// The submission that counts. Null if there is none.
     pub submission: Option<SubmissionRow>,
@@ -152,14 +154,14 @@ pub struct AttemptRow {
     /// Items that were answered after the hand-in; those answers do not count.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answered_after: Vec<u16>,
-    /// Items that had been answered differently before the hand-in, on a device that was out of reach at the hand-in.
-    /// Those answers do not count.
+    /// The items that had a different answer on a device that was unreachable at the hand-in. Those answers do not
+    /// count, although they were given before the hand-in.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answered_out_of_reach: Vec<u16>,
-    /// The candidate's needs according to the roster while the attempt was open.
+    /// The candidate's accommodations, such as a scribe, according to the roster while the attempt was open.
     #[serde(default, skip_serializing_if = "Needs::is_empty")]
     pub needs: Needs,
-    /// The digest of the responses that came in time: what a receipt shows.
+    /// The digest of the responses that came in time, which a receipt normally shows too.
     pub digest: String,
     /// How many items have a response that came in time.
     #[serde(default)]
@@ -181,7 +183,7 @@ impl AttemptRow {
     }
 }
 
-/// The reconciliation of a sitting.
+/// A sitting's reconciliation: the check that every candidate and answer is accounted for.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Reconciliation {
@@ -191,7 +193,7 @@ pub struct Reconciliation {
     pub balances: bool,
     /// The counts and differences of each district.
     pub districts: Vec<ReconciledDistrict>,
-    /// The current scores' policy on late answers. Null until the sitting is scored.
+    /// The current scores' policy on late answers. Null until the sitting is scored, and once its exam is closed.
     #[serde(default)]
     pub policy: Option<String>,
     /// The warnings about the current scores.
@@ -213,19 +215,19 @@ pub struct ReconciledDistrict {
     pub absent: u64,
     /// How many candidates started the exam.
     pub started: u64,
-    /// How many exams were handed in.
+    /// How many attempts were handed in.
     pub submitted: u64,
     /// How many candidates have a score.
     pub scored: u64,
-    /// The number of answers in the logs of the district's nodes, as far as the centre has them. Records that are
-    /// missing according to the nodes' signed heads are reported in `differences`.
+    /// The number of answers that the centre has received in the logs of the district's nodes. If a node's signed log
+    /// head shows that records are missing, `differences` reports that.
     pub acknowledged: u64,
     /// The number of answers from the district's nodes that were merged into attempts.
     pub committed: u64,
     /// The discrepancies, by candidate.
     pub differences: Vec<Difference>,
-    /// What cannot be known while nodes are not connected, in sentences. It does not keep a sitting from balancing,
-    /// because a dead machine will never connect again.
+    /// What cannot be checked while nodes are disconnected, in sentences. The sitting can still balance, because a dead
+    /// machine would otherwise block it for ever.
     pub not_known: Vec<String>,
 }
 

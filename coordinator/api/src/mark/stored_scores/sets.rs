@@ -20,12 +20,12 @@ pub struct ScoreSetRow {
     pub finished: Option<i64>,
     /// The number of candidates with a score.
     pub rows: u32,
-    /// Whether this is the set that counts, which is the set that was finished last.
+    /// Whether this set is in force. The set that was finished last is.
     pub stands: bool,
-    /// Why the set is out of date. Absent if it is current, or is not the set that counts.
+    /// Why the set is out of date. Absent if it is current, or is not the set in force.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outdated: Option<String>,
-    /// All warnings about the set, whether it is the set that counts or not.
+    /// All warnings about the set, whether it is in force or not. Empty until the set is finished.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
 }
@@ -40,7 +40,7 @@ pub struct ChangedRow {
     pub roll: String,
     /// The total in the first set. Null if that set has no score for the candidate.
     pub from: Option<String>,
-    /// The total in the second set. Null if that set has no score for the candidate.
+    /// The total in the second set. Candidates who have no score in that set are not listed.
     pub to: Option<String>,
     /// `to` minus `from`. Null if either is null.
     pub difference: Option<String>,
@@ -79,8 +79,8 @@ pub struct AnalysisRow {
     /// How many candidates have each total, rounded down to whole marks.
     #[serde(default)]
     pub totals: BTreeMap<i64, u32>,
-    /// For each item number, the beginning of its question and, after the sitting has closed, what its key accepts.
-    /// Only accounts and named tokens get this field.
+    /// For each item number, a pair: the beginning of the question, and the correct answer (null until the caller may
+    /// read the answer key). Only accounts and named tokens get this field, once the paper is released.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub questions: BTreeMap<u16, (String, Option<String>)>,
     /// The warnings about the analysed scores.

@@ -58,11 +58,11 @@ pub enum NewEffect {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewAnnulment {
-    /// The sitting. Its reserves are annulled with it, and its resits are not.
+    /// The sitting. Attempts on its reserve papers are annulled too, but those in its resits are not.
     pub sitting: SittingId,
     /// The venue's district. It is needed only if several districts have a venue of that name.
     pub district: Option<String>,
-    /// Names everybody who had a seat at this venue at any time while the sitting ran.
+    /// Selects everybody who had a seat at this venue at any time while the sitting ran.
     pub venue: Option<String>,
     /// Narrows the venue to one of its halls.
     pub hall: Option<String>,
@@ -74,7 +74,7 @@ pub struct NewAnnulment {
     pub applications: BTreeSet<String>,
 }
 
-/// Who gets how many marks. Either `marks` is given, or every candidate has their own.
+/// A request to award extra marks. Either `marks` is given for all, or each candidate has their own marks.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -97,7 +97,7 @@ pub struct NamedInOrder {
     pub candidate: CandidateId,
     /// The name on their sheet, or in their registration while the exam is open.
     pub name: String,
-    /// The marks that the award orders for them. It is null for other orders.
+    /// The extra marks that the order awards to the candidate, or that a revocation takes back. Null for other orders.
     pub award: Option<Points>,
 }
 

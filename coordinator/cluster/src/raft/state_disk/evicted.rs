@@ -67,7 +67,7 @@ impl StateDisk {
         Ok(self.store.commit(batch)?)
     }
 
-    /// Returns the stored notes from nodes' logs that belong to no candidate.
+    /// Returns the stored incident notes that belong to no candidate. They come from the nodes' logs.
     pub(in crate::raft) fn notes(&self) -> Result<BTreeMap<GrantId, String>, StateDiskError> {
         let mut notes = BTreeMap::new();
         for stored in self.store.prefix(&[NOTE]) {

@@ -20,7 +20,8 @@ use crate::raft::{
     state_disk::{Manifest, StateDisk, StateDiskError},
 };
 
-/// Allows a sitting to be evicted `after_ms` after its end.
+/// Allows a sitting to be evicted `after_ms` after its end. If the board has closed the sitting, its attempts may be
+/// evicted at once.
 #[derive(Debug, Clone)]
 pub(in crate::raft) struct EvictionPolicy {
     clock: Arc<dyn Clock>,
@@ -51,7 +52,7 @@ impl EvictionPolicy {
         }
     }
 
-    /// Returns the cut-off time: sittings that closed before it may be evicted.
+    /// Returns the cut-off time: sittings that ended before it may be evicted.
     pub(super) fn before(&self) -> Instant {
         Instant(self.clock.wall_ms()).plus_ms(-self.after_ms)
     }
@@ -96,7 +97,8 @@ impl Drop for LoadedScores {
 }
 
 impl Machine {
-    /// Evicts the sittings that are over and not pinned. Blocks.
+    /// Evicts the sittings that are over and not pinned. A sitting's attempts stay while it shares a log with a sitting
+    /// that stays loaded. Blocks.
     pub(in crate::raft) fn evict_unused(&self) -> Result<(), StateDiskError> {
         let _one = lock(&self.core.eviction_lock);
         // While the manifest is locked, everything in memory is also on the disk.

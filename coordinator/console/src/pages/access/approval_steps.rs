@@ -23,7 +23,6 @@ struct Effects<'a> {
     act: &'a ActPreview,
 }
 
-/// A preview, and its HTML.
 pub(crate) struct Shown {
     pub(crate) preview: ActPreview,
     pub(crate) html: String,
@@ -37,8 +36,8 @@ struct Ask<'a> {
     shown: Shown,
 }
 
-/// Answers a form with the result of `preview`. If the form is `confirmed`, it runs `act` instead and opens `to`. An
-/// empty `to` means the same page.
+/// Answers a form with the result of `preview`. If the form has the field `confirmed`, it runs `act` instead and opens
+/// the address `to`. An empty `to` means the same page.
 pub(crate) async fn ask(
     cx: &Context,
     preview: impl Handler<Output: Into<ActPreview>>,
@@ -79,7 +78,6 @@ pub(crate) async fn show(
     Ok(Shown { preview, html })
 }
 
-/// Returns the code from the officer's authenticator app, if they typed one.
 pub(crate) fn confirmation(form: &Form) -> Confirmation {
     Confirmation {
         code: form.has("code").then(|| form.secret("code")),

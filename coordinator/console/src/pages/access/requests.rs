@@ -45,7 +45,7 @@ struct Answered {
 }
 
 impl Decision<'_> {
-    /// Returns whether the act must reach the nodes. Nodes without a line to the centre will not learn of it.
+    /// Returns whether the act must reach the nodes. Nodes that are disconnected from the centre will not learn of it.
     fn reaches_nodes(&self) -> bool {
         use ActKind::{Change, Plan, Release, Resit, Schedule, Unlock, Withdrawal};
         matches!(
@@ -155,7 +155,8 @@ pub(crate) async fn reject(cx: Context) -> PageResult {
     Ok(Reply::done("/today", t("requests.request_is_rejected_nothing")))
 }
 
-/// Shows the outcome of the caller's request, which has just disappeared from the top of their page.
+/// Shows the outcome of the caller's approval request. The script loads this when the request disappears from the
+/// pending requests at the top of the page.
 pub(crate) async fn outcome(cx: Context) -> PageResult {
     let entries = cx
         .call(ListAudit {
@@ -174,8 +175,8 @@ pub(crate) async fn outcome(cx: Context) -> PageResult {
     };
     let is_request =
         |entry: &AuditEntry| entry.outcome == AuditOutcome::Requested && entry.by == cx.audit_name();
-    // Search back only to the caller's latest request: a request that expired has no answer, and must not be shown with
-    // the answer to an earlier one.
+    // Search back only to the caller's latest request. An expired request has no answer in the audit log, and must not
+    // be shown with the answer to an earlier one.
     Reply::fragment(&Answered {
         entry: entries
             .into_iter()

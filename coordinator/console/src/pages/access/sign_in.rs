@@ -30,7 +30,7 @@ struct CodeField {
 #[derive(Template)]
 #[template(path = "access/sign_in/me.html")]
 struct OwnAccount {
-    /// The papers for which the person can fetch a share of the key.
+    /// The papers for which the signed-in person can fetch a key share.
     shares: Vec<String>,
     profile: Profile,
 }

@@ -25,7 +25,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     Reply::page(t("batches.title"), &Batches { cx: &cx, sittings })
 }
 
-/// Redirects the older addresses that listed all sittings for marking and for results.
+/// Redirects the legacy addresses that listed all sittings for marking and for results.
 pub(crate) async fn older_list(cx: Context) -> PageResult {
     Ok(Reply::Moved(navigation::batches_or_exams(&cx).into()))
 }

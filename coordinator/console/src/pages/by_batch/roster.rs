@@ -1,5 +1,5 @@
-//! Importing a roster. The check returns the file of access codes, and the roster split into chunks, to the browser.
-//! The browser then sends one chunk after another. So nobody is given a code before the officer has it, and an
+//! Importing a roster. The check step returns two things to the browser: the file of access codes, and the roster split
+//! into chunks. The browser then sends one chunk after another. So no code is stored before the officer has it, and an
 //! interrupted import can be repeated.
 
 use std::io::{Read, Write};
@@ -201,7 +201,7 @@ pub(crate) async fn check(cx: Context) -> PageResult {
     .await?
 }
 
-/// Imports one chunk. The browser shows the message only after the last chunk.
+/// Imports one chunk of the roster. The browser shows the reply's message only after the last chunk.
 pub(crate) async fn import(cx: Context) -> PageResult {
     let rows: u64 = cx.form.get("rows")?;
     cx.call(ImportRoster {

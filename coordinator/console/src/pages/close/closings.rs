@@ -27,7 +27,8 @@ use crate::{
 #[template(path = "close/closings/page.html")]
 struct Closing {
     exam: ExamRow,
-    /// The exam's closings, the newest first, without exceptions.
+    /// The editions of the answer sheets that closings created, the newest first. Editions from exceptions are left
+    /// out.
     closings: Vec<EditionRow>,
     /// The request to close the exam, while it waits for a second officer.
     request: Option<PendingRequest>,
@@ -41,16 +42,16 @@ struct ClosingPreviewPage<'a> {
     cx: &'a Context,
     exam: ExamRow,
     shown: approval_steps::Shown,
-    /// How many differences the officer sees. The approval is refused if there are more by then.
+    /// The number of changes during the exam that the preview shows. The approval is refused if there are more by then.
     differences: String,
-    /// For a class test that only its absentees keep open, the number of absentees.
+    /// The number of absentees, if this is a class test and only they keep it from being closed.
     absentees: Option<u64>,
     /// The candidates who have begun and not handed in.
     open: ops_api::NamedCandidates,
     lacks_old_disk: bool,
 }
 
-/// The page that the observer takes away on paper.
+/// The printable record of an edition's root hash, which the observer takes away.
 #[derive(Template)]
 #[template(path = "close/closings/record.html")]
 struct Record<'a> {
@@ -59,7 +60,6 @@ struct Record<'a> {
     root: &'a str,
 }
 
-/// Returns an edition's name for display.
 fn edition_name(edition: &EditionRow) -> Text {
     let name = if edition.is_exception {
         t("closings.edition_exception")

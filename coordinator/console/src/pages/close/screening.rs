@@ -1,4 +1,5 @@
-//! The leads of a closed exam, and a pair's answers side by side.
+//! The screening of a closed exam for copying: its leads (suspicious findings), and two candidates' answers side by
+//! side.
 
 use ops_api::{
     Download,
@@ -14,7 +15,7 @@ use crate::{
     prelude::*,
 };
 
-/// The maximum number of leads on the page. The CSV file has all of them.
+/// The maximum number of leads (suspicious findings) on the page. The CSV file has all of them.
 const LEADS_SHOWN_MAX: usize = 100;
 
 #[derive(Template)]
@@ -30,7 +31,7 @@ struct Leads<'a> {
     cx: &'a Context,
     exam: String,
     screening: Screening,
-    /// The number of the leads' cases that are not opened yet.
+    /// The number of cases that the leads call for and that are not opened yet.
     new: usize,
 }
 
@@ -39,7 +40,7 @@ struct Leads<'a> {
 struct PairPage<'a> {
     exam: &'a ExamRow,
     people: [&'a Explanation; 2],
-    /// The questions that both had.
+    /// The questions that both candidates had.
     rows: Vec<Compared<'a>>,
 }
 
@@ -73,7 +74,8 @@ async fn screen(cx: &Context) -> Result<Screening, ServiceError> {
     cx.call(ScreenExam { exam, false_leads }).await
 }
 
-/// Renders the page without its leads. They are loaded afterwards, because screening compares millions of pairs.
+/// Renders the screening page without its findings. They are loaded afterwards, because screening compares millions of
+/// pairs.
 pub(crate) async fn page(cx: Context) -> PageResult {
     let exam = &exams::named(&cx).await?;
     let title = t("screening.of_title").with("title", &exam.title);

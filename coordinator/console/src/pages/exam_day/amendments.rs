@@ -22,8 +22,8 @@ use crate::{
     prelude::*,
 };
 
-/// The maximum number of disturbed candidates that are listed. If there are more, it is better to select whole
-/// districts.
+/// The maximum number of candidates in the list of those whose attempt was disrupted. If there are more, it is better
+/// to select whole districts.
 const TROUBLED_SHOWN_MAX: usize = 1_000;
 
 #[derive(Template)]
@@ -60,7 +60,7 @@ impl Codes<'_> {
 }
 
 pub(crate) async fn change(cx: Context) -> PageResult {
-    // The form has the field `replan` while new times need no second officer.
+    // The form has the field `replan` if the sitting's times can still be changed without a second officer.
     if cx.form.has("replan") {
         return crate::pages::prepare::sittings::plan::replan(cx).await;
     }
@@ -109,7 +109,7 @@ pub(crate) async fn change(cx: Context) -> PageResult {
         venues,
         reason: form.text("reason"),
     };
-    // A notice about a question of a reserve paper goes under the reserve's number.
+    // A notice about a question in a reserve paper is sent under the reserve's own sitting number.
     let meant = form.get::<Option<SittingId>>("of")?.unwrap_or(sitting);
     let preview = PreviewChange {
         sitting: meant,

@@ -1,4 +1,5 @@
-//! The halls' cases. Deciding on a resit or a withholding opens its usual form, prefilled from the cases.
+//! The cases that halls report, such as unfair means or a power cut. Deciding on a resit or a withholding opens the
+//! usual form for it, prefilled from the cases.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -25,7 +25,7 @@ struct Choose<'a> {
 #[derive(Template)]
 #[template(path = "exam_day/halls/sheets.html")]
 struct Sheets {
-    /// The exam to go back to; may be empty.
+    /// The name of the exam that the page links back to; may be empty.
     exam: String,
     made: HallSheets,
 }

@@ -11,7 +11,7 @@ use crate::prelude::*;
 
 pub(crate) struct ProblemView<'a> {
     pub(crate) problem: &'a Problem,
-    /// The status mark to display: `act`, `look` or `unknown`.
+    /// The status icon to display: `act`, `look` or `unknown`.
     pub(crate) mark: &'static str,
     pub(crate) district: Option<&'a str>,
     /// What is wrong. The district's name is not included.
@@ -206,8 +206,8 @@ fn venue_words(cause: Cause) -> (Text, Text) {
     }
 }
 
-/// Returns the address of the page that lists the exam centres with this `cause`. An empty `district` means all
-/// districts.
+/// Returns the address of the page that lists the exam centres whose problem has this `cause`. An empty `district`
+/// means all districts.
 pub(crate) fn venues_address(cause: Cause, sitting: Option<u32>, district: &str) -> String {
     let sitting = sitting.map(|id| format!("&sitting={id}")).unwrap_or_default();
     format!(
@@ -217,7 +217,8 @@ pub(crate) fn venues_address(cause: Cause, sitting: Option<u32>, district: &str)
     )
 }
 
-/// Returns the link to the list of affected exam centres. Unlike the other steps, it is shown to every role.
+/// Returns the link to the list of affected exam centres. Unlike the other suggested next steps, it is shown to every
+/// role.
 fn venues_step(alarm: &Alarm) -> Option<(String, Text)> {
     let sitting = alarm.place.sitting.as_ref().map(|named| named.id);
     if let Kind::AnswersOutstanding { .. }

@@ -11,12 +11,12 @@ struct Page<'a> {
     headline: &'a Text,
     tasks: Vec<Task<'a>>,
     /// Whether individual exam centres are listed. They are if the page covers only one district, or only one kind of
-    /// gap.
+    /// [`Gap`].
     is_detailed: bool,
     is_filtered: bool,
 }
 
-/// One kind of gap, with all the districts that have it.
+/// One thing that exam centres still lack, with all the districts that it affects.
 struct Task<'a> {
     gap: Gap,
     title: Text,

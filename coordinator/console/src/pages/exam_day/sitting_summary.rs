@@ -144,7 +144,7 @@ fn gates(row: &SittingRow, overview: &Overview, requests: &[PendingRequest]) -> 
     ]
 }
 
-/// Returns the gate that shows how far the officers are with releasing `paper`.
+/// Returns the checklist entry that shows how far the officers are with releasing `paper`.
 pub(crate) fn release(paper: &PaperRow, requests: &[PendingRequest], now: i64) -> Gate {
     let request = requests
         .iter()

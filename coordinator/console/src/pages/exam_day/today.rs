@@ -18,7 +18,7 @@ use super::{
 };
 use crate::prelude::*;
 
-/// If today has fewer sittings than this, sittings of later days fill the list up.
+/// If today has fewer sittings than this, the list is filled up with sittings of later days.
 const SITTINGS_MIN: usize = 3;
 
 /// The number of problems that fit on one screen together with a sitting. Problems of exam centres beyond this number
@@ -41,7 +41,7 @@ struct Today<'a> {
     incidents: Vec<(&'a str, &'a str)>,
     irregularities: Vec<Irregularity<'a>>,
     cases: Vec<cases::Line>,
-    /// HTML that offers new slips after a change of address.
+    /// HTML with notes on this PC's network address, such as an offer to reprint slips after it changed.
     address_notes: String,
 }
 
@@ -56,7 +56,7 @@ struct Irregularity<'a> {
 
 struct District<'a> {
     status: &'a DistrictStatus,
-    /// The status mark and description of the district's problem, or `None` if all is well.
+    /// The status icon and description of the district's problem, or `None` if all is well.
     trouble: Option<(&'static str, String)>,
 }
 
@@ -141,8 +141,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     )
 }
 
-/// Returns the problems to show, and one link for each cause among the omitted problems. If any are omitted, the last
-/// link shows all.
+/// Returns the problems to show, and links to the omitted ones as `(address, label)`. Only exam centres' problems
+/// beyond `shown_max` are omitted, with one link for each cause and sitting. If any are omitted, a last link shows all.
 fn fold<'a>(
     problems: &'a [ProblemView<'a>],
     shown_max: usize,
@@ -233,7 +233,7 @@ fn districts<'a>(overview: &'a Overview, problems: &[ProblemView<'_>]) -> Vec<Di
     districts
 }
 
-/// Returns the page's headline, which points to the most urgent problem that nobody has claimed.
+/// Returns the page's headline, which points to the most urgent problem that nobody has taken on.
 fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: usize) -> Text {
     let count = problems.len();
     match problems.iter().find(|one| one.problem.claim.is_none()) {

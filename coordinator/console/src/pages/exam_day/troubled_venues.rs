@@ -1,5 +1,5 @@
-//! Lists the exam centres that one problem on the page Today concerns. An officer picks them here for a change, a
-//! notice, a resit or their telephone codes.
+//! Lists the exam centres that are affected by one problem on the page Today. An officer selects them here for a
+//! change, a notice, a resit or their telephone codes.
 
 use ops_api::{
     AlarmKind, TroubledVenue, VenueCause as Cause,
@@ -20,7 +20,6 @@ struct Page<'a> {
     /// The sitting's number and label, if the cause concerns a sitting.
     sitting: Option<(u32, String)>,
     districts: Vec<District<'a>>,
-    /// This page's own address.
     address: String,
     /// The address and length of the same list for all districts, if that list is longer.
     everywhere: Option<(String, usize)>,

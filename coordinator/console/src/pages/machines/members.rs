@@ -1,4 +1,5 @@
-//! The pages for coordinators and nodes, and for the files that are carried by hand where there is no line.
+//! The pages for coordinators and nodes, and for the files that are carried by hand to and from sites without a network
+//! connection.
 
 use ops_api::{
     CoordinatorRow, DistrictName, DistrictStatus, Download, MakeNodeToken, NodeStatus, UpgradeState, Wan,
@@ -194,8 +195,8 @@ pub(crate) async fn import_answers(cx: Context) -> PageResult {
     Ok(Reply::done("", lines.join(" ")))
 }
 
-/// Splits an exported file into one upload for each log that has frames: its header followed by its frames. Also
-/// returns the ends of all logs.
+/// Splits a node's exported log file into uploads, one for each log that has frames: its header followed by its frames.
+/// Also returns where each log ends.
 fn logs_of(file: &[u8]) -> Result<(Vec<Vec<u8>>, ExportEnds), ExportedError> {
     let mut ends = ExportEnds::default();
     let (mut file, mut logs, mut header, mut frames) =

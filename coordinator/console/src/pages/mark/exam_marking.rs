@@ -37,7 +37,7 @@ struct ExamKey<'a> {
     chosen: Option<&'a SittingRow>,
 }
 
-/// Returns the exam's sittings whose answer sheets count.
+/// Returns the exam's closed sittings whose answer sheets count.
 fn counted(exam: &ExamRow, now: i64) -> Vec<SittingRow> {
     let mut sittings = stored_scores::opened(&exam.sittings, now);
     sittings.retain(|row| row.is_closed && !row.cancelled);
@@ -61,8 +61,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let (cx, exam) = (&cx, &exams::named(&cx).await?);
     let sittings = &counted(exam, cx.now());
     let title = format!("{}: {}", t("common.marking"), exam.title);
-    // Only a class test offers to show its marks here. A board's exam has more steps, and its result takes too long to
-    // compute for this page.
+    // Only a class test offers to show the marks to its candidates here. A board's exam has more steps, and its result
+    // takes too long to compute for this page.
     let offers_marks = exam.has_slips() && !sittings.is_empty() && is_marked(cx, exam).await;
     Reply::page(
         title,

@@ -36,7 +36,7 @@ struct Script {
     pile: Pile,
     question: MarkedQuestion,
     answer: Option<ScriptToMark>,
-    /// The ticket of the script that was marked just before.
+    /// The ticket (id) of the answer that was marked just before.
     previous: Option<String>,
 }
 
@@ -47,7 +47,7 @@ struct Marked {
     answers: Vec<ScriptToMark>,
 }
 
-/// The selection of scripts that a marker works through.
+/// The selection of answers that a marker works through.
 struct Pile {
     sitting: SittingId,
     item: ItemNo,

@@ -1,6 +1,6 @@
 //! The five steps that lead from the last answer of a sitting by batch to its merit list. A step reads every attempt,
-//! so its content is loaded after its page. An exam has its own pages in `exam_marking`, which share the reviews, the
-//! analysis and the key's form.
+//! so its content is loaded after its page. An exam's own pages are in `exam_marking`, and reuse the reviews, the
+//! analysis and the key correction form from here.
 
 use std::collections::BTreeMap;
 
@@ -96,7 +96,7 @@ impl Analysis<'_> {
     }
 }
 
-/// Returns the name of the sitting's exam, if that has not closed the sitting yet.
+/// Returns the name of the sitting's exam, if the sitting is not closed yet.
 fn open_exam(sitting: &SittingRow) -> Option<&str> {
     sitting.exam.as_deref().filter(|_| !sitting.is_closed)
 }
@@ -182,7 +182,8 @@ pub(crate) async fn content(cx: Context) -> PageResult {
         },
         _ => {
             let mut report = cx.call(Reconcile { sitting: id }).await?;
-            // Hide the differences that only ask for scoring: that is the next step anyway, and an exam needs none.
+            // Hide the discrepancies that only say that the sitting must be scored: that is the next step anyway, and
+            // an exam needs no scoring.
             for district in &mut report.districts {
                 district
                     .differences
@@ -354,8 +355,8 @@ pub(crate) async fn decide(cx: Context) -> PageResult {
     })
 }
 
-/// Returns the reply after a key correction. An exam's result follows the new key by itself, so the reply leads there.
-/// Otherwise it leads to `to`, where the sitting must be scored again.
+/// Returns the reply after a key correction. An exam's result reflects the new key automatically, so the reply
+/// redirects there. Otherwise it redirects to `to`, where the sitting must be scored again.
 pub(crate) async fn key_is_corrected(cx: &Context, exam: Option<String>, to: &str) -> Reply {
     let all = cx
         .call_if_allowed(ListExams { recent: false })

@@ -1,5 +1,5 @@
-//! The notes about this PC's address on the page Today and on an exam's page: no other computer has connected to it
-//! yet, or printed slips have an older address.
+//! The warnings about this PC's network address, on the page Today and on an exam's page. They say that no other
+//! computer has connected to it yet, or that printed slips have an older address.
 
 use ops_api::{
     machines::lan::GetLan,
@@ -13,7 +13,7 @@ use crate::{prelude::*, reply::render};
 struct AddressNotes {
     address: String,
     is_untried: bool,
-    /// The coming exams whose slips are older than the address.
+    /// The coming exams whose slips may predate the last change of address.
     exams: Vec<ExamRow>,
 }
 

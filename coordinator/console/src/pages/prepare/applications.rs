@@ -35,7 +35,7 @@ use crate::{
 #[derive(Template)]
 #[template(path = "prepare/applications/page.html")]
 struct Upload {
-    /// The exam from whose page the officer came; may be empty.
+    /// The name of the exam from whose page the officer came; may be empty.
     asked: String,
     /// The exams that can be imported into, each with whether its checkbox is ticked.
     exams: Vec<(ExamRow, bool)>,
@@ -258,7 +258,7 @@ impl Import {
     }
 }
 
-/// Runs one step of the import. The browser shows the message only after the last step.
+/// Runs one step of the import. The browser shows the reply's message only after the last step.
 pub(crate) async fn import(cx: Context) -> PageResult {
     match serde_json::from_slice(&unpacked(&cx.form.text("step"))?).map_err(unreadable)? {
         Step::Meanings(body) => cx.call(SaveMeanings { body }).await?,

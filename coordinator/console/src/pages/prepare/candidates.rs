@@ -75,7 +75,7 @@ impl Candidate<'_> {
         self.exams.iter().any(|row| row.name == exam && row.has_slips())
     }
 
-    /// Returns whether the candidate has only ever been in class tests.
+    /// Returns whether the candidate has only ever been in class tests (exams with sign-in slips).
     fn is_student(&self) -> bool {
         !self.record.in_roster
             && self
@@ -90,8 +90,8 @@ impl Candidate<'_> {
         all.any(|one| one.exam.as_deref() == Some(exam) && one.deadline.is_some())
     }
 
-    /// Returns whether one of the candidate's sittings in `exam` has opened. Unlike [`Self::has_begun`], this covers a
-    /// start that has not arrived yet or is in the archive.
+    /// Returns whether one of the candidate's sittings in `exam` has opened. Unlike [`Self::has_begun`], it is also
+    /// true if the record of their start has not reached the centre, or is archived.
     fn may_have_begun(&self, exam: &str) -> bool {
         let mut all = self.record.exams.iter();
         all.any(|one| one.exam.as_deref() == Some(exam) && one.opens <= self.cx.now())
@@ -139,7 +139,8 @@ fn permille(minutes: u16) -> u16 {
         .unwrap_or(u16::MAX)
 }
 
-/// Merges an attempt's events and the hall's entries in time order. A hall's entry has the kind `Unknown` and a text.
+/// Merges an attempt's events and the entries made in the hall, as `(time, kind, text)` in time order. Only the hall's
+/// entries have a text, and their kind is `Unknown`.
 fn timeline(exam: &CandidateExam) -> Vec<(i64, ExamEventKind, &str)> {
     let steps = exam.events.iter().map(|event| (event.at, event.kind, ""));
     let entries = exam
@@ -215,7 +216,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     )
 }
 
-/// Downloads all that the centre holds about the candidate.
+/// Downloads all data that the centre stores about the candidate, as JSON.
 pub(crate) async fn export(cx: Context) -> PageResult {
     let candidate = cx.form.get("candidate")?;
     let data = cx.call(ExportCandidate { candidate }).await?;

@@ -32,33 +32,33 @@ const NAMED_MAX: usize = 200;
 #[template(path = "prepare/cards/page.html")]
 struct Choose<'a> {
     cx: &'a Context,
-    /// The exam, or `None` if the cards are for a single sitting: a resit, or a sitting by batch.
+    /// The exam, or `None` if the cards are for a single sitting: a resit, or a sitting outside any exam.
     exam: Option<ExamRow>,
-    /// The other exams that are not over.
+    /// The other exams whose admit cards can be printed now.
     others: Vec<ExamRow>,
     /// The exam's venues by district.
     districts: Vec<&'a [VenueCards]>,
     /// The coming sittings that have cards of their own.
     sittings: Vec<SittingRow>,
-    /// A text that names the board's missing details, if any are missing.
+    /// A text that names the board's contact details that are still missing, if any are.
     board_lacks: Option<String>,
 }
 
 #[derive(Template)]
 #[template(path = "prepare/cards/sheets.html")]
 struct Sheets {
-    /// The exam to go back to; empty for a sitting by batch.
+    /// The name of the exam that the page links back to; empty for a sitting outside any exam.
     back_to: String,
     language: Language,
     words: &'static words::Words,
     /// Each card with the possible file names of its photo, separated by slashes.
     cards: Vec<(CardText, String)>,
     warnings: Vec<String>,
-    /// The QR code of each address, as Base64 of an SVG.
+    /// The QR code of each sign-in address, as a Base64-encoded SVG.
     pictures: BTreeMap<String, String>,
     skipped: usize,
     total: usize,
-    /// The number of cards that the next print job skips, or `None` if this is the last job.
+    /// The offset of the next print job's first card, or `None` if this is the last job.
     next: Option<usize>,
     /// Whether the centre has recorded the cards as made.
     is_noted: bool,

@@ -42,7 +42,7 @@ struct MakeUpForm<'a> {
     opens: i64,
 }
 
-/// The check of an uploaded paper, with the button that uses it.
+/// The findings about an uploaded paper, with the label of the button that accepts it.
 #[derive(Template)]
 #[template(path = "prepare/class_tests/checked.html")]
 struct Checked {
@@ -182,8 +182,8 @@ pub(crate) async fn plan_make_up(cx: Context) -> PageResult {
     Ok(to_exam(&cx, &decided, t("class.make_up_is_planned")))
 }
 
-/// Returns a request to draw one more paper with the blueprint of the exam's papers. Returns `None` if they were not
-/// drawn, or if a second officer would have to approve.
+/// Returns a request to draw one more paper from the question bank, with the same blueprint as the exam's papers.
+/// Returns `None` if they were not drawn, or if a second officer would have to approve.
 async fn further_draw(cx: &Context, exam: &ExamRow) -> Result<Option<NewDraw>, ServiceError> {
     let Some(first) = exam.sittings.first().filter(|_| crate::texts::is_alone()) else {
         return Ok(None);
@@ -194,7 +194,7 @@ async fn further_draw(cx: &Context, exam: &ExamRow) -> Result<Option<NewDraw>, S
     }))
 }
 
-/// Leads back to the exam's page, with the message `done` if every act took effect. A pending request needs no message,
+/// Redirects to the exam's page, with the message `done` if every act took effect. A pending request needs no message,
 /// because it appears at the top of every page.
 fn to_exam(cx: &Context, decided: &[Decided], done: Text) -> Reply {
     let message = if decided.iter().all(|one| one.done) {

@@ -32,7 +32,7 @@ pub(crate) struct ColumnsStep<'a> {
     /// Whether the file may have several sheets. Their columns are then identified by header, because the same position
     /// may be a different column in each sheet.
     has_sheets: bool,
-    /// Why the file is refused although every column is known.
+    /// The errors that remain although every column's meaning is known.
     errors: Vec<InputError>,
 }
 
@@ -170,7 +170,7 @@ impl<'a> ColumnsStep<'a> {
         by_header.collect::<Vec<_>>().join("\n")
     }
 
-    /// Returns the label for the importer's column name `name`.
+    /// Returns the display label for the importer's column name `name`, or `name` itself if it has none.
     fn meaning(&self, name: &str) -> String {
         let found = self.meanings.iter().find(|(own, _)| own == name);
         found.map_or_else(|| name.to_owned(), |(_, text)| text.to_string())
@@ -193,7 +193,7 @@ fn owned(named: impl IntoIterator<Item = (&'static str, Text)>) -> Meanings {
         .collect()
 }
 
-/// Returns the possible meanings of a roster's columns.
+/// Returns the possible meanings of the columns in a list of people, as pairs of the importer's name and a label.
 fn of_people() -> [(&'static str, Text); 19] {
     [
         ("number", t("columns.number")),
@@ -236,8 +236,8 @@ fn key(form: &Form, position: &str) -> String {
     }
 }
 
-/// Returns the column mapping: the lines that an earlier step or a checked paper carries forward, followed by this
-/// step's answers.
+/// Returns the column mapping: the lines carried forward in the form from earlier steps, followed by this step's
+/// answers.
 pub(crate) fn mapping(form: &Form) -> Result<ColumnMapping, ServiceError> {
     let answers = form.with_prefix("column-").map(|(position, name)| {
         match form.text(&format!("language-{position}")).as_str() {

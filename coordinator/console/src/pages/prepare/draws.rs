@@ -1,4 +1,5 @@
-//! Draws papers from a bank. The blueprint is uploaded as a file, or typed as a number of questions for each unit.
+//! Draws papers at random from a question bank. The blueprint is uploaded as a file, or typed as a number of questions
+//! for each unit.
 
 use std::time::Duration;
 
@@ -30,7 +31,7 @@ struct Page {
 #[derive(Template)]
 #[template(path = "prepare/draws/checked.html")]
 struct Checked {
-    /// The table of units, or `None` if the blueprint is a file.
+    /// The table for typing how many questions to draw from each unit, or `None` if the blueprint is a file.
     units: Option<Units>,
     tags: Vec<(String, String, usize)>,
     preview: Option<DrawPreview>,
@@ -58,7 +59,8 @@ impl Units {
         })
     }
 
-    /// Whether the questions are classified by more than the sections that any paper may have.
+    /// Returns whether the bank's questions are grouped into units: some have a tag other than a section, or a section
+    /// whose name contains "unit".
     pub(crate) fn are_named(&self) -> bool {
         self.rows
             .iter()
@@ -161,7 +163,6 @@ pub(crate) async fn ask(cx: Context) -> PageResult {
     Reply::fragment(&checked)
 }
 
-/// Returns the draw that created `paper`, if it was drawn.
 pub(crate) async fn draw_of(cx: &Context, paper: &String) -> Result<Option<PaperDrawRow>, ServiceError> {
     Ok(cx
         .call(ListDraws {})
@@ -170,7 +171,8 @@ pub(crate) async fn draw_of(cx: &Context, paper: &String) -> Result<Option<Paper
         .find(|one| one.papers.contains(paper)))
 }
 
-/// Draws as an officer who approves alone, and waits for the papers.
+/// Draws papers from a bank, waits until they are sealed, and returns their versions. It fails if a second officer
+/// would have to approve.
 pub(crate) async fn draw_now(cx: &Context, body: NewDraw) -> Result<Vec<String>, ServiceError> {
     let blueprint = body.blueprint.clone();
     let is_approved = cx.call(DrawPapers { body }).await?.done;

@@ -12,7 +12,7 @@ struct Work<'a> {
     exam: &'a ExamRow,
 }
 
-/// Shows the exam's page. Officers and auditors get the full page with all the exam's steps instead.
+/// Shows the reduced page of an exam. Officers and auditors get the full page with all the exam's steps instead.
 pub(crate) async fn page(cx: Context) -> PageResult {
     if cx.may(Permission::Records) {
         return exams::page(cx).await;

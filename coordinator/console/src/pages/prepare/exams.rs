@@ -31,8 +31,8 @@ impl List<'_> {
     }
 }
 
-/// Returns whether the exam has a closing, so that its registrations are frozen. They stay frozen while a resit is
-/// open.
+/// Returns whether the exam has been closed at least once, or is being closed. Its registrations are then frozen, even
+/// while a resit is open.
 pub(crate) fn has_closing(exam: &ExamRow) -> bool {
     exam.step == ExamStep::Closing || exam.sittings.iter().any(|row| row.is_closed)
 }
@@ -42,7 +42,7 @@ pub(crate) fn medium(code: &str) -> &str {
     Language::named(code).map_or(code, |language| language.english_name)
 }
 
-/// Returns the exam that the address names. Unlike [`GetExam`], this reads no registration.
+/// Returns the exam that the address names. Unlike `GetExam`, this reads no registration.
 pub(crate) async fn named(cx: &Context) -> Result<ExamRow, ServiceError> {
     let name = cx.form.text("exam");
     let found = crate::lookup::exam(cx, &name).await?;
@@ -132,8 +132,8 @@ pub(crate) fn rules_in_words(exam: &ExamRow, rules: &results::Rules) -> String {
     results::rules::InWords { rules, titles }.to_string()
 }
 
-/// Returns the tabs for the work after an exam's closing. `open` is the current page. A class test gets a short list,
-/// unless `open` is not in that list.
+/// Returns the tabs for the work after an exam is closed, as `(path segment, label)`. `open` is the current tab's
+/// segment. A class test gets a short list, unless `open` is not in that list.
 pub(crate) fn tabs(exam: &ExamRow, open: &str) -> Vec<(&'static str, Text)> {
     let mut few = vec![
         ("ranking", t("common.marks")),

@@ -38,7 +38,8 @@ impl Carried {
     }
 }
 
-/// Returns the earlier answers followed by this step's answers. Returns none if the user chose to answer again.
+/// Returns what the user said the file's unknown values mean: the earlier answers, followed by this step's. The list is
+/// empty if the user chose to answer again.
 pub(crate) fn answers(form: &Form) -> Result<Vec<Answer>, ServiceError> {
     if form.text("again") == "values" {
         return Ok(Vec::new());

@@ -1,5 +1,5 @@
 //! The page that creates an exam. For a class test it also takes the names, the paper and the time, and ends with the
-//! slips. A board gives only a title, and continues on the exam's page.
+//! sign-in slips. For a board's exam it takes only the basic settings, and continues on the exam's page.
 
 mod batches;
 mod class_list;
@@ -38,9 +38,10 @@ struct Blank {
     proposes_test: bool,
     /// The earlier exams whose candidates can be reused, the newest first.
     earlier: Vec<ExamRow>,
-    /// The name of the earlier exam that the address preselects; may be empty.
+    /// The name of the earlier exam whose candidates the URL preselects; may be empty.
     people: String,
-    /// Maps the comma-separated source papers of each earlier bank to the title of the last test that drew from it.
+    /// The question banks of earlier tests. The key is a bank's source papers, separated by commas. The value is the
+    /// title of the last test that drew from it.
     banks: BTreeMap<String, String>,
     board: String,
     opens: i64,
@@ -81,7 +82,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn create(cx: Context) -> PageResult {
-    // After its check, a test's form carries the short name, so that submitting it twice refers to the same exam.
+    // Once a class test has been checked, its form carries the short name, so that submitting it twice refers to the
+    // same exam.
     let name = match cx.form.get::<Option<String>>("name")? {
         Some(name) => name.to_ascii_lowercase(),
         None => free_name(

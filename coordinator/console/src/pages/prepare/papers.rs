@@ -56,15 +56,15 @@ struct Paper<'a> {
     sittings: Vec<SittingRow>,
     proposed_time: String,
     dealing: Option<DealingRow>,
-    /// The accounts that can hold a share.
+    /// The accounts that can hold a share of the paper's key.
     accounts: Vec<AccountRow>,
     /// The name of the paper's exam; empty if it has none.
     exam: String,
-    /// Whether a closing covers all of the paper's sittings.
+    /// Whether the paper has sittings, and all of them are closed.
     is_closed: bool,
     /// The warning about repeated questions, if there are any and the paper is not released yet.
     repeats: Option<String>,
-    /// The source of each question. It is empty unless the paper was drawn and its key is open.
+    /// The source of each question. It is empty unless the paper was drawn from a bank and its answer key may be read.
     origins: Vec<TracedQuestion>,
 }
 
@@ -146,7 +146,7 @@ fn lacking_electives(chosen: &Electives, offered: &Electives) -> Option<Text> {
 }
 
 /// Returns the reply after sealing `paper`. A paper joins an exam through a sitting, so an officer who came from an
-/// exam is sent on to plan one.
+/// exam is redirected to plan one.
 fn sealed(cx: &Context, paper: &str) -> Reply {
     let (exam, done) = (
         cx.form.text("exam").percent_encoded(),

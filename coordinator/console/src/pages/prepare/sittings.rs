@@ -53,7 +53,7 @@ struct District<'a> {
     counts: Counts,
     halls: Option<Totals>,
     not_known: Text,
-    /// The status mark and title of the district's worst problem in this sitting.
+    /// The status icon and title of the district's worst problem in this sitting.
     problem: Option<(&'static str, String)>,
 }
 
@@ -70,7 +70,7 @@ impl Sitting<'_> {
         problems::contact(self.overview, Some(&site.district))
     }
 
-    /// Returns, for each kind of change, whether it is possible now, its value in the form, and its label.
+    /// Returns `(is possible now, form value, label)` for each kind of change to the sitting.
     fn changes(&self) -> [(bool, &'static str, Text); 6] {
         use SittingAction::{Cancel, MoreTime, Move, Notice, Paper, Replan, StartLate};
         let can = |action| self.detail.can(action);

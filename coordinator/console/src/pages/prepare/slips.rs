@@ -1,5 +1,4 @@
-//! The slips of an exam that was made from a list of names, including the invigilator's slip, and the form for adding a
-//! latecomer.
+//! The sign-in slips of a class test, including the invigilator's slip, and the form for adding a latecomer.
 
 use std::collections::BTreeSet;
 
@@ -45,7 +44,8 @@ impl Slips<'_> {
         self.sittings.iter().find(|row| is_for(slip, row))
     }
 
-    /// Returns the batches that can still accept a candidate. There are none if the class sits together.
+    /// Returns the sittings of the batches that can still accept a candidate. There are none if the class is not
+    /// divided into batches.
     fn open_batches(&self) -> Vec<&SittingRow> {
         let batches = self.sittings.iter().filter(|row| row.resit_of.is_none());
         batches
@@ -168,8 +168,8 @@ fn is_for(slip: &Slip, row: &SittingRow) -> bool {
 
 pub(crate) async fn add(cx: Context) -> PageResult {
     let (exam, districts) = (named(&cx).await?, cx.call(ListDistricts {}).await?);
-    // Names are not unique, so only the number of registered candidates can tell a repeated request from a second
-    // person with the same name.
+    // Guard against a repeated request by comparing the number of registered candidates. Names cannot be used for that,
+    // because two people may share one.
     if exam.registered != cx.form.get::<u64>("registered")? {
         return Err(ServiceError::bad_request(t("slips.list_has_changed")));
     }

@@ -44,7 +44,6 @@ struct Checked {
     carried: Carried,
 }
 
-/// The total capacity of some venues.
 #[derive(Default)]
 struct Capacity {
     venues: usize,

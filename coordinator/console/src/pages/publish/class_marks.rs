@@ -1,4 +1,5 @@
-//! The marks of exams with slips: the list, showing the marks to the class, the printouts, and the term's workbook.
+//! The marks of class tests (exams with sign-in slips): the list, showing the marks to the class, the printouts, and
+//! the workbook for a school term.
 
 use import::exported_paper::ExportedPaper;
 use ops_api::{
@@ -23,7 +24,7 @@ use crate::{
     prelude::*,
 };
 
-/// The maximum number of exams that the form offers, and so of columns in a term's workbook.
+/// The maximum number of tests that the form for a school term's workbook offers. Each becomes a column.
 const TERM_EXAMS_MAX: usize = 200;
 
 #[derive(Template)]
@@ -68,7 +69,7 @@ impl Marks<'_> {
     }
 }
 
-/// Fetches all results of an exam with slips, sorted by roll number.
+/// Fetches all pages of an exam's results, and sorts them by roll number.
 pub(crate) async fn results_of(cx: &Context, exam: &str) -> Result<Vec<ExamResult>, ServiceError> {
     let mut all = Vec::new();
     loop {
@@ -89,8 +90,8 @@ pub(crate) async fn results_of(cx: &Context, exam: &str) -> Result<Vec<ExamResul
     }
 }
 
-/// Returns whether this module shows the marks of `exam`. An exam with slips can be too large for that if applicants
-/// were imported into it.
+/// Returns whether `exam` is a closed class test that is small enough for this module's pages. It can be too large if
+/// applicants were imported into it.
 pub(crate) fn covers(exam: &ExamRow) -> bool {
     exam.has_slips()
         && exam.can(ExamAction::Results)

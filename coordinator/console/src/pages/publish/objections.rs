@@ -1,5 +1,5 @@
-//! Candidates' objections: the rounds in which they came, the objections to results, and one candidate's objections.
-//! All their texts are untrusted input.
+//! Candidates' objections: the rounds (publications that accept objections), the objections to results, and one
+//! candidate's objections. All their texts are untrusted input.
 
 pub(crate) mod questions;
 
@@ -25,7 +25,7 @@ use crate::{naming::Named, pages::prepare::exams::medium, prelude::*};
 struct OneExam<'a> {
     cx: &'a Context,
     schedule: &'a Schedule,
-    /// The rounds in which the searched candidate has objected, each with the objections.
+    /// The publications to which the searched candidate has objected, each with the objections.
     found: Vec<(&'a ScheduledPublication, Vec<ObjectionRow>)>,
 }
 
@@ -42,7 +42,6 @@ struct ToResults<'a> {
 /// The position of an [`ObjectionPage`] in its list, with links to its neighbours.
 struct Pager {
     shown: Text,
-    /// The address of the previous page, if there is one.
     previous: Option<String>,
     next: Option<String>,
 }
@@ -72,7 +71,6 @@ fn has_rounds(schedule: &Schedule) -> bool {
     schedule.rounds.iter().any(is_round)
 }
 
-/// Returns the name of a medium, or a label for no medium if `code` is empty.
 fn medium_name(code: &str) -> String {
     if code.is_empty() {
         t("objections.no_medium").into()
@@ -81,7 +79,7 @@ fn medium_name(code: &str) -> String {
     }
 }
 
-/// Redirects the older address that listed the rounds of all exams.
+/// Redirects the legacy address that listed the objections of all exams.
 pub(crate) async fn of_all_exams(_: Context) -> PageResult {
     Ok(Reply::Moved("/exams".into()))
 }

@@ -16,7 +16,7 @@ struct PortalPage<'a> {
     cx: &'a Context,
     portals: Vec<PortalRow>,
     notices: Vec<PortalNoticeRow>,
-    /// A text that names the board's missing details, if any are missing.
+    /// A message that names the details which the board has yet to enter about itself, if any.
     board_lacks: Option<String>,
 }
 
@@ -26,7 +26,7 @@ struct Invited {
     made: PortalInvitation,
 }
 
-/// Returns a portal's status mark and its description.
+/// Returns the icon name and the text of a portal's status.
 fn status(portal: &PortalRow) -> (&'static str, Text) {
     if portal.is_offline {
         ("unknown", t("portal.is_offline"))

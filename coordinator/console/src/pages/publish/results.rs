@@ -1,5 +1,5 @@
-//! The statistics of a closed exam's result: the result that would be declared now or, with `publication`, the result
-//! that this publication declared.
+//! The statistics of a closed exam's result. They describe the result that would be declared now, or a published one if
+//! the URL has a `publication` parameter.
 
 pub(crate) mod adjustments;
 pub(crate) mod list;
@@ -24,7 +24,7 @@ use crate::{
     prelude::*,
 };
 
-/// The result that an address names.
+/// The exam result that the request's URL selects.
 struct Chosen {
     exam: ExamRow,
     /// The publication whose result is shown, or `None` for the current result.
@@ -129,7 +129,7 @@ fn bar(counts: &Counts) -> Vec<Segment> {
     chart::split(&parts)
 }
 
-/// Returns publication `number` of the exam that the address names.
+/// Returns publication `number` of the exam named in the request's URL.
 pub(crate) async fn publication(cx: &Context, number: u32) -> Result<PublicationRow, ServiceError> {
     let exam = cx.form.text("exam");
     let mut all = cx.call(ListPublications { exam }).await?.into_iter();

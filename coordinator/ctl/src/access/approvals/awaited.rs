@@ -1,6 +1,6 @@
-//! Handles the `awaits-approval` problem. In an exam, the centre turns some older commands into requests for approval.
-//! Their result types cannot express that, so the centre responds with this problem, which means a first approval and
-//! not a failure.
+//! Handles the `awaits-approval` error response. Some older commands need approval when they concern an exam, but their
+//! result types cannot express that. The centre then responds with this error, which means that the request is recorded
+//! and has not failed.
 
 use ops_api::{ActKind, Awaited, ProblemBody};
 use serde_json::{Value, json};
@@ -41,7 +41,7 @@ fn awaited(problem: ProblemBody) -> Awaited {
     if let Some(awaited) = problem.awaited {
         return *awaited;
     }
-    // A centre of version 0.5.0 names the ids only in its message.
+    // A centre of version 0.5.0 gives the request ids only in its message.
     let is_id = |word: &&str| word.len() == ID_DIGITS && word.bytes().all(|byte| byte.is_ascii_hexdigit());
     let ids = problem.detail.split([' ', ',', ';']).filter(is_id);
     Awaited {

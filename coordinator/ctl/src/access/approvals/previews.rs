@@ -1,5 +1,5 @@
-//! Renders the preview of each kind of act. The first and the second officer both see it through this one
-//! implementation.
+//! Renders the preview of each kind of action that needs approval. The requesting and the approving officer both see it
+//! through this one implementation.
 
 use ops_api::access::approvals::ActPreview;
 

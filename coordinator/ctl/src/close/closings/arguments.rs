@@ -16,10 +16,10 @@ pub(crate) enum ClosingCommand {
     ///
     /// This cannot be undone. --dry-run checks it first.
     Close(CloseOptions),
-    /// What is kept of a closed exam and does not count, and how two officers admit it
+    /// Late answers and changed details of a closed exam; two officers admit them
     #[command(subcommand)]
     Exception(ExceptionCommand),
-    /// Makes sittings by batch that are over an exam's, so that they can be closed; takes two officers
+    /// Moves ended sittings that have no exam into one, so that they can be closed; takes two officers
     ///
     /// Their reserves, their resits and all sittings of their papers come with them.
     ///
@@ -111,7 +111,7 @@ pub(crate) struct AddOptions {
         conflicts_with = "detail"
     )]
     pub(super) attempts: Vec<CandidateId>,
-    /// The same, with the answers that they saved after the end
+    /// Like --attempts, plus answers saved after the end
     #[arg(
         long,
         group = "admit",

@@ -1,5 +1,5 @@
-//! Downloads the board's folder. A file gets its final name only after it is verified against the signed root. An
-//! existing file is verified, and never overwritten.
+//! Downloads the board's copy of an exam's signed sheets into a folder. A file gets its final name only after it is
+//! verified against the signed Merkle root. An existing file is verified, and never overwritten.
 
 use std::{io::Write, path::Path};
 
@@ -18,7 +18,6 @@ use crate::{
     output::Output,
 };
 
-/// One edition to download, with the client to use and the target folder.
 struct Source<'a> {
     client: &'a Client,
     exam: &'a str,
@@ -65,8 +64,8 @@ pub(super) async fn write_folder(
     Ok(())
 }
 
-/// Downloads the exam's first editions without the candidates' names, for an auditor's set. The editions must have
-/// these `roots`.
+/// Downloads the exam's editions (closings and exceptions) for an auditor, without the candidates' names. `roots` lists
+/// the Merkle root that each must have, starting with edition 1.
 pub(crate) async fn write_without_names(
     exam: &str,
     roots: &[Hash],

@@ -1,5 +1,5 @@
-//! `parikshactl exam exception` lists the answers that do not count in a closed exam, and admits them or changes
-//! candidates' details.
+//! `parikshactl exam exception` lists the answers that do not count in a closed exam. It can also make them count, or
+//! change candidates' details.
 
 use ops_api::close::closings::{
     Admit, AdmitException, Arrivals, EditionRow, ListArrivals, NewDetails, NewException, PreviewException,
@@ -69,7 +69,8 @@ async fn add(options: &AddOptions, client: &Client, output: &Output) -> Result<(
     outcome::sign(exam, (approval, preview), options.out.as_deref(), client, output).await
 }
 
-/// Builds what the exception admits. clap ensures that exactly one flag of the group `admit` is given.
+/// Builds the change that the exception makes to the closed exam. clap ensures that exactly one flag of the group
+/// `admit` is given.
 fn admit(options: &AddOptions) -> Result<Admit, Failure> {
     Ok(if let Some(district) = &options.logs {
         Admit::Logs(district.clone())

@@ -1,5 +1,5 @@
-//! The board's folder with an exam's editions, and its offline verification. `docs/reference/closing.md` describes the
-//! formats.
+//! The folder in which the board keeps an exam's editions (its signed closings and exceptions), and its offline
+//! verification. `docs/reference/closing.md` describes the formats.
 
 use std::{
     collections::BTreeMap,
@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::failure::Failure;
 
-/// The maximum size of an observer's file. It is far above that of a manifest with every log and 40,000 candidates.
+/// The size limit of a proof file is far above the size of a manifest with every log and 40,000 candidates.
 pub(crate) const PROOF_BYTES_MAX: u64 = 32 * 1024 * 1024;
 
 pub(crate) const PROOF_ENDING: &str = ".tlog-proof";
@@ -27,7 +27,6 @@ pub(crate) const SHEETS_ENDING: &str = "-sheets.jsonl";
 pub(crate) const NAMES_ENDING: &str = "-names.jsonl";
 pub(crate) const DIFFERENCES_ENDING: &str = "-differences.jsonl";
 
-/// The paths of one edition's files.
 pub(super) struct Paths {
     pub(super) proof: PathBuf,
     pub(super) sheets: PathBuf,
@@ -35,7 +34,7 @@ pub(super) struct Paths {
     pub(super) differences: PathBuf,
 }
 
-/// An observer's file whose signature has been verified against the key that the file itself names.
+/// A proof file whose signature has been verified against the key that the file itself names.
 pub(crate) struct Signed {
     pub(super) text: String,
     pub(crate) proof: Proof,
@@ -63,7 +62,7 @@ pub(super) struct Verified {
 #[derive(Debug, Serialize)]
 pub(super) struct VerifiedEdition {
     pub(super) number: u32,
-    /// The reason for an exception, or `None` for a closing.
+    /// The reason that the officers gave, if this edition is an exception. `None` for a closing.
     pub(super) reason: Option<String>,
     pub(super) by: String,
     pub(super) at: i64,
@@ -97,7 +96,7 @@ impl Paths {
 }
 
 impl VerifiedEdition {
-    /// Builds the row from the observer's file alone, with sheets and names not yet checked.
+    /// Builds the row from the proof file alone, with sheets and names not yet checked.
     fn of(Proof { manifest, root, .. }: &Proof) -> Self {
         let edition = &manifest.edition;
         Self {
@@ -132,8 +131,8 @@ impl Signed {
     }
 }
 
-/// Reads one observer's file, or all such files in a folder. A folder's editions must form an unbroken chain from
-/// edition 1, under one key. The result is never empty.
+/// Reads one proof file, or all proof files in a folder. A folder's editions must form an unbroken chain from edition
+/// 1, under one key. The result is never empty.
 pub(crate) fn read_proofs(path: &Path) -> Result<Vec<Signed>, Failure> {
     if !path.is_dir() {
         return Ok(vec![Signed::read(path)?]);
@@ -144,8 +143,8 @@ pub(crate) fn read_proofs(path: &Path) -> Result<Vec<Signed>, Failure> {
         .iter()
         .map(|entry| entry.file_name().to_string_lossy().into_owned())
         .collect();
-    // Index by the signed number, so that an observer's copy under any file name is compared too. Skip hidden files,
-    // because a Mac leaves `._NAME` files on a USB drive.
+    // Index by the edition number inside the file, so that an observer's copy under any file name is compared too. Skip
+    // hidden files, because a Mac leaves `._NAME` files on a USB drive.
     let mut by_number = BTreeMap::<u32, Signed>::new();
     for name in names
         .iter()

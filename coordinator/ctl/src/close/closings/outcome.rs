@@ -18,11 +18,11 @@ struct ClosingApproval<'a, Preview> {
     preview: Option<Preview>,
     /// All of the exam's editions, oldest first. Empty while a second officer's approval is pending.
     editions: Vec<EditionRow>,
-    /// Where the files were written.
     folder: Option<&'a Path>,
 }
 
-/// Sends an approval. If it was the second, waits until the new edition is signed, and writes its files.
+/// Sends an officer's approval. If it completes the request, waits until the new edition of the sheets is signed, and
+/// writes its files.
 pub(crate) async fn sign(
     exam: &str,
     (approval, preview): (impl Future<Output = Result<Decided, Failure>>, impl Serialize),

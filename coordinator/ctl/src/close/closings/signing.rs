@@ -1,4 +1,5 @@
-//! Waits while the centre writes and signs an edition. That work is the centre's, so ending this program does not stop it.
+//! Waits while the centre writes and signs an edition of an exam's answer sheets. Ending this program does not stop
+//! that work.
 
 use std::time::Duration;
 

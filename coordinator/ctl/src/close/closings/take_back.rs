@@ -1,4 +1,5 @@
-//! `parikshactl exam take-back`: sends the board's copy to a restored centre, edition by edition.
+//! `parikshactl exam take-back`: uploads the board's copy of the signed sheets to a centre that was restored from an
+//! older backup.
 
 use std::path::Path;
 
@@ -15,7 +16,6 @@ use crate::{client::Client, failure::Failure, output::Output};
 /// The target size of one upload. It may be exceeded by one sheet and its name.
 const UPLOAD_BYTES: usize = 4 * 1024 * 1024;
 
-/// The upload of one edition to the centre.
 struct Transfer<'a> {
     exam: &'a str,
     signed: &'a Signed,
@@ -60,7 +60,7 @@ pub(super) async fn run(exam: &str, folder: &Path, client: &Client, output: &Out
 impl Transfer<'_> {
     async fn run(&self, held: Option<&EditionRow>) -> Result<EditionRow, Failure> {
         if held.is_none_or(|row| row.stage != EditionStage::Signed) {
-            // Verify the files first, because starting a take-back freezes the exam.
+            // Verify the files first, because starting the upload freezes the exam.
             let hashes = folder::check_sheets(&self.signed.proof, &self.paths.sheets)?;
             folder::check_names(&hashes, &self.paths.names)?;
             self.differences()?;

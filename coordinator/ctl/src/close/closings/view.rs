@@ -15,8 +15,8 @@ use crate::{
     times,
 };
 
-/// The maximum number of ordinary sheets shown when an exception changes very many, such as a whole district's.
-/// `--json` prints more.
+/// When an exception changes very many sheets, such as a whole district's, only this many are shown besides the unusual
+/// ones. `--json` prints more.
 const SHOWN_MAX: usize = 50;
 
 pub(crate) fn closing(preview: &ClosingPreview) -> String {

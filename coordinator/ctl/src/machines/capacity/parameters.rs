@@ -17,7 +17,6 @@ pub(crate) struct Parameter {
     pub(super) reason: &'static str,
 }
 
-/// Whether a parameter was measured or assumed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Source {
@@ -88,7 +87,7 @@ parameters! {
         "tests/bench/run catchup, version 0.1.0: two answers a frame, sled's slack included";
     NODE_BASE_DISK_GB = 20.0, "GB", Assumed, "disk of a node besides" as "disk of an exam server besides",
         "operating system, ballast, quarantined logs";
-    // The lines.
+    // The network connections.
     WAN_BYTES = 27.2, "B", Measured, "WAN bytes of an answer as it comes",
         "tests/bench/run catchup, version 0.1.0: 400 answers/s, headers of IP and UDP included";
     NODE_LINK_BYTES = 500.0, "B/s", Assumed, "WAN bytes of a venue's node besides" as "WAN bytes of an exam centre's exam server besides",

@@ -1,5 +1,6 @@
-//! Computes machines, disks, lines and cost from the numbers of candidates, districts and items, as a pure function of
-//! the [parameters](super::parameters). Only counts of machines and lines are rounded before the output.
+//! Estimates machines, disks, bandwidth and cost from the numbers of candidates, districts and items, as a pure
+//! function of the [parameters](super::parameters). Only the counts of machines and of internet connections are rounded
+//! before the output.
 
 use serde::Serialize;
 
@@ -30,7 +31,7 @@ pub(crate) struct Need {
 }
 
 impl Need {
-    /// Returns the number of sites that have nodes, and the word for one in the output.
+    /// Returns the number of sites that have nodes, and what the output calls them: "district" or "exam centre".
     pub(super) fn places(self) -> (u64, &'static str) {
         self.venues
             .map_or((self.districts, "district"), |venues| (venues, "exam centre"))
@@ -55,7 +56,6 @@ impl Need {
     }
 }
 
-/// The estimated machines, lines and cost for a [`Need`].
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub(crate) struct Plan {
     pub(super) need: Need,
@@ -68,7 +68,7 @@ pub(crate) struct Plan {
     pub(super) parameters: &'static [p::Parameter],
 }
 
-/// The machines, lines and cost of one district.
+/// The estimated resources and cost for one district.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub(crate) struct District {
     pub(super) candidates: u64,
@@ -90,7 +90,7 @@ pub(crate) struct District {
     pub(super) dollars: f64,
 }
 
-/// The machines, lines and cost of the centre.
+/// The estimated resources and cost for the centre.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub(crate) struct Centre {
     pub(super) clusters: u64,
@@ -106,7 +106,6 @@ pub(crate) struct Centre {
     pub(super) dollars: f64,
 }
 
-/// What all districts and the centre cost in a month.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub(crate) struct Monthly {
     pub(super) nodes: u64,
@@ -116,7 +115,7 @@ pub(crate) struct Monthly {
     pub(super) cents_per_candidate: f64,
 }
 
-/// Plans for one largest site, and other sites of the mean size.
+/// Builds the plan, assuming that one site is the largest and all others have the mean size.
 pub(crate) fn plan(need: Need) -> Plan {
     let count = need.places().0;
     let mean = need.candidates as f64 / count as f64;
@@ -244,8 +243,8 @@ fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
     let answers_gb = retained * p::CENTRE_DISK_BYTES.value / GIGA;
     let disk_gb_per_coordinator = p::CENTRE_BASE_DISK_GB.value + answers_gb / clusters;
     let traffic_out_gb = nodes as f64 * feed_mb_per_node * MEGA / GIGA;
-    // Count the nodes' reports only for venues. With a few districts, the measured bytes per answer already include
-    // them.
+    // Add the traffic of the nodes' status reports only if each venue has nodes. With a few districts, the measured
+    // bytes per answer already include it.
     let reports = need
         .venues
         .map_or(0.0, |_| nodes as f64 * p::NODE_LINK_BYTES.value);

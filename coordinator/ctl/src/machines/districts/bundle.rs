@@ -1,6 +1,6 @@
 //! `parikshactl district bundle` writes the feed of a district or venue to a file. The file gets its final name only
-//! after it is read back and its signatures are verified, because the next chance to notice a fault is a day's journey
-//! away.
+//! after it is read back and its signatures are verified, because otherwise a fault would show only after a day's
+//! journey to the site.
 
 use std::{
     fs::File,
@@ -23,7 +23,6 @@ use crate::{
     times,
 };
 
-/// The summary of a written bundle, as it is printed.
 #[derive(Debug, Serialize)]
 struct Bundle {
     out: PathBuf,

@@ -60,7 +60,8 @@ pub(crate) async fn run(path: &Path, client: &Client, output: &Output) -> Result
         };
         logs.iter().map(line).collect::<Vec<_>>().join("\n")
     })?;
-    // The frames are already imported, so it is only a warning if this call fails, for example at an older centre.
+    // The frames are already imported, so it is only a warning if this call fails, for example because the centre runs
+    // an older version.
     match client.call(FinishLogImport { body: ends }).await {
         Ok(finished) => {
             finished

@@ -74,7 +74,7 @@ pub(crate) enum ReportCommand {
     Analyse {
         /// The sitting's number
         sitting: SittingId,
-        /// By this version of the answer key; the scores that stand when it is not said
+        /// Use this version of the answer key [default: that of the current scores]
         #[arg(long)]
         key_version: Option<u16>,
         /// Into a file (created with mode 0600): everything as JSON, or the table as a workbook where the name ends in .xlsx
@@ -124,7 +124,7 @@ pub(crate) enum ReviewCommand {
 pub(crate) struct ExportOptions {
     /// The sitting's number
     pub(super) sitting: SittingId,
-    /// In which form; csv, or json under --json, when it is not said
+    /// The format [default: csv, or json with --json]
     #[arg(long, value_enum)]
     pub(super) format: Option<ExportFormat>,
     /// Into a file (created with mode 0600) instead of stdout; a workbook where its name ends in .xlsx
@@ -133,7 +133,7 @@ pub(crate) struct ExportOptions {
     /// Into a folder: results, responses, events, marks and manifest.json, as csv, xlsx or parquet
     #[arg(long, value_name = "DIR")]
     pub(super) dir: Option<PathBuf>,
-    /// By this version of the answer key; the scores that stand when it is not said
+    /// Use this version of the answer key [default: that of the current scores]
     #[arg(long)]
     pub(super) key_version: Option<u16>,
 }
@@ -159,7 +159,7 @@ pub(crate) enum ExportFormat {
     Json,
     /// Workbooks for Excel and LibreOffice, in which names and roll numbers stay text
     Xlsx,
-    /// Columns with types, packed; with --dir
+    /// Typed, compressed columns; with --dir
     Parquet,
 }
 
@@ -181,7 +181,6 @@ impl ResultCommand {
 }
 
 impl ExportFormat {
-    /// Returns the format's file extension.
     pub(super) fn ending(self) -> &'static str {
         match self {
             Self::Csv => "csv",

@@ -83,7 +83,7 @@ pub(super) async fn folder(
     Ok(())
 }
 
-/// Runs `parikshactl sitting export`, which writes the tables that need no stored scores.
+/// Runs `parikshactl sitting export`, which writes the `events` and `marks` tables. They need no stored scores.
 pub(crate) async fn records(
     options: &RecordsOptions,
     client: &Client,

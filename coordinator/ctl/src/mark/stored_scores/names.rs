@@ -60,7 +60,6 @@ pub(crate) fn described(change: &NameChange) -> String {
     )
 }
 
-/// Formats a name, with the roll number if there is one.
 pub(crate) fn shown(ShownName { name, roll }: &ShownName) -> String {
     if roll.is_empty() {
         name.clone()

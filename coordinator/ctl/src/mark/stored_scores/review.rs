@@ -1,4 +1,5 @@
-//! `parikshactl marks review` and `decide` (formerly under `result`), for answers that no rule can score.
+//! `parikshactl marks review` and `marks decide` (formerly under `result`), for answers that cannot be scored
+//! automatically.
 
 use ops_api::{
     Decide, DecisionRow, ReviewRow,
@@ -65,7 +66,7 @@ fn case(sitting: SittingId, row: &ReviewRow) -> String {
     lines.extend((!row.question.is_empty()).then(|| format!("  question: {}", printable(&row.question))));
     for answer in &row.answers {
         let late = if answer.late { ", late" } else { "" };
-        // An answer from an answer sheet has no device and no time, and so has `at == 0`.
+        // An answer read from a closed exam's signed sheet has no device and no time, so `at` is 0.
         let origin = (answer.at != 0)
             .then(|| format!(" (device {}, {}{late})", answer.device, times::shown(answer.at)));
         lines.push(format!("  answer {}{}:", answer.id, origin.unwrap_or_default()));

@@ -19,7 +19,7 @@ pub(super) fn select(sets: &[ScoreSetRow], key_version: Option<u16>) -> Option<&
     sets.iter().filter(matches).max_by_key(|set| set.finished)
 }
 
-/// Returns a set's warnings. A centre of an earlier version sends only `outdated`, which becomes a warning here.
+/// Returns a score set's warnings. An older centre sends only the `outdated` field, which becomes a warning here.
 pub(super) fn warnings(set: &ScoreSetRow) -> Vec<ScoreWarning> {
     match &set.outdated {
         Some(why) if set.warnings.is_empty() => vec![ScoreWarning::new(WarningKind::Key, why)],

@@ -30,7 +30,7 @@ pub(super) async fn fetch(
     Some(set.policy.clone())
 }
 
-/// Warns, for each exam that one of `sittings` belongs to, that stored scores are not the exam's result.
+/// If any of `sittings` belongs to an exam, warns that its stored scores are not that exam's result.
 pub(super) async fn of_exams(sittings: &[SittingId], client: &Client, output: &Output) {
     if sittings.is_empty() {
         return;
@@ -51,10 +51,10 @@ pub(super) async fn of_exams(sittings: &[SittingId], client: &Client, output: &O
     }
 }
 
-/// Returns `sittings` plus their scored reserves and resits, because a merit list includes those.
+/// Returns `sittings` plus their reserve sittings and resits that have scores, because a merit list includes those.
 pub(super) async fn with_related(mut sittings: Vec<SittingId>, client: &Client) -> Vec<SittingId> {
     let all = client.call(ListSittings { recent: false }).await;
-    // The rows are in order of their numbers, so the reserve of a resit is found too.
+    // The sittings are in numerical order, so one pass also finds the reserve sitting of a resit.
     for row in all.unwrap_or_default() {
         let id = SittingId(row.id);
         let is_related = row
@@ -88,8 +88,8 @@ pub(super) async fn fetch_all(sittings: &[SittingId], client: &Client, output: &
     }
 }
 
-/// Turns the warnings header of a merit list's response into sentences. These warnings concern the comparison of
-/// sittings, so no single set of scores has them.
+/// Turns the warnings header of a merit list response into sentences. These warnings come from comparing sittings, so
+/// they are not among any one sitting's warnings.
 pub(super) fn of_slots(header: &str) -> Vec<String> {
     let slots = |kind: WarningKind| {
         let all = header.split(',').filter_map(|one| one.trim().split_once('='));
@@ -115,7 +115,8 @@ pub(super) fn of_slots(header: &str) -> Vec<String> {
     same.into_iter().chain(small).collect()
 }
 
-/// Prints the warnings for `set`, which is one of `all` sets of the sitting.
+/// Prints the warnings for the score set `set`. `all` lists the sitting's score sets, to tell whether `set` is out of
+/// date.
 pub(super) fn about(sitting: SittingId, set: &ScoreSetRow, all: &[ScoreSetRow], output: &Output) {
     let current = sets::select(all, None).unwrap_or(set);
     let warnings = sets::warnings(set);
@@ -138,7 +139,6 @@ pub(crate) fn show(sitting: SittingId, policy: &str, warnings: &[ScoreWarning], 
     }
 }
 
-/// Returns the command that scores a sitting again under `policy`.
 pub(super) fn score_again(sitting: SittingId, policy: &str) -> String {
     let flag = if policy == COUNT_LATE { " --count-late" } else { "" };
     format!("parikshactl result score {sitting}{flag}")

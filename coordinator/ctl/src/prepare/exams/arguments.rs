@@ -17,7 +17,7 @@ pub(crate) enum ExamCommand {
     Create {
         /// What commands call it, such as tet-1; it never changes
         name: String,
-        /// What candidates see it called
+        /// The title that candidates see
         #[arg(long)]
         title: String,
         /// The board's name on the admit cards [default: that of `board set`, else of the newest exam, else the installation's name]
@@ -32,7 +32,7 @@ pub(crate) enum ExamCommand {
     Set {
         /// Its name, as `exam list` shows it
         name: String,
-        /// What candidates see it called
+        /// The title that candidates see
         #[arg(long, group = "change")]
         title: Option<String>,
         /// The board's name on the admit cards

@@ -1,4 +1,4 @@
-//! The last step of `paper check`: files that its reports accept are run through the importer, exactly as by
+//! The last step of `paper check`: files that have passed the other checks are run through the importer, exactly as by
 //! `paper import --dry-run`.
 
 use std::{
@@ -17,7 +17,7 @@ pub(super) const TITLE: &str = "checked";
 /// Runs the importer on the papers at `path`, and adds its refusals to the reports in `files`.
 pub(super) fn confirm(path: &Path, flags: &PaperFlags, files: &mut Vec<CheckedFile>) {
     let papers = papers(path, files);
-    // A folder of several papers is a bank, which is imported file by file, each with the pictures beside it.
+    // A folder of several papers is a question bank. It is imported file by file, each with the pictures beside it.
     let is_bank = papers.len() > 1;
     for paper in if is_bank { papers } else { [path.to_owned()].into() } {
         let folder = paper.parent().filter(|_| is_bank);
@@ -42,7 +42,8 @@ fn papers(path: &Path, files: &[CheckedFile]) -> BTreeSet<PathBuf> {
     papers
 }
 
-/// Returns whether `file` belongs to a QTI package, whose manifest is in one of its parent folders within `checked`.
+/// Returns whether `file` belongs to a QTI package. It looks for a manifest in the parent folders, up to the folder
+/// `checked`.
 fn is_in_package(file: &Path, checked: &Path) -> bool {
     let mut folders = file.ancestors().take_while(|folder| folder.starts_with(checked));
     folders.any(|folder| folder.join("imsmanifest.xml").is_file())

@@ -11,18 +11,17 @@ use crate::{
     prepare::{import_flags::PaperFlags, papers::input},
 };
 
-/// The length to which a file's name is truncated for use as the title.
+/// A file's name is truncated to this length for use as the title.
 const TITLE_CHARS_MAX: usize = 100;
 
 /// A paper without its answer key, and the questions that were left out of it.
 #[derive(Debug)]
 pub(super) struct Questions {
     pub(super) paper: Paper,
-    /// The errors of the questions that cannot be delivered.
+    /// Why each omitted question cannot be shown to candidates.
     pub(super) refused: Vec<InputError>,
 }
 
-/// Reads the files or the folder given on the command line.
 pub(super) fn of_files(
     paths: &[PathBuf],
     format: Option<Format>,

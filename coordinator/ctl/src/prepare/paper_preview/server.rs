@@ -17,7 +17,7 @@ use tower::limit::GlobalConcurrencyLimitLayer;
 
 use crate::failure::Failure;
 
-/// The maximum number of concurrent requests. A browser makes about a dozen.
+/// A browser makes about a dozen concurrent requests.
 const REQUESTS_MAX: usize = 64;
 const SECRET_BYTES: usize = 16;
 
@@ -56,12 +56,10 @@ impl Server {
         })
     }
 
-    /// Returns the URL to open in a browser.
     pub(super) fn url(&self) -> String {
         format!("http://{}{}", self.address, self.site.folder)
     }
 
-    /// Serves until `end` completes.
     pub(super) async fn run(self, end: impl Future<Output = ()> + Send + 'static) -> Result<(), Failure> {
         let router = Router::new()
             .fallback(answer)

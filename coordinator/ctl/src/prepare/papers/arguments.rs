@@ -35,7 +35,7 @@ pub(crate) enum PaperCommand {
         format: Option<Format>,
         #[command(flatten)]
         flags: PaperFlags,
-        /// What keeps the file's order for everybody: sections, questions or all; else candidates get orders of their own
+        /// What stays in the file's order for everybody: sections, questions or all; the rest is shuffled per candidate
         #[arg(long, value_name = "WHAT")]
         keep_order: Option<KeepOrder>,
         /// The marks that a wrong answer costs where the file names none, such as 0.25.
@@ -125,7 +125,7 @@ pub(crate) enum PaperCommand {
         format: Option<Format>,
         #[command(flatten)]
         flags: PaperFlags,
-        /// What keeps the file's order, as it was said at the import
+        /// The same --keep-order as at the import
         #[arg(long, value_name = "WHAT")]
         keep_order: Option<KeepOrder>,
         /// The marks that a wrong answer costs where the file names none, such as 0.25.

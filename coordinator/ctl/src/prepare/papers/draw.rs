@@ -1,4 +1,4 @@
-//! `parikshactl paper draw|draws|trace`: papers that are drawn from a bank.
+//! `parikshactl paper draw|draws|trace`: papers that are drawn at random from a question bank.
 
 use std::path::PathBuf;
 

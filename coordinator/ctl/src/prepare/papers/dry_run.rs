@@ -21,7 +21,6 @@ struct DryRun {
     skipped: Vec<InputError>,
 }
 
-/// The options of the import that is simulated.
 pub(super) struct ImportOptions<'a> {
     pub(super) flags: &'a PaperFlags,
     pub(super) title: &'a str,

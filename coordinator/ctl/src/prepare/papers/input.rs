@@ -22,7 +22,7 @@ use crate::{
     prepare::import_flags::PaperFlags,
 };
 
-/// A paper's file or archive, as it is uploaded.
+/// A paper's file or archive, in the form in which it is uploaded.
 pub(crate) struct Input {
     pub(crate) format: Format,
     pub(crate) bytes: Vec<u8>,
@@ -53,7 +53,7 @@ impl Input {
         bank::read_with_files(source, beside, &flags.options(), &flags.decisions())
     }
 
-    /// Returns the questions that a preview or a proof can show, with the errors of the others.
+    /// Returns the questions that `paper preview` or `paper proof` can show, with the errors of the others.
     pub(crate) fn showable(&self, path: &Path, flags: &PaperFlags, title: &str) -> Result<Bank, Failure> {
         self.import(flags, title, &|_| None).map_err(|errors| {
             Failure::input(
@@ -97,7 +97,6 @@ pub(crate) fn read_all(paths: &[PathBuf], format: Option<Format>) -> Result<Inpu
     })
 }
 
-/// Reads a file or a folder.
 pub(crate) fn read(path: &Path, format: Option<Format>) -> Result<Input, Failure> {
     if path.is_dir() {
         if format.is_some_and(|format| format != Format::Package) {

@@ -1,5 +1,5 @@
-//! `parikshactl paper compare`, `paper export` and `paper proof`, which read a sealed paper again. A proof can also be
-//! made from a file.
+//! `parikshactl paper compare`, `paper export` and `paper proof`, which read a sealed (encrypted) paper back from the
+//! centre. `paper proof` makes a printable copy for proofreading, and also works on local files.
 
 use std::path::{Path, PathBuf};
 
@@ -27,9 +27,8 @@ use crate::{
     prepare::import_flags::PaperFlags,
 };
 
-/// The arguments of `paper proof`.
 pub(super) struct ProofOptions<'a> {
-    /// Files, a folder, or a paper's version.
+    /// Files, a folder, or a paper's version such as `1v1`.
     pub(super) what: &'a [PathBuf],
     pub(super) format: Option<Format>,
     pub(super) flags: &'a PaperFlags,
@@ -41,7 +40,6 @@ pub(super) struct ProofOptions<'a> {
 #[derive(serde::Serialize)]
 struct Written {
     file: PathBuf,
-    /// Whether the file includes the answer key.
     has_key: bool,
 }
 
@@ -158,8 +156,8 @@ fn read(bytes: &[u8]) -> Result<ExportedPaper, Failure> {
     ExportedPaper::read(bytes).map_err(|errors| Failure::Other(errors.to_string()))
 }
 
-/// Writes the proof of local files, without the centre. Returns `None` if the argument may be a sealed paper's version
-/// instead.
+/// Runs `paper proof` on local files, without the centre. Returns `None` if the argument may instead name a sealed
+/// paper, such as `1v1`.
 pub(super) fn proof_of_file(options: &ProofOptions<'_>, output: &Output) -> Option<Result<(), Failure>> {
     let path = input::first(options.what);
     (path.exists() || path.extension().is_some() || options.what.len() > 1).then(|| {
@@ -178,7 +176,7 @@ pub(super) fn proof_of_file(options: &ProofOptions<'_>, output: &Output) -> Opti
     })
 }
 
-/// Writes the proof of a sealed paper, which it fetches from the centre.
+/// Runs `paper proof` on a sealed paper, which it fetches from the centre.
 pub(super) async fn proof(
     options: &ProofOptions<'_>,
     client: &Client,

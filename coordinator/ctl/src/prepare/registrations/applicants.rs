@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-/// The maximum number of changes, and of differing spellings, printed for one exam.
+/// At most this many changes, and this many differing spellings of names, are printed for one exam.
 const EXAMPLES_SHOWN_MAX: usize = 10;
 
 #[derive(Debug, clap::Args)]
@@ -33,7 +33,7 @@ pub(crate) struct ExamFlags {
     pub(super) exams: Vec<String>,
     #[command(flatten)]
     means: MeansFlags,
-    /// A column holds for these exams only: "Subject=tet-2"; may be given several times
+    /// Use a column for these exams only: "Subject=tet-2"; may be given several times
     #[arg(long, value_name = "HEADER=EXAMS")]
     only: Vec<ColumnMapping>,
     /// The district of applicants who have none in the file
@@ -88,7 +88,7 @@ impl List {
         self
     }
 
-    /// Reads the file, asks the user about its unknown values, and has the centre check it.
+    /// Reads the file, asks the user what its unrecognised values mean, and has the centre check it.
     pub(super) async fn check(self, client: &Client, output: &Output) -> Result<Checked, Failure> {
         let mut file = ApplicationFile::read(
             &input::read(&self.path)?,

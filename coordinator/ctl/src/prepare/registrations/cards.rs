@@ -58,7 +58,7 @@ pub(crate) struct CardsOptions {
     /// Only those who sit in the exam centre of this name
     #[arg(long)]
     venue: Option<String>,
-    /// Only the cards that are wrong by now, and those that were never made
+    /// Only the cards that are out of date, and those that were never made
     #[arg(long)]
     outdated: bool,
     /// One PDF for each person, named by their application number, or else by their candidate number
@@ -66,8 +66,8 @@ pub(crate) struct CardsOptions {
     each: bool,
     #[command(flatten)]
     columns: ColumnFlags,
-    /// A new folder, for a PDF of each exam centre or person. With --sitting, or if it ends in .pdf: a new file, and of many cards
-    /// cards-001.pdf and so on. Only you can read them
+    /// A new folder, with one PDF per exam centre or person. With --sitting, or if it ends in .pdf: a new file; several
+    /// become cards-001.pdf and so on. Only you can read them
     #[arg(long, value_name = "PATH")]
     out: PathBuf,
     /// A folder of JPEG, PNG or WebP photos, each named by candidate or application number, such as 200001.jpg. Whoever has none gets a
@@ -194,7 +194,7 @@ async fn typeset(
         .zip(venues.into_iter().map(|venue| venue.candidates))
         .collect();
     if heading.filing == Filing::Each {
-        // Sort by number, because the centre stores people in pages in that order.
+        // Sort by candidate number, because the centre stores candidates in that order.
         let mut all: Vec<_> = groups.into_iter().flat_map(|(_, people)| people).collect();
         all.sort_unstable();
         groups = vec![(String::new(), all)];

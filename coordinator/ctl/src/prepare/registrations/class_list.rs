@@ -1,5 +1,5 @@
-//! `parikshactl candidate import --names` registers a class list, as the console does for a small test, and writes its
-//! codes file.
+//! `parikshactl candidate import --names` registers a class list, as the console does for a small test, and writes the
+//! access codes to a file.
 
 use std::path::Path;
 
@@ -50,8 +50,8 @@ pub(super) async fn import(
     output: &Output,
 ) -> Result<(), Failure> {
     let (exam, file, mut report) = read(&list, client, output).await?;
-    // Write the file even if nobody is new. These codes can be fetched again, so repeating an interrupted import still
-    // produces it.
+    // Write the file even if nobody is new. A class list's access codes can be fetched again, so repeating an
+    // interrupted import still produces the file.
     report.codes_file = new_codes_file(codes, report.new)?.or(codes.filter(|path| !path.exists()));
     if report.new > 0 {
         report.imported = client

@@ -108,7 +108,8 @@ pub(crate) async fn run(correction: Correction, client: &Client, output: &Output
         })
         .await
     {
-        // Continue with the roster, whose own refusal is more informative. An older centre has no exams anyway.
+        // On a refusal, go on to correct the roster, whose refusal is more informative. An older centre has no exams
+        // anyway.
         Err(Failure::Refused(_)) if correction.exam.is_none() => None,
         answer => Some(answer?),
     };
@@ -215,7 +216,7 @@ fn given<'a, const N: usize>(flags: [(&'static str, &'a Option<String>); N]) -> 
 }
 
 impl Correction {
-    /// Returns the given fields that apply to the person, in the roster and in every exam alike.
+    /// Returns the fields given on the command line that have one value across the roster and all exams.
     fn shared_fields(&self) -> Fields<'_> {
         given([
             ("name", &self.name),
@@ -224,7 +225,7 @@ impl Correction {
         ])
     }
 
-    /// Returns the given fields for which the roster and each exam have their own values.
+    /// Returns the fields given on the command line that the roster and each exam store separately.
     fn place_fields(&self) -> Fields<'_> {
         given([
             ("roll", &self.roll),
@@ -237,7 +238,7 @@ impl Correction {
         ])
     }
 
-    /// Returns the given fields that only exams have.
+    /// Returns the fields given on the command line that only exam registrations have.
     fn exam_fields(&self) -> Fields<'_> {
         given([
             ("sitting", &self.sitting),

@@ -1,4 +1,4 @@
-//! The effect of a roster's import on the results of past sittings. They keep the former names, unless
+//! How a roster's import affects the results of past sittings. Those results keep the candidates' former names, unless
 //! `--correct-results` is given.
 
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The files in which officers get their shares of a paper's key.
+//! The files in which officers get their key shares. Enough shares together decrypt a paper.
 
 use std::path::Path;
 
@@ -10,7 +10,8 @@ use qrcode::{
 
 use crate::{failure::Failure, files::NewFile, output::Output};
 
-/// Checks that shares can be written to `out` without overwriting earlier ones. Call it before dealing.
+/// Checks that key shares can be written to `out` without overwriting earlier ones. Call it before asking the centre
+/// for them.
 pub(crate) fn prepare(out: &Path, paper: &str) -> Result<(), Failure> {
     std::fs::create_dir_all(out).map_err(|error| Failure::file(out, &error))?;
     let first = out.join(format!("paper-{paper}-share-1.txt"));
@@ -26,7 +27,7 @@ pub(crate) fn prepare(out: &Path, paper: &str) -> Result<(), Failure> {
     std::fs::remove_file(&probe).map_err(|error| Failure::file(&probe, &error))
 }
 
-/// Writes each share as words and as a QR code. `shares` is empty until the second officer has approved.
+/// Writes each key share as words and as a QR code. `shares` is empty until the second officer has approved.
 pub(crate) fn write(
     out: &Path,
     paper: &str,
@@ -48,7 +49,7 @@ pub(crate) fn write(
     Ok(())
 }
 
-/// Writes the signed-in holder's own share, and prints where it is. The share itself is never printed.
+/// Writes the signed-in user's own key share, and prints where it is. The share itself is never printed.
 pub(crate) fn write_own(out: &Path, own: &OwnShare, output: &Output) -> Result<(), Failure> {
     std::fs::create_dir_all(out).map_err(|error| Failure::file(out, &error))?;
     write_share(out, &own.paper, (own.shares, own.need), &own.share)?;

@@ -27,10 +27,11 @@ pub(crate) struct ChangeOptions {
     /// The new opening, before it has opened: 11:00 (that day, IST), +30m (after the planned one), or 2027-01-31T11:00:00+05:30
     #[arg(long = "move", group = "change", value_name = "TIME", value_parser = times::moment)]
     move_to: Option<times::Moment>,
-    /// Ends so much later in all, e.g. 2h, so that those who begin late get the full time. Before the opening, it also opens later
+    /// Total delay of the end, e.g. 2h, so that those who begin late get the full time. Before the opening, it also
+    /// opens later
     #[arg(long, group = "change", value_name = "DELAY", value_parser = times::seconds)]
     start_late: Option<u32>,
-    /// Every exam lasts so much longer in all, e.g. 15m
+    /// The total extra time for each attempt, e.g. 15m
     #[arg(long, group = "change", value_name = "LENGTH", value_parser = times::seconds)]
     more_time: Option<u32>,
     /// Whoever has not begun sits this paper, e.g. 2v1
@@ -116,8 +117,8 @@ pub(super) async fn change(options: ChangeOptions, client: &Client, output: &Out
 
 pub(super) async fn notice(options: NoticeOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let (sitting, mut question) = (options.sitting, options.question);
-    // Move a leading question number from the text into `question`. Questions are shuffled, so that number would be
-    // wrong for nearly every candidate.
+    // Move a leading "Question 14:" from the text into `question`. Questions are shuffled, so a number in the text
+    // would be wrong for nearly every candidate.
     let mut without_number = |text: String| match split_question(&text) {
         Some((item, _)) if *question.get_or_insert(item) != item => Err(Failure::Usage(
             "the notice names two different questions; send one for each".into(),
@@ -183,8 +184,8 @@ impl Confirmation {
     }
 }
 
-/// After the final approval, prints the resit's number, or the telephone codes for sites without a line. Failures are
-/// ignored, because the change is already in force.
+/// After the final approval, prints the resit's number, or the codes by which offline sites are told of the change by
+/// telephone. Failures are ignored, because the change is already in force.
 pub(crate) async fn next_steps(preview: &AmendmentPreview, client: &Client, output: &Output) {
     let sitting = preview.sitting;
     if preview.named.is_empty() {
@@ -218,8 +219,8 @@ pub(crate) async fn next_steps(preview: &AmendmentPreview, client: &Client, outp
     }
 }
 
-/// Resolves the value of `--move`. A time of day refers to the day on which the districts currently open. `+30m` counts
-/// from the original plan, so that repeating the command does not move the sitting further.
+/// Resolves the value of `--move`. A time of day refers to the day on which the sitting now opens in the chosen
+/// districts. `+30m` counts from the original plan, so that repeating the command does not move the sitting further.
 async fn new_opening(
     moment: times::Moment,
     options: &ChangeOptions,

@@ -11,7 +11,7 @@ use crate::{client::Client, failure::Failure, files, output::Output, times};
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("who").args(["venue", "venues_file"]).required(true).multiple(true))]
 pub(crate) struct ResitOptions {
-    /// The sitting that it replaces for them; it has the same duration
+    /// The original sitting; the resit has the same duration
     sitting: SittingId,
     /// Their numbers: 1001,1002
     #[arg(long, group = "who", value_delimiter = ',')]
@@ -39,7 +39,7 @@ pub(crate) struct ResitOptions {
     /// Until when: +2h (after the opening), or 16:00 (that day)
     #[arg(long, value_parser = times::moment)]
     closes: times::Moment,
-    /// What candidates see it called [default: the original's title with "(resit)"]
+    /// The title that candidates see [default: the original's title with "(resit)"]
     #[arg(long)]
     title: Option<String>,
     /// Why, for the audit log

@@ -1,4 +1,4 @@
-//! The flags by which a change, a notice or a resit names exam centres.
+//! The `--venue` and `--venues-file` flags, which limit a sitting's change, notice or resit to some venues.
 
 use std::path::PathBuf;
 

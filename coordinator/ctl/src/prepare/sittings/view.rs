@@ -1,4 +1,4 @@
-//! Formats sittings, previews and telephone codes as text.
+//! Formats sittings, previews of their changes, and the codes that convey a change by telephone.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::{output::table, times};
 
 const MS_PER_MINUTE: u32 = 60_000;
 
-/// The maximum number of candidates listed. `--json` prints all of them.
+/// At most this many candidates are listed. `--json` prints all of them.
 const NAMED_MAX: usize = 20;
 
 pub(crate) fn list(rows: &[SittingRow]) -> String {

@@ -14,7 +14,7 @@ pub(crate) async fn of_shared_seats(client: &Client, output: &Output) {
     }
 }
 
-/// Returns advice on matching the electives in a list of candidates to the paper's names for them.
+/// Returns advice for when the candidate list and the paper have different names for an elective.
 pub(crate) fn matching_advice(exam: Option<&str>) -> String {
     match exam {
         Some(exam) => format!(

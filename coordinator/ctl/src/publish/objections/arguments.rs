@@ -18,7 +18,7 @@ pub(crate) enum ObjectionCommand {
         /// Only those who say that their own answer sheet is wrong or missing; answer each with `objection answer --candidate`
         #[arg(long)]
         personal: bool,
-        /// Leave out so many rows at the beginning
+        /// Skip this many rows
         #[arg(long, value_name = "ROWS")]
         skip: Option<u32>,
     },
@@ -76,7 +76,7 @@ pub(crate) struct ShowOptions {
     /// Only the objections from this medium, such as ur or Urdu
     #[arg(long, value_parser = medium, conflicts_with = "candidate")]
     pub(super) medium: Option<String>,
-    /// Leave out so many objections at the beginning; 100 are shown at a time
+    /// Skip this many objections; 100 are shown at a time
     #[arg(long, value_name = "ROWS")]
     pub(super) skip: Option<u32>,
 }
@@ -87,7 +87,7 @@ pub(crate) struct AnswerOptions {
     pub(super) round: Round,
     #[command(flatten)]
     pub(super) subject: Subject,
-    /// What each who objected reads. Options were shuffled, so name them by their words
+    /// The answer for objectors. Options were shuffled, so name them by their words
     #[arg(long)]
     pub(super) text: String,
     #[command(flatten)]

@@ -1,5 +1,5 @@
 //! Formats objections as text. Anybody with an admit card can write one, so their text is untrusted: it is printed on
-//! marked lines of its own, or at the end of a line.
+//! lines of its own behind a bar, or at the end of a line.
 
 use export::analysis;
 use ops_api::publish::objections::{
@@ -13,7 +13,7 @@ use crate::{
     times,
 };
 
-/// The length to which a key or a proposed answer is truncated in a table.
+/// A key or a proposed answer is truncated to this length in a table.
 const CELL_CHARS_MAX: usize = 24;
 /// The number of most frequent responses shown for a question.
 const GIVEN_SHOWN: usize = 6;

@@ -33,8 +33,8 @@ use crate::{
 const EVIDENCE_BYTES_MAX: u64 = 2 * exams::portal::EVIDENCE_BYTES_MAX as u64;
 const NOT_FOUND: u16 = 404;
 
-/// Writes all portal files to `folder`. It keeps the centre's order, so that a drive unplugged midway never has a
-/// schedule without its publications.
+/// Writes all portal files to `folder`, in the order in which the centre lists them. A drive that is unplugged midway
+/// then never has a schedule without its publications.
 pub(super) async fn export(folder: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
     let files = client.call(ListPortalFiles {}).await?;
     // Do not create the parents: if they are missing, the drive is not mounted.
@@ -101,7 +101,7 @@ pub(super) async fn collect(root: &Path, client: &Client, output: &Output) -> Re
         };
         let work = send_lists((root, &exam), &candidates, send, output);
         let done = match output.spin(&format!("collecting from {exam}"), work).await {
-            // An exam that the centre does not know must not block the objections of other exams.
+            // If the centre does not know this exam, go on with the other exams.
             Err(Failure::Refused(problem)) if problem.status == NOT_FOUND => {
                 output.warn(&problem.detail);
                 ObjectionsImported {
@@ -168,8 +168,8 @@ async fn send_evidence(root: &Path, exam: &str, client: &Client) -> Result<(), F
     outcome
 }
 
-/// Returns each exam on the drive with the candidates who have a list of objections, sorted by number. Other files,
-/// such as the `._NAME` that a Mac leaves, are skipped.
+/// Returns each exam on the drive, with the sorted numbers of the candidates who have a file of objections. Other
+/// files, such as the `._NAME` that a Mac leaves, are skipped.
 pub(super) fn lists(root: &Path) -> Result<Vec<(String, Vec<CandidateId>)>, Failure> {
     let folder = lists_folder(root);
     if !folder.is_dir() {

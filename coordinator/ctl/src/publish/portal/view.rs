@@ -14,7 +14,7 @@ use crate::{
     times,
 };
 
-/// The maximum number of candidates with unreadable lists who are named. `--json` prints all of them.
+/// At most this many candidates with unreadable objections are named. `--json` prints all of them.
 const NAMED_MAX: usize = 20;
 
 pub(super) fn portals(rows: &[PortalRow]) -> String {
@@ -81,7 +81,7 @@ pub(super) fn schedule(rows: &[ScheduledPublication], now: i64) -> String {
     table(&header, rows.iter().map(cells))
 }
 
-/// Describes when a publication is live and accepts objections, as the predicate of a sentence about it.
+/// Returns a phrase about a publication's schedule, such as "is live, and takes no objections".
 pub(super) fn timing(live_at: i64, objections_until: Option<i64>, now: i64) -> String {
     let objections = objections_until.map_or_else(
         || "no objections".to_owned(),

@@ -78,7 +78,7 @@ pub(crate) struct VerifyOptions {
 pub(crate) enum ObserverCommand {
     /// Makes an observer's key; writes the public half to FILE.pub, and prints it
     Key {
-        /// What signatures are shown under, without spaces, such as observer.example.org
+        /// The name shown with your signatures, no spaces, e.g. observer.example.org
         name: String,
         /// A new file for the private key (mode 0600)
         #[arg(long, value_name = "FILE")]

@@ -1,4 +1,4 @@
-//! Downloads a publication's files. They are kept only if they match the root that the centre lists.
+//! Downloads a publication's files. They are kept only if they match the Merkle root that the centre lists.
 
 use std::{fmt::Display, path::Path};
 
@@ -13,8 +13,8 @@ use results::{
 use super::folder::{self, FILE_BYTES_MAX};
 use crate::{client::Client, close::closings, failure::Failure, output::Output};
 
-/// Writes the auditor's set to `path`. If the folder already has part of the same publication, it adds the missing
-/// files and changes no existing one.
+/// Writes the auditor's set, the files needed to verify a publication, to `path`. If the folder already has part of the
+/// same publication, it adds the missing files and changes no existing one.
 pub(super) async fn write_set(
     exam: &str,
     row: &PublicationRow,

@@ -1,5 +1,5 @@
-//! Reads and writes the auditor's set on the disk. Reading does not validate the contents, so that `results::verify`
-//! can report each fault.
+//! Reads and writes the auditor's set: the folder of files needed to verify a publication. Reading does not validate
+//! the contents, so that `results::verify` can report each fault.
 
 use std::{
     fmt::Display,
@@ -26,7 +26,7 @@ use crate::{
 /// The maximum size of the file of keys, marks, decisions or results. A million results take less than half of it.
 pub(super) const FILE_BYTES_MAX: u64 = 1 << 30;
 
-/// The maximum total size of all editions in one folder.
+/// The maximum total size of the files of all closings and exceptions in one folder.
 const EDITIONS_BYTES_MAX: u64 = 4 << 30;
 
 const FILES: [&str; 5] = [
@@ -81,8 +81,8 @@ pub(super) fn read_signed(folder: &Path) -> Result<SignedFiles, Failure> {
     })
 }
 
-/// Reads one observer's file, or all such files in a folder, whatever their names. Editions with sheets come first, so
-/// that a bare copy of the same edition does not hide the sheets.
+/// Reads one edition's proof file, or all proof files in a folder, whatever their names. An edition is a signed closing
+/// or exception. Those with sheets come first, so that a copy without sheets does not hide them.
 pub(super) fn read_editions(path: &Path, sheets: Sheets) -> Result<Vec<EditionFiles>, Failure> {
     let mut proofs = vec![path.to_owned()];
     if path.is_dir() {
@@ -155,7 +155,6 @@ pub(super) fn text(bytes: Vec<u8>) -> String {
     String::from_utf8(bytes).unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned())
 }
 
-/// Returns the names in a folder, sorted.
 pub(crate) fn file_names(folder: &Path) -> Result<Vec<String>, Failure> {
     let entries = std::fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let entries = entries.map_err(|error| Failure::file(folder, &error))?;
@@ -179,8 +178,8 @@ pub(crate) fn check_unused(folder: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Fails if `folder` is a file or contains a closing's names files. The auditor's set leaves the board, so it must not
-/// be mixed with candidates' names.
+/// Fails if `folder` is a file, or contains a closing's files of candidates' names. The folder will go to an outside
+/// auditor, who must not get those names.
 fn check_place(folder: &Path) -> Result<(), Failure> {
     if folder.exists() && !folder.is_dir() {
         return Err(Failure::Usage(format!(

@@ -1,5 +1,5 @@
-//! `parikshactl observer` lets somebody from outside the board make a key, and sign the publications that they have
-//! verified.
+//! `parikshactl observer` lets somebody from outside the board generate a signing key, and countersign the publications
+//! that they have verified.
 
 use std::path::Path;
 
@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{failure::Failure, files, output::Output};
 
-/// The result of `observer key`, as it is printed. None of it is secret.
+/// What `observer key` prints. None of it is secret.
 #[derive(Serialize)]
 struct NewKey<'a> {
     file: &'a Path,
@@ -31,7 +31,6 @@ struct Signed {
     signed: bool,
 }
 
-/// Runs an `observer` command, which needs no centre.
 pub(crate) fn run(command: &ObserverCommand, output: &Output) -> Result<(), Failure> {
     match command {
         ObserverCommand::Key { name, out } => make_key(name, out, output),
@@ -75,8 +74,8 @@ fn make_key(name: &str, file: &Path, output: &Output) -> Result<(), Failure> {
     )
 }
 
-/// Verifies the set at `path`, and countersigns it if it has no faults. It signs the root that it read and verified,
-/// even if the folder has changed since.
+/// Verifies the publication in the folder `path`, and countersigns it if it has no faults. It signs the Merkle root
+/// that it read and verified, even if the folder has changed since.
 fn sign(
     path: &Path,
     key: &Path,

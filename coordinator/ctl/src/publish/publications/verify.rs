@@ -1,5 +1,5 @@
-//! `parikshactl verify` reads a publication and the user's own evidence, and prints what `results::verify` finds. It
-//! works offline.
+//! `parikshactl verify` checks a publication against the user's own copies of the closing and of an earlier
+//! publication, and prints what `results::verify` finds. It works offline.
 
 use std::path::Path;
 
@@ -21,15 +21,14 @@ const CANDIDATE_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 const ONLY_IN_FOLDER: &str = "an observer's signature is only in the folder that they signed, and never in a candidate's file from the main server; check this file without --observer, and compare its root with that folder's";
 
-/// The maximum size of a key file.
 pub(super) const KEY_BYTES_MAX: u64 = 4096;
 
 pub(crate) fn run(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
     check(options, output).map_err(as_fault)
 }
 
-/// Prefixes a verification failure with "FAULT", the word that readers look for. Files that cannot even be opened get
-/// no report that would contain it.
+/// Prefixes a verification failure with "FAULT", the word that users look for in a report. This covers files that are
+/// too damaged to get a report.
 pub(super) fn as_fault(failure: Failure) -> Failure {
     match failure {
         Failure::NotProved(why) => Failure::NotProved(format!("FAULT: {why}")),
@@ -50,8 +49,8 @@ fn check(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
     } else {
         let text = folder::text(folder::read(path, CANDIDATE_BYTES_MAX)?);
         let report = verify::candidate_file(&text, &evidence).map_err(|why| folder::not_proved(path, why))?;
-        // Report the misuse of `--observer` only if the missing signatures are the only faults. Other faults must still
-        // be printed.
+        // `--observer` is a usage error with a candidate's file, which normally has no observer's signature. Say so
+        // only if the missing signatures are the only faults, so that no other fault is hidden.
         if !evidence.observers.iter().any(|key| has_signature(&text, key))
             && report.faults.len() == evidence.observers.len()
             && !report.faults.is_empty()
@@ -64,8 +63,8 @@ fn check(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
     refuse_faults(&report)
 }
 
-/// Reads the user's evidence, without the closing's sheets. Those only identify whose sheet differs, so [`check_set`]
-/// reads them only if one does.
+/// Reads the user's own copies of the closing and of an earlier publication. The closing's sheets are skipped: they
+/// only show whose sheet differs, so [`check_set`] reads them only if one does.
 pub(super) fn evidence(closing: Option<&Path>, previous: Option<&Path>) -> Result<Evidence, Failure> {
     Ok(Evidence {
         closing: closing.map(kept_roots).transpose()?.unwrap_or_default(),

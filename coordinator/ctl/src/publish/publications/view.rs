@@ -134,7 +134,6 @@ fn note(text: &str) -> Option<String> {
     (!text.is_empty()).then(|| format!("note: {}", printable(text)))
 }
 
-/// Returns `heading` followed by the indented `lines`, or nothing if there are no lines.
 fn section(heading: &str, lines: &[String]) -> Vec<String> {
     let heading = (!lines.is_empty()).then(|| heading.to_owned());
     heading

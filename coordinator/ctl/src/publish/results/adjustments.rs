@@ -1,4 +1,5 @@
-//! `parikshactl exam annul|award|revoke`: their arguments, and the first officer's approval.
+//! `parikshactl exam annul|award|revoke`: orders that annul attempts, award marks, or revoke such an order. These
+//! commands give the first officer's approval.
 
 use std::path::{Path, PathBuf};
 

@@ -82,7 +82,7 @@ pub(crate) struct OrderOptions {
     /// Why. Each of the candidates may read it, and so may the auditor
     #[arg(long, value_name = "TEXT")]
     pub(super) reason: String,
-    /// Disqualify or reinstate them in these other exams too; the preview names theirs
+    /// Disqualify or reinstate them in these other exams too; the preview lists them
     #[arg(long, value_name = "EXAMS", value_delimiter = ',')]
     pub(super) also: Vec<String>,
     /// Only show whom it would concern

@@ -1,4 +1,5 @@
-//! `parikshactl exam screen` finds leads on copying, prints or saves them, and opens a case for each.
+//! `parikshactl exam screen` finds statistical signs of cheating (leads), prints or saves them, and opens a case for
+//! each.
 
 use ops_api::close::screening::{Lead, OpenCasesForLeads, ScreenExam, Screening, place};
 
@@ -23,7 +24,7 @@ pub(super) async fn run(options: ScreenOptions, client: &Client, output: &Output
     let mut screening = output
         .spin("comparing the answer sheets", client.call(request))
         .await?;
-    // Write the file before opening the cases, because it takes two officers to undo a case.
+    // Write the file before opening the cases, because it takes two officers to dismiss such a case.
     if let Some(path) = &options.out {
         table_file::write(path, &export::leads::csv(&screening)?)?;
     }

@@ -14,10 +14,10 @@ use crate::{
     times,
 };
 
-/// The maximum number of people listed in a preview. `--json` prints more.
+/// At most this many people are listed in a preview. `--json` prints more.
 const SHOWN_MAX: usize = 50;
 
-/// The length to which a question or an answer is truncated in a table.
+/// A question or an answer is truncated to this length in a table.
 const CELL_CHARS_MAX: usize = 40;
 
 const NO_MARKS_YET: &str = "the exam is open, so no marks are shown; the order counts once it is closed";
@@ -243,7 +243,8 @@ pub(super) fn summary_by_group(all: &Summary) -> String {
         .join("\n")
 }
 
-/// Returns the summary's warnings and blockers. Print them last, where a person looks before confirming.
+/// Returns the summary's warnings, and what blocks publication. Print them last, where a person looks before
+/// confirming.
 pub(crate) fn findings(summary: &Summary) -> impl Iterator<Item = String> {
     let warnings = summary
         .warnings

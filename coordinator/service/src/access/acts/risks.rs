@@ -30,7 +30,7 @@ pub(super) fn of_removal(state: &State, node: NodeId) -> Option<String> {
     ))
 }
 
-/// Returns a warning that names the share holders who are not officers. A single officer could have used their
+/// Returns a warning that names the holders of key shares who are not officers. A single officer could have used their
 /// invitations, and so could read their shares.
 pub(super) fn of_dealing(state: &State, holders: &[String]) -> Option<String> {
     let others: Vec<&str> = holders

@@ -21,7 +21,6 @@ pub(crate) trait Declare {
     fn declare<'a>(&'a self, state: &State, service: &'a Service, caller: &'a Caller) -> Declaration<'a>;
 }
 
-/// An act's kind, exam, preview, warnings, and the preconditions that are checked at each approval.
 pub(crate) struct Declaration<'a> {
     /// The fields of a pending request that depend on its act. If `what` is empty, `State::describe` supplies it.
     pub(crate) facts: Box<PendingRequest>,
@@ -45,7 +44,6 @@ impl<'a> Declaration<'a> {
         }
     }
 
-    /// Sets further fields of the request.
     pub(crate) fn with(mut self, set: impl FnOnce(&mut PendingRequest)) -> Self {
         set(&mut self.facts);
         self

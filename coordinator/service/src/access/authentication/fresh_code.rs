@@ -1,4 +1,5 @@
-//! Asks for a fresh code from the app before an act that cannot be undone, so that an unattended session is not enough.
+//! Asks for a fresh authenticator code before an act that cannot be undone, so that an unattended session is not
+//! enough.
 
 use state::{Command, State, SubjectCommand, access::AccessCommand};
 

@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{Caller, ErrorKind, Service, ServiceError};
 
-/// One try at a secret. It counts as failed unless it is [released](Service::release_guess).
+/// One try at a password, code or invitation. It counts as failed unless it is [released](Service::release_guess).
 pub(super) struct Guess {
     this: Try,
     /// Whether the account's limit on tries from unfamiliar networks ("strangers") is exhausted. The reply must then
@@ -50,8 +50,8 @@ impl Service {
         Ok(self.count(caller, this).await)
     }
 
-    /// Counts a try at the authenticator code, after the password of a guess with `is_crowded` set turned out to be
-    /// right. Fails if the limit on code tries is exhausted too.
+    /// Counts a try at the authenticator code. Call it when the password was right but the limit for unfamiliar
+    /// networks was exhausted (`is_crowded`). Fails if the limit on code tries is exhausted too.
     pub(super) async fn begin_guess_at_code(
         &self,
         caller: &Caller,
@@ -82,7 +82,7 @@ impl Service {
         if !guess.is_crowded
             && self.record(caller, AccessCommand::ReleaseTry(guess.this)).await == Recorded::Yes
         {
-            // Wait until the release is applied here, because the caller's next try may arrive at once.
+            // Wait until `ReleaseTry` is applied here, because the caller's next try may arrive at once.
             self.centre.read_barrier(RECORD_WITHIN).await;
         }
     }

@@ -20,7 +20,6 @@ const RESTAMP_AFTER_MS: i64 = 60_000;
 pub struct BrowserSession {
     /// The session token, to be passed in [`super::Credentials`].
     pub token: String,
-    /// Whether the idle timeout has passed.
     pub is_idle: bool,
     /// A replacement token for the browser, if one is due. Send it only if this request is an action of the person.
     pub renewed: Option<String>,

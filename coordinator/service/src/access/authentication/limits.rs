@@ -17,8 +17,8 @@ use crate::Caller;
 /// typing errors of an office that shares an address.
 const TRIES_BY_ADDRESS: usize = 50;
 
-/// The maximum number of times within the window that an account's correct password is checked without its code. Each
-/// such check is audited.
+/// How often within the window an account's correct password may be sent without its authenticator code. Each such try
+/// is audited.
 const PASSWORDS_WITHOUT_CODE: usize = 10;
 
 /// The maximum number of audited refusals per caller and operation within the window, so that typing errors do not
@@ -41,8 +41,8 @@ pub(crate) struct Limits {
     pub(super) readings: RateLimiter<blake3::Hash>,
     refusals: RateLimiter<(String, &'static str)>,
     refusals_left_out: Mutex<HashMap<(String, &'static str), u64>>,
-    /// The last TOTP step that this coordinator accepted for each account without a majority. The replicated state
-    /// records the steps of all other sign-ins.
+    /// For each account, the last TOTP step that this coordinator accepted while there was no Raft majority. The
+    /// replicated state records the steps of all other sign-ins.
     totp_steps: Mutex<HashMap<u64, u64>>,
     pub(super) hashing: Arc<Semaphore>,
 }
@@ -92,8 +92,8 @@ impl Limits {
         self.strangers.release(&(one.account, one.guessed));
     }
 
-    /// Counts a password that was sent without its code. Returns `false` if that has happened too often for the
-    /// account.
+    /// Counts a password that was sent without its authenticator code. Returns `false` if that has happened too often
+    /// for the account.
     pub(super) fn count_without_code(&self, account: u64, now_ms: u64) -> bool {
         self.without_code
             .try_acquire(account, PASSWORDS_WITHOUT_CODE, now_ms)

@@ -10,12 +10,11 @@ use crate::{Caller, Service};
 
 pub(super) const RECORD_WITHIN: Duration = Duration::from_secs(2);
 
-/// The outcome of proposing an access record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Recorded {
     Yes,
     Rejected,
-    /// There is no leader, it is slow, or the upgrade is not finished.
+    /// There is no leader, the proposal failed or timed out, or the cluster's upgrade is not finished.
     Unknown,
 }
 

@@ -91,8 +91,8 @@ impl Handler for SignOut {
     }
 }
 
-/// Returns whether the account of a one-PC installation needs an authenticator app and has none. This happens to an
-/// officer who approved alone until a second one was added. Their sessions are invalid, and they set up an app at the
+/// Returns whether an account on a one-PC installation needs an authenticator app and has none. This happens to a sole
+/// officer when a second officer is added. The account's sessions are then invalid, and its owner sets up an app at the
 /// next sign-in.
 pub(super) fn lacks_authenticator(state: &State, account: &Account) -> bool {
     state.is_one_pc()
@@ -155,8 +155,8 @@ fn find(service: &Service, name: &str) -> Result<Option<Account>, ServiceError> 
         .and_then(|name| accounts::find(service, name).ok()))
 }
 
-/// Counts a try at a secret that is the only factor. Such a secret must not be checked once the limit for unfamiliar
-/// networks is exhausted, so this then fails.
+/// Counts an attempt at a password or invitation against the rate limits. Fails once the limit for unfamiliar networks
+/// is exhausted, because no second factor protects this secret.
 async fn begin_open_guess(
     service: &Service,
     caller: &Caller,
@@ -186,9 +186,10 @@ async fn check_password(
     Ok(account)
 }
 
-/// Handles the first step of a two-factor sign-in. `Ok` means that the client should ask for the code. Over the limit
-/// for passwords without a code, or for unfamiliar networks, it returns `Ok` without checking the password. That
-/// reveals nothing to a guesser, writes nothing, and lets the officer continue.
+/// Handles the first step of a two-factor sign-in. `Ok` means that the client should ask for the code.
+///
+/// If the rate limit for passwords without a code, or for unfamiliar networks, is exhausted, it returns `Ok` without
+/// checking the password. That reveals nothing to a guesser, writes nothing, and lets the officer continue.
 async fn check_password_without_code(
     service: &Service,
     caller: &Caller,

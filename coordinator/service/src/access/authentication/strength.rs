@@ -11,12 +11,12 @@ use crate::ServiceError;
 
 const PASSWORD_CHARS: RangeInclusive<usize> = 12..=200;
 
-/// The minimum number of characters that do not follow from those before them. A passphrase of a few words has twenty,
-/// and `abcd1234wxyz` has three.
+/// A password's minimum number of characters that cannot be predicted from the preceding ones. A passphrase of a few
+/// words has twenty, and `abcd1234wxyz` has three.
 const UNPREDICTABLE_CHARS_MIN: usize = 6;
 
-/// The minimum length of a part of a name that is looked for in a password. Shorter parts occur in too many ordinary
-/// words.
+/// Names and parts of names that are shorter than this are not looked for in a password, because they occur in too many
+/// ordinary words.
 const NAME_PART_CHARS_MIN: usize = 3;
 
 const PRODUCT_NAMES: [&str; 3] = ["pariksha", "pareeksha", "परीक्षा"];

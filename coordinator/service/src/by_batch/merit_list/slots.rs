@@ -10,10 +10,10 @@ use state::{ScoreSetKey, State};
 
 use crate::{Service, ServiceError, mark::scoring::score_pages, query::CANDIDATES_AT_ONCE};
 
-/// The number of decimal places to which a resit's total is rounded after it is scaled to its slot's maximum.
+/// The decimal places of a resit's total after it is scaled to the maximum marks of the candidate's original paper.
 const SCALED_PLACES: u32 = 4;
 
-/// The result that counts for a candidate.
+/// The one result by which a candidate is ranked.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Counted {
     /// The sitting within which the candidate is ranked.
@@ -35,8 +35,8 @@ pub(crate) fn sittings_of(
             exams.contains(&first_of(state, one.id))
                 && state.all_terms(one).any(|terms| !terms.is_cancelled())
         });
-        // A sitting that takes place is needed even if the centre has received no attempts, because its district may be
-        // cut off.
+        // Include a sitting that takes place even if the centre has received no attempts for it, because a district may
+        // be offline.
         related
             .map(|one| {
                 (
@@ -75,8 +75,8 @@ pub(crate) fn sittings_of(
     Ok(sittings)
 }
 
-/// Returns the result that counts for each candidate in each chain of a sitting, its reserves and its resits. The
-/// scores must already be loaded. Blocks the thread.
+/// Returns the result by which each candidate is ranked: one across a sitting, its reserves and its resits. The scores
+/// must already be loaded. Blocks the thread.
 pub(crate) fn counted(
     service: &Service,
     sets: impl Iterator<Item = ScoreSetKey>,
@@ -120,8 +120,8 @@ pub(crate) fn counted(
             let (mut total, max) = (total?, max?);
             any_slot.entry(exam).or_insert(slot);
             let slot_max = maxima.entry(slot).or_insert(max);
-            // Keep the highest maximum, because a candidate whose roster entry lacked an elective has a lower one than
-            // the paper.
+            // Keep the highest maximum marks, because a candidate whose roster entry lacked an elective has a lower
+            // maximum than the paper.
             if !is_resit {
                 *slot_max = max.max(*slot_max);
             }

@@ -33,8 +33,9 @@ pub(super) fn fault(line: u64, entry: &RosterEntry) -> Option<InputError> {
     })
 }
 
-/// Refuses a change of electives that names one which an upcoming paper lacks, if the candidate would then get fewer of
-/// that paper's sections, or none. Otherwise an unknown name is accepted, because it may be meant for a later paper.
+/// Refuses new electives if an upcoming paper does not offer one of them and the candidate would get fewer of its
+/// elective sections than before, or none. Any other unknown elective is accepted, because it may be meant for a later
+/// paper.
 pub(super) fn check_offered(
     state: &State,
     wanted: &Candidate,
@@ -65,7 +66,7 @@ pub(super) fn check_offered(
     Ok(())
 }
 
-/// Returns the new choices of each entry that names a medium or electives. Call it before the chunk is imported.
+/// Returns the merged medium and electives of each entry that sets either. Call it before the chunk is imported.
 pub(super) fn wanted(state: &State, chunk: &RosterChunk) -> Vec<(CandidateId, Choices)> {
     let one = |entry: &RosterEntry| {
         let id = CandidateId(entry.number);
@@ -85,7 +86,8 @@ pub(super) fn wanted(state: &State, chunk: &RosterChunk) -> Vec<(CandidateId, Ch
         .collect()
 }
 
-/// Returns the open attempts that keep their old electives, because they began before this change.
+/// Returns the open attempts of candidates whose electives `wanted` changes. These attempts keep the electives that
+/// they began with.
 pub(super) fn concerned(state: &State, wanted: &[(CandidateId, Choices)], now: Instant) -> Vec<Concerned> {
     let mut all = Vec::new();
     for (id, _) in wanted
@@ -115,7 +117,6 @@ pub(super) fn concerned(state: &State, wanted: &[(CandidateId, Choices)], now: I
     all
 }
 
-/// Proposes the choices, and waits until this coordinator has applied them.
 pub(super) async fn set(
     service: &Service,
     caller: &Caller,

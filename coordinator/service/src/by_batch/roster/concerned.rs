@@ -85,8 +85,9 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
     all
 }
 
-/// Finds an open sitting that the candidate has not begun, as far as the centre knows, and that the change closes to
-/// them or moves to another district. Returns it with a description of the effect.
+/// Finds an open sitting that changing the roster entry from `held` to `wanted` closes to the candidate, or moves to
+/// another district. Returns it with a description of the effect. Sittings that the candidate is known to have begun
+/// are skipped.
 fn not_begun<'a>(
     state: &'a State,
     held: &Candidate,
@@ -110,9 +111,9 @@ fn not_begun<'a>(
     })
 }
 
-/// Returns how many more milliseconds an attempt is due under `extra_permille`, which may be zero or negative. Returns
-/// `None` if a person has handed it in, or if it is over even with that time. Nodes apply the same rule
-/// (`attempts/entitled`).
+/// Returns the additional time that an attempt is due under `extra_permille`, in milliseconds, which may be zero or
+/// negative. Returns `None` if the attempt was handed in other than by its deadline, or is over even with that time.
+/// Nodes apply the same rule (`attempts/entitled`).
 fn more_time(sitting: &Sitting, attempt: &MergedAttempt, extra_permille: u16, now: Instant) -> Option<i64> {
     let by_deadline = |submitted: &Submitted| submitted.submission.by == SubmittedBy::Deadline;
     if !attempt.submission().is_none_or(by_deadline) {

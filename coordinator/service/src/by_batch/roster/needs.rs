@@ -1,5 +1,5 @@
-//! Imports the candidates' needs in a chunk of the roster. They take a separate command, which is never proposed for a
-//! roster without needs, so such a roster can be imported even during an upgrade.
+//! Imports the candidates' special needs, such as a scribe, from a chunk of the roster. They take a separate command,
+//! which is never proposed for a roster without needs, so such a roster can be imported even during an upgrade.
 
 use ops_api::{InputError, RosterChunk, RosterEntry};
 use protocol::{
@@ -10,8 +10,8 @@ use state::{Command, State};
 
 use crate::{Caller, Remedy, Service, ServiceError};
 
-/// Returns the needs that a chunk sets or clears. Fails, before anything is imported, if the chunk sets needs and the
-/// cluster's level does not support them yet.
+/// Returns the special needs that a chunk sets or clears. Fails, before anything is imported, if the chunk sets needs
+/// and the cluster's command level does not support them yet.
 pub(super) fn wanted(
     service: &Service,
     chunk: &RosterChunk,
@@ -42,7 +42,6 @@ pub(super) fn fault(line: u64, entry: &RosterEntry) -> Option<InputError> {
     })
 }
 
-/// Proposes the needs, and waits until this coordinator has applied them.
 pub(super) async fn set(
     service: &Service,
     caller: &Caller,

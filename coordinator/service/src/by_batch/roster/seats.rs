@@ -16,7 +16,7 @@ pub(super) fn names_seat(entry: &RosterEntry) -> bool {
     entry.centre.is_some() || entry.hall.is_some() || entry.seat.is_some()
 }
 
-/// Merges the entry's centre, hall and seat into `held`. Omitted fields keep their values.
+/// Merges the entry's venue (`centre`), hall and seat into `held`. Omitted fields keep their values.
 fn seat(entry: &RosterEntry, held: Seat) -> Seat {
     Seat {
         hall: Hall {
@@ -55,7 +55,6 @@ pub(super) fn wanted(state: &State, chunk: &RosterChunk) -> Seats {
         .collect()
 }
 
-/// Proposes the seats, and waits until this coordinator has applied them.
 pub(super) async fn set(service: &Service, caller: &Caller, wanted: Seats) -> Result<(), ServiceError> {
     if wanted.is_empty() {
         return Ok(());

@@ -1,5 +1,5 @@
-//! Lists the records that the centre stores for a closed exam but that do not count, and handles the exceptions by
-//! which two officers make them count.
+//! Handles exceptions, by which two officers change a closed exam, and lists the stored records that do not count
+//! without one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -180,7 +180,7 @@ impl Handler for AdmitException {
     }
 }
 
-/// Builds the exception that applies `patches` to another exam that is included in the change and is already closed.
+/// Builds the exception that applies the same corrections of personal details, `patches`, to another closed exam.
 fn details_act(
     service: &Service,
     exam: ExamId,
@@ -196,8 +196,8 @@ fn details_act(
     act(ClosingCommand::Except(exam, new))
 }
 
-/// Returns the scope of an exception that changes details. Also sorts `patches`, and makes each keep a medium that the
-/// hall has corrected, unless the patch sets one.
+/// Returns the scope of an exception that corrects personal details, and sorts `patches`. A patch that sets no medium
+/// gets the medium that the hall corrected, if any.
 fn details_scope(service: &Service, exam: ExamId, patches: &mut [(CandidateId, Patch)]) -> Scope {
     patches.sort_by_key(|(id, _)| *id);
     for (id, patch) in &mut *patches {

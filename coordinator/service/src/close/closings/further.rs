@@ -29,8 +29,8 @@ pub(super) fn edition(service: &Service, exam: ExamId, heads: Heads) -> Edition 
     }
 }
 
-/// Describes how the next manifest would differ from the last signed one. Returns an empty list if no edition is signed
-/// yet.
+/// Describes how the exam's next manifest would differ from the last signed one. Returns an empty list if none is
+/// signed yet.
 pub(super) fn manifest_changes(service: &Service, exam: ExamId) -> Result<Vec<String>, ServiceError> {
     let Some(signed) = last_manifest(service, exam)? else {
         return Ok(Vec::new());

@@ -12,7 +12,7 @@ use protocol::{ids::CandidateId, wording::first_few};
 
 use crate::{Caller, Handler, Service, ServiceError, prepare::namesakes::other_exams::identity};
 
-/// Returns the patches for those candidates whose details must change in `other`, reduced to their identity fields.
+/// Returns the patches that concern the exam `other`, reduced to their identity fields.
 pub(super) fn patches(other: &OtherExam, all: &[(CandidateId, Patch)]) -> Vec<(CandidateId, Patch)> {
     let own = all.iter().filter(|(id, _)| other.candidates.contains(id));
     own.map(|(id, patch)| (*id, identity(patch))).collect()

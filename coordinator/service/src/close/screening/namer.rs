@@ -16,7 +16,7 @@ use crate::{Service, ServiceError, exam_day::cases::decision, publish::results::
 
 const FINDINGS_MAX: usize = 50;
 
-/// A lead, and the case to open for those of its candidates who have none yet.
+/// A suspicion as the report shows it, and the case to open for those of its candidates who have none yet.
 type Named = (Lead, Option<cases::Lead>);
 
 pub(super) struct Namer<'a> {

@@ -1,4 +1,4 @@
-//! Applies the corrections that halls made at the door to answer sheets, as far as an edition covers them.
+//! Applies door corrections (a hall's corrections to a candidate's medium or seat) to the answer sheets of an edition.
 
 use std::collections::BTreeMap;
 
@@ -66,8 +66,8 @@ impl NewCorrections {
         }
     }
 
-    /// Sets the district and seat of each attempt that has none. An attempt whose place an earlier edition signed keeps
-    /// it, unless new corrections move it.
+    /// Sets the district and seat of each attempt that has none. If an earlier edition signed them, they are kept
+    /// unless new corrections change them.
     pub(super) fn place_attempts(&self, state: &State, sheet: &mut Sheet, before: Option<&Sheet>) {
         let id = sheet.candidate;
         for attempt in sheet.attempts.iter_mut().filter(|one| one.place.is_none()) {

@@ -1,4 +1,5 @@
-//! Stores the list of differences that an edition signs. It is stored as bytes, so that a restored centre can take it back like the sheets.
+//! Stores the list of differences (changes made after the exam opened) that an edition signs. It is stored as bytes, so
+//! that a restored centre can re-import it from the board's copy, like the sheets.
 
 use bytes::Bytes;
 use exams::{
@@ -33,8 +34,8 @@ impl Sheets {
         difference::write_list(Hash(salt.into()), all)
     }
 
-    /// Returns the differences in those records that count only if the still unsigned edition `exception` is signed.
-    /// Blocks the thread.
+    /// Returns the changes that arrived after the closing and would begin to count if the edition `exception` were
+    /// signed. Blocks the thread.
     pub(crate) fn admitted_differences(&self, exam: ExamId, exception: &Edition) -> Vec<Difference> {
         let bases = [None, Some(exception)].map(|next| self.bases(exam, next));
         let admitted = |Recorded { difference, record }| {
@@ -60,7 +61,7 @@ impl Sheets {
         })
     }
 
-    /// Replaces an unsigned edition's list from the byte `offset` on.
+    /// Replaces an unsigned edition's stored list of differences with `bytes`, from the byte `offset` on.
     pub(crate) async fn store_list(
         &self,
         (exam, number): (ExamId, u32),

@@ -29,7 +29,6 @@ use state::{
 
 use super::{SHEETS_AT_ONCE, SheetError, Sheets, corrections::NewCorrections};
 
-/// The maximum number of attempts that are unpacked while holding the state's lock.
 const READ_AT_ONCE: usize = 32;
 const THREADS: usize = 2;
 
@@ -44,7 +43,7 @@ pub struct Draft {
     pub candidates: Vec<CandidateId>,
     attempts: BTreeMap<SittingId, Attempts>,
     corrections: NewCorrections,
-    /// Whether each attempt records its district and seat, which is the case from format 2 on.
+    /// Whether each attempt records its district and seat, which is the case from edition format 2 on.
     has_places: bool,
 }
 

@@ -26,8 +26,8 @@ use super::{SheetError, Sheets};
 type Sat = BTreeMap<SittingId, u32>;
 
 impl Sheets {
-    /// Signs an edition whose sheets are all stored. An edition that is being taken back is only verified against its
-    /// existing signature.
+    /// Signs an edition whose sheets are all stored. An edition that is being recovered from the board's copy is only
+    /// verified against its existing signature.
     pub(crate) async fn sign(&self, exam: ExamId, number: u32, by: &str) -> Result<(), SheetError> {
         let command = self.blocking(move |sheets| {
             let row = sheets

@@ -1,4 +1,5 @@
-//! Lists the telephone codes of a sitting's changes for all its sites.
+//! Lists a sitting's telephone codes for all its sites. A code is read out over the telephone to apply a change at an
+//! offline site.
 
 use ops_api::exam_day::amendments::{ListCodes, TelephoneCode};
 use protocol::telephone::{Code, Order};

@@ -11,7 +11,7 @@ use crate::{Service, machines::heartbeats, prepare::venues::names::some_of};
 /// The first node version that applies changes to sittings and serves resits.
 const FOLLOWS_SINCE: &str = "0.3.0";
 
-/// Returns the sites whose amendment `plan` changes. A venue without terms of its own follows its district.
+/// Returns the sites that `plan` affects. A venue that has not been amended separately follows its district.
 pub(super) fn changed_sites(state: &State, original: &Sitting, plan: &ChangePlan) -> BTreeSet<Site> {
     let apart: BTreeSet<Site> = state.venue_terms(original).map(|terms| terms.site).collect();
     let has = |site: &Site| plan.amendments.contains_key(site);

@@ -16,7 +16,6 @@ const PAUSE_MS_MAX: u64 = 3_000;
 /// large state while a sitting stays open for months.
 const PAUSE_FACTOR: u64 = 200;
 
-/// Proposes due confirmations in a loop, until `stop` is cancelled.
 pub(crate) async fn run(service: Service, stop: CancellationToken) {
     let work = async {
         loop {
@@ -56,7 +55,7 @@ async fn carry_out(service: &Service, commands: Vec<DeliveryCommand>) -> Result<
         let command = Command::Subject(SubjectCommand::Deliveries(command));
         service.centre.propose("coordinator", command).await?;
     }
-    // Loading an evicted sitting makes its tally exact again.
+    // Load the evicted sittings whose candidate counts are out of date, which recounts them.
     for sitting in service.centre.read(|state| to_recount(service, state)) {
         service.centre.load(sitting).await?;
     }

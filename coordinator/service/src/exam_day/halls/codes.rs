@@ -1,4 +1,4 @@
-//! Replaces a hall's code for one day, and returns the new hall sheets.
+//! Replaces a hall's sign-in code for one day, and returns the new printable hall sheets that carry it.
 
 use exams::fold;
 use ops_api::exam_day::halls::{HallSheets, NewHallCode, ReplaceHallCode};

@@ -23,7 +23,6 @@ pub(crate) fn corrected(state: &State, halls: &[HallRoll], corrections: &Correct
     HallRoll::sorted(moved)
 }
 
-/// Returns whether the hall has marked anybody present or absent.
 pub(crate) fn takes_attendance(roll: &HallRoll, stages: &Stages) -> bool {
     !roll.candidates.is_disjoint(&stages.present) || !roll.candidates.is_disjoint(&stages.absent)
 }

@@ -31,8 +31,8 @@ const DAYS_MAX: usize = 7;
 const SHEETS_MAX: usize = 20_000;
 const DAY_SECONDS: i64 = 86_400;
 
-/// The candidates of each hall, in ascending order. A candidate appears once for each list (an exam or the roster) that
-/// seats them in the hall.
+/// The candidates of each hall, in ascending order. A candidate has one entry for each exam that seats them in the
+/// hall, and one if the roster does.
 type Halls = BTreeMap<(DistrictId, Hall), Vec<(CandidateId, Group<String>)>>;
 
 impl Handler for MakeHallSheets {
@@ -95,8 +95,8 @@ impl Handler for MakeHallSheets {
     }
 }
 
-/// Groups the entries of `ids` that satisfy `is_wanted` by hall. It reads in chunks, so that the state's lock never
-/// delays applying Raft entries for long.
+/// Groups the candidates `ids` by hall, keeping only the registrations and roster entries that satisfy `is_wanted`. It
+/// reads in chunks, so that the state's lock never delays applying Raft entries for long.
 pub(crate) fn halls(
     service: &Service,
     ids: &[CandidateId],
@@ -121,8 +121,8 @@ pub(crate) fn halls(
     halls
 }
 
-/// Makes the sheets of `halls`, each paired with the site whose nodes accept its code. A hall has two sites if its
-/// venue has its own nodes and roster candidates, who use the district's nodes, sit there too.
+/// Makes the sheets of `halls`, each paired with the site whose nodes accept its code. A hall can have two sites: exam
+/// candidates use the venue's own nodes, but roster candidates use the district's.
 pub(crate) fn sheets(
     service: &Service,
     halls: &Halls,

@@ -157,7 +157,6 @@ fn storage(service: &Service) -> Vec<Alarm> {
     alarms
 }
 
-/// Returns alarms for coordinators that are running but lag behind the others.
 fn lagging(service: &Service) -> impl Iterator<Item = Alarm> {
     service.centre.lags().into_iter().filter_map(|(id, lag)| {
         let lag_seconds = lag.as_secs();
@@ -182,7 +181,6 @@ fn near_limits(state: &State) -> Vec<Alarm> {
     state.nearly_full().into_iter().map(alarm).collect()
 }
 
-/// Returns alarms for machines that advertise a wildcard address such as `0.0.0.0`.
 fn wildcard_addresses(state: &State) -> Vec<Alarm> {
     let coordinators = state
         .coordinators()

@@ -15,8 +15,8 @@ use crate::Service;
 /// confirms copies again, and a peer that was switched off counts as disconnected.
 const UNREPLICATED_AFTER_MS: i64 = 10_000;
 
-/// How long before a sitting a venue's missing paper becomes an alarm. A venue's nodes are often off until shortly
-/// before an exam, so until then it appears only in the readiness report.
+/// How long before a sitting a venue's missing paper becomes an alarm. Earlier it appears only in the readiness report,
+/// because a venue's nodes are often off until shortly before an exam.
 const VENUE_NEEDS_PAPER_WITHIN_MS: i64 = 24 * 3_600_000;
 
 /// The latest health report of each node, from whichever coordinator received it.
@@ -28,7 +28,7 @@ impl HealthReports {
         Self(latest_health(others.into_iter().chain(service.gateway.health())))
     }
 
-    /// Sets `replicated`, `slow_line` and `missing_sittings`.
+    /// Sets `node.replicated`, `node.slow_line` and `node.missing_sittings` from the node's health report.
     pub(super) fn fill_in(&self, state: &State, site: &SiteStatus, node: &mut NodeStatus, now: Instant) {
         let health = self
             .0

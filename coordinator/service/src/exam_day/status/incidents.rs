@@ -11,7 +11,6 @@ use state::{Command, Incident, IncidentSource, State, incidents::SEEN_PER_COMMAN
 
 use crate::{Caller, Handler, Service, ServiceError, machines::districts::place::node_place};
 
-/// The maximum number of incidents that the status lists as alarms.
 const LISTED_MAX: usize = 100;
 
 impl Handler for ListIncidents {
@@ -53,8 +52,8 @@ impl Handler for AcknowledgeIncidents {
     }
 }
 
-/// Returns whether the caller may have caused an incident, by their own act or by holding a share of a paper that a
-/// node's note names. The shared operators' token counts too, because anybody may be behind it.
+/// Returns whether the caller may have caused an incident: they performed the act, or they fetched a key share of the
+/// paper that a node's note names. The shared operators' token can count too, because anybody may be behind it.
 fn has_caused(state: &State, caller: &Caller, incident: &Incident) -> bool {
     match &incident.source {
         IncidentSource::Irregular(one) => {

@@ -26,7 +26,6 @@ type Resource = [(&'static str, String); 1];
 type District = [(&'static str, String); 1];
 type DistrictAndCause = [(&'static str, String); 2];
 
-/// The metrics that are computed at each scrape.
 #[derive(Debug, Clone)]
 pub(crate) struct Gauges {
     raft: RaftGauges,
@@ -275,7 +274,7 @@ impl DistrictGauges {
     }
 
     fn set(&self, districts: &[ops_api::DistrictStatus]) {
-        // Otherwise a renamed district's series would stay, and keep its alerts firing.
+        // Clear first, or a renamed district's old series would stay and keep its alerts firing.
         let families = [
             &self.acknowledged,
             &self.delivered,

@@ -14,8 +14,8 @@ use super::{
     sites::{self, SiteStatus},
 };
 
-/// Moves all alarms above `Severity::Info` from the status to `problems`, and adds anything that would prevent a due
-/// sitting.
+/// Moves all alarms above `Severity::Info` from the status to `problems`, and adds anything that would prevent an open
+/// or imminent sitting.
 pub(super) fn fill(overview: &mut Overview, state: &State, sites: &[SiteStatus], attendance: &Attendance) {
     let now = Instant(overview.at);
     let all = std::mem::take(&mut overview.status.alarm_details).into_iter();
@@ -39,7 +39,8 @@ pub(super) fn fill(overview: &mut Overview, state: &State, sites: &[SiteStatus],
     alarms.sort_by_key(|alarm| (Reverse(alarm.severity), urgency(&alarm.kind)));
     let problem = |alarm: Alarm| {
         let id = id(&alarm);
-        // Ignore a claim from before the alarm began, which was for an earlier occurrence.
+        // A claim says who is handling the problem. Ignore one from before the alarm began, which was for an earlier
+        // occurrence.
         let claim = state
             .claim(&id, now)
             .filter(|claim| alarm.since.is_none_or(|since| since <= claim.at.0));
@@ -62,8 +63,8 @@ fn is_due(terms: &Terms<'_>, now: Instant) -> bool {
     terms.takes_place() && sites::is_due(terms.opens(), terms.ends(), now)
 }
 
-/// Returns an alarm if a district's own nodes are stale or not ready, but only while a sitting is due and candidates
-/// still depend on them.
+/// Returns an alarm if a district's own nodes are disconnected, lagging or not ready. It does so only while a sitting
+/// is open or imminent and some candidates have not handed in.
 fn of_district(site: &SiteStatus, attendance: &Attendance, now: Instant) -> Option<Alarm> {
     let place = site.place_in(site.due(now).next()?);
     let mut counts = site
@@ -107,8 +108,8 @@ fn unreleased(state: &State, now: Instant) -> impl Iterator<Item = Alarm> {
         })
 }
 
-/// Returns an alarm's sort key. Candidates who certainly cannot work come before those who probably can, and larger
-/// numbers before smaller ones.
+/// Returns an alarm's sort key. Alarms that certainly stop candidates come before those that probably do not. Within a
+/// rank, those that affect more candidates come first.
 fn urgency(kind: &AlarmKind) -> (u8, Reverse<u64>) {
     match kind {
         AlarmKind::NoLeader { .. } | AlarmKind::PaperNotReleased { .. } => (0, Reverse(0)),
@@ -134,7 +135,7 @@ fn urgency(kind: &AlarmKind) -> (u8, Reverse<u64>) {
 }
 
 /// Builds a problem's id. It is readable text, because it appears in the audit log. The alarms about a cut-off district
-/// share an id, so that a claim survives when the alarm becomes more urgent.
+/// share an id, so that the problem stays assigned to the same person when it becomes more urgent.
 fn id(alarm: &Alarm) -> String {
     let kind = match alarm.kind {
         AlarmKind::Venues { cause, .. } => format!("exam centres, {}", cause.name()),

@@ -28,12 +28,13 @@ use state::State;
 use super::{attendance::Attendance, sites::SiteStatus};
 use crate::{Service, query::district_name};
 
-/// How long a drill stays valid. It shows only that the site worked at the time.
+/// How long a drill (a site's self-test) stays valid. It shows only that the site worked at the time.
 const DRILL_COUNTS_DAYS: i64 = 30;
 
 const DAY_MS: i64 = 86_400_000;
 
-/// Each node's latest reports on its preparation and its checkup, from whichever coordinator received them.
+/// Each node's latest reports on its exam preparation and its checkup (a check for faults), from whichever coordinator
+/// received them.
 pub(super) struct Preparations {
     said: BTreeMap<NodeId, NodePreparation>,
     checkups: BTreeMap<NodeId, NodeCheckup>,
@@ -119,8 +120,8 @@ pub(super) fn report(
     ReadinessReport::new(now.0, districts)
 }
 
-/// Returns the district's venues in which candidates of its upcoming exams are seated. Until seats are assigned, that
-/// is all imported venues.
+/// Returns the district's venues that seat candidates for its upcoming exams. Until seats are assigned, it returns all
+/// `imported` venues.
 fn used_venues<'a>(state: &State, own: &SiteStatus, imported: &[&'a Venue], now: Instant) -> Vec<&'a Venue> {
     let exams: BTreeSet<_> = own.coming(now).filter_map(|one| one.exam).collect();
     let mut used = imported.to_vec();
@@ -287,7 +288,6 @@ fn faults(site: &SiteStatus, node: &NodeStatus, said: &Preparations) -> Vec<Stri
     faults
 }
 
-/// Returns a hash of the current addresses of a site's nodes.
 fn addresses(state: &State, site: &SiteStatus) -> Hash {
     addresses_hash(state.nodes_at(site.site).filter_map(|(id, row)| {
         let contact = row.contact.as_ref()?;
@@ -336,7 +336,7 @@ fn lapse(site: &SiteStatus, last: &DrillOutcome, now: Instant) -> Option<String>
         return Some("an exam server was removed since the last drill".into());
     }
     let age_ms = now.since_ms(last.at);
-    // A drill that a wrong clock dated ahead would otherwise count for longer.
+    // Reject a drill that a wrong clock dated in the future, which would otherwise stay valid for too long.
     if age_ms < -DAY_MS {
         return Some("the last drill was held under a wrong clock".into());
     }

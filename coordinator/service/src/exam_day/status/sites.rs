@@ -13,7 +13,7 @@ use state::State;
 
 use crate::query::counted_sittings;
 
-/// How long before a sitting opens anything that it still lacks becomes a problem.
+/// A sitting counts as due from this long before it opens. Anything that it still lacks is then reported as a problem.
 const DUE_WITHIN_MS: i64 = 30 * 60_000;
 
 /// The delivery lag from which a site's counts are no longer shown as current.
@@ -25,11 +25,10 @@ pub(super) struct SiteStatus {
     pub(super) site: Site,
     /// The site's district, and its venue if the site is a venue.
     pub(super) place: AlarmPlace,
-    /// The nodes that have joined.
     pub(super) nodes: Vec<NodeStatus>,
     /// The names of the nodes that were invited and have not joined yet.
     pub(super) invited: Vec<String>,
-    /// The [`counted_sittings`] that take place at this site.
+    /// The current and upcoming sittings ([`counted_sittings`]) that take place at this site.
     pub(super) sittings: Vec<SiteSitting>,
 }
 
@@ -47,8 +46,8 @@ pub(super) struct SiteSitting {
     pub(super) ends: Instant,
 }
 
-/// Returns the counted sittings that take place at each site. It iterates over sittings rather than sites, so that
-/// earlier years' sittings add no cost per site.
+/// Groups the [`counted_sittings`] by the sites at which they take place. It iterates over sittings rather than sites,
+/// so that earlier years' sittings add no cost per site.
 pub(super) fn sittings_by_site(state: &State, now: Instant) -> BTreeMap<Site, Vec<SiteSitting>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for sitting in counted_sittings(state, now) {

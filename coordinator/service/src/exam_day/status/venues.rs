@@ -18,12 +18,12 @@ use super::{
     sites::{SiteSitting, SiteStatus, seconds_before},
 };
 
-/// How long a node that joined after a paper's release is reported. A practice sitting may stay open for months, and
-/// nodes join meanwhile.
+/// How long an alarm reports that a node joined after a paper's release. It is bounded because a practice sitting may
+/// stay open for months, and nodes join meanwhile.
 const JOINED_WITHIN_MS: i64 = 24 * 3_600_000;
 
-/// Returns alarms for anything that would prevent a venue's due sittings. Without a leader all deliveries lag, so a
-/// connected venue is then not blamed for lag.
+/// Returns alarms for anything that would prevent a venue's open or imminent sittings. Without a leader all deliveries
+/// lag, so a connected venue is then not blamed for lag.
 pub(super) fn alarms(
     state: &State,
     site: &SiteStatus,
@@ -177,8 +177,8 @@ pub(super) fn group(alarms: Vec<Alarm>) -> Vec<Alarm> {
     others
 }
 
-/// Converts an alarm about a venue into a group member. Returns `None` for other alarms, and for incidents, which are
-/// marked as seen individually.
+/// Converts an alarm about a venue into the cause and entry that [`group`] merges. Returns `None` for other alarms, and
+/// for incidents, which are marked as seen individually.
 fn single(alarm: &Alarm) -> Option<(Cause, TroubledVenue)> {
     let name = alarm.place.venue.clone()?;
     let (cause, candidates, detail) = match &alarm.kind {

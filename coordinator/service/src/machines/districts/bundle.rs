@@ -18,7 +18,7 @@ use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, machines::
 /// The timeout for confirming that this coordinator has applied all committed entries.
 const CURRENT_WITHIN: Duration = Duration::from_secs(5);
 
-/// The pause between checks for the gates and check values that the leader adds shortly after a change.
+/// The pause between checks that the leader has added its follow-up entries to the feed. See [`settled`].
 const SETTLE_PAUSE: Duration = Duration::from_millis(100);
 const SETTLE_TRIES: usize = 100;
 
@@ -81,9 +81,9 @@ fn requested_site(state: &State, district: DistrictId, venue: Option<&str>) -> R
     }
 }
 
-/// Returns a snapshot of the feed once the leader has added its follow-ups to recent changes, which normally takes
-/// under a second. A bundle without them would leave the nodes not ready, or unable to check officers' shares, until
-/// somebody travels there again.
+/// Returns a snapshot of the feed once the leader has added the entries that follow a change (the hashes that nodes
+/// need to serve a sitting, and check values), which normally takes under a second. A bundle without them would leave
+/// the nodes not ready, or unable to check officers' key shares, until somebody travels there again.
 async fn settled(service: &Service, audience: Audience) -> Result<Snapshot, ServiceError> {
     for _ in 0..SETTLE_TRIES {
         let (centre, now) = (service.centre.clone(), service.now());

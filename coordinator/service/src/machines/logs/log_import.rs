@@ -18,7 +18,6 @@ use state::Outcome;
 
 use crate::{Caller, Handler, Service, ServiceError, blocking};
 
-/// An uploaded part, verified and decrypted.
 struct Part {
     log: LogId,
     frames: Vec<Frame>,

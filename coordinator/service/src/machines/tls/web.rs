@@ -63,7 +63,6 @@ impl Handler for SetWebCertificate {
     }
 }
 
-/// Returns alarms for browser certificates that expire soon.
 pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     let alarm = |(id, row): (NodeId, WebRow)| {
         let days_left = row.days_left.filter(|days| *days <= URGENT_DAYS)?;
@@ -73,7 +72,6 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     rows(service).into_iter().filter_map(alarm).collect()
 }
 
-/// Returns the browser certificate status of every node that has joined.
 pub(crate) fn rows(service: &Service) -> Vec<(NodeId, WebRow)> {
     rows_named(service, |_| true)
 }

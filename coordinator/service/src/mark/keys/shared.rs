@@ -1,4 +1,4 @@
-//! Copies a key correction from a class test's paper to its make-up's paper, or the other way round.
+//! Copies a key correction between a class test's paper and the paper of its make-up test, in either direction.
 
 use cluster::keys::cluster_key::Secret;
 use ops_api::publish::class_marks::{PreviewSharedKey, ShareKey};

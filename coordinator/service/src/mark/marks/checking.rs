@@ -20,8 +20,8 @@ use super::{
 };
 use crate::{Remedy, mark::scoring::scripts::ByHand};
 
-/// The number of marks from which complete agreement between two markers is suspicious, even if each file names its
-/// marker.
+/// If a file names its marker, it needs at least this many marks before complete agreement with another marker suggests
+/// a copy.
 const COPIED_FROM: usize = 10;
 
 /// One person's marks for one item, about to be imported.
@@ -37,7 +37,6 @@ pub(super) struct Import {
     pub(super) may_overwrite: bool,
 }
 
-/// The outcome of [`Import::check`].
 #[derive(Default)]
 pub(super) struct Checked {
     /// The marks as they are to be stored.
@@ -230,8 +229,8 @@ impl Import {
         ))
     }
 
-    /// Warns about lines whose maximum is not simply the item's current worth, and says how their marks were
-    /// interpreted.
+    /// Warns about lines whose `max` differs from the item's current maximum marks, or is missing although that maximum
+    /// has changed. Each warning says how the marks were interpreted.
     fn worth_warnings(&self, lines: &[Line]) -> Vec<String> {
         let (item, max) = (self.item, self.rules.max);
         let mut scaled: BTreeMap<Marks, usize> = BTreeMap::new();

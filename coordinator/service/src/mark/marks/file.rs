@@ -15,7 +15,6 @@ use state::ScriptId;
 
 use crate::{Remedy, ServiceError, mark::scoring::scripts::ByHand};
 
-/// The maximum number of lines in one file.
 const LINES_MAX: usize = 500_000;
 /// The maximum number of errors that are listed. Further errors are only counted.
 const ERRORS_MAX: usize = 1000;
@@ -46,7 +45,7 @@ pub(super) struct Line {
     pub(super) number: u64,
     pub(super) script: ScriptId,
     pub(super) marks: Marks,
-    /// What the item was worth when the file was exported.
+    /// The item's maximum marks when the file was exported.
     pub(super) max: Option<Marks>,
     /// The marker for whom the file was exported.
     pub(super) marker: Option<String>,
@@ -54,13 +53,11 @@ pub(super) struct Line {
     pub(super) revision: Option<usize>,
 }
 
-/// A parsed file of marks.
 #[derive(Debug, Default)]
 pub(super) struct MarksFile {
     pub(super) lines: BTreeMap<SittingId, BTreeMap<ItemNo, Vec<Line>>>,
     /// The number of lines without a mark.
     pub(super) empty: u64,
-    /// The errors of the lines that cannot be parsed.
     pub(super) errors: Vec<InputError>,
 }
 
@@ -148,8 +145,8 @@ pub(super) fn refuse(mut errors: Vec<InputError>) -> Result<(), ServiceError> {
 }
 
 impl Line {
-    /// Returns the line's mark. It is out of the file's `max` if the item has ever had that worth, and otherwise out of
-    /// its current worth.
+    /// Returns the line's mark. It is out of the line's `max` if that has ever been the item's maximum, and otherwise
+    /// out of the current maximum.
     pub(super) fn mark(&self, rules: &ByHand) -> Mark {
         let named = self.max.filter(|max| rules.worths.contains(*max));
         Mark {

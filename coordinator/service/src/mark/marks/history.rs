@@ -14,7 +14,6 @@ type ScriptPosition = (ItemNo, ScriptId);
 
 type Worths = BTreeMap<ItemNo, WorthHistory>;
 
-/// Whether the table has rows for withdrawn marks.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Withdrawn {
     Listed,

@@ -83,7 +83,6 @@ pub(super) async fn take(
     Ok(taken)
 }
 
-/// Checks the lines of one sitting, item by item.
 async fn check(
     service: &Service,
     sitting: SittingId,
@@ -122,7 +121,7 @@ async fn check(
     blocking::run(move || lines.into_iter().map(of_item).collect()).await?
 }
 
-/// Returns whether a moderator in an exam gives any mark outside the range of the markers' marks.
+/// Returns whether a moderator in an exam gives any script a mark above or below both of its markers' marks.
 fn overrules(state: &State, import: &Import, marks: &[NewMark]) -> bool {
     let (sitting, rules) = (import.sitting, &import.rules);
     let is_between = |new: &NewMark| {

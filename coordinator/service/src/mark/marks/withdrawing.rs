@@ -92,7 +92,6 @@ fn marks_of_file(
     Ok(lines.map(|line| (line.script, line.mark(rules))).collect())
 }
 
-/// Returns the marks of one script that are to be withdrawn.
 fn select<'a>(
     selection: &Selection,
     rules: &ByHand,
@@ -110,7 +109,7 @@ fn select<'a>(
     own.rfind(is_of_file).into_iter().collect()
 }
 
-/// Returns the change to an earlier mark, if one counts again once `selected` is withdrawn.
+/// If withdrawing `selected` makes an earlier mark count again, returns that change of mark.
 fn restored(
     rules: &ByHand,
     (item, script): (ItemNo, ScriptId),

@@ -22,7 +22,6 @@ use state::{MarkerRole, Ruling, ScriptId, SittingAttempts, State};
 pub(crate) use self::rules::{ByHand, KeyVersions};
 use crate::query::CANDIDATES_AT_ONCE;
 
-/// The key derivation context for script ids.
 const CONTEXT: &str = "pariksha 2026-11 names of scripts";
 
 /// A sitting's hand-marked items, with access to their scripts and marks.
@@ -30,7 +29,6 @@ pub struct Scripts {
     naming: [u8; 32],
     sitting: SittingId,
     attempts: Arc<LoadedSitting>,
-    /// The marking rules of each hand-marked item: its maximum, and how far markers may differ.
     items: BTreeMap<ItemNo, ByHand>,
     /// What every item of the key is worth, for scaling the marks that were given in a review.
     worths: BTreeMap<ItemNo, Marks>,
@@ -77,7 +75,6 @@ impl Scripts {
         self.items.get(&item)
     }
 
-    /// Returns the id of the script for this candidate, item and response.
     pub fn name(&self, candidate: CandidateId, item: ItemNo, response: &Response) -> ScriptId {
         let mut hasher = blake3::Hasher::new_keyed(&self.naming);
         hasher
@@ -174,7 +171,6 @@ impl Scripts {
     }
 }
 
-/// Converts a request's `moderate` flag to a role.
 pub(crate) fn role(moderate: bool) -> MarkerRole {
     if moderate {
         MarkerRole::Moderator

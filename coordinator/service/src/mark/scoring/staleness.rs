@@ -85,8 +85,8 @@ impl Staleness {
         Ok(warnings)
     }
 
-    /// Returns a warning if the latest key has corrections by medium, or cancellations. No set is ever scored with such
-    /// a key.
+    /// Returns a warning if the latest key has corrections by medium, or cancelled questions (`spread` or `attempted`).
+    /// No set of scores is ever computed with such a key.
     fn by_medium(&self, set: ScoreSetKey) -> Result<Option<ScoreWarning>, ScoreError> {
         let may_have = |state: &State| state.is_closed(set.sitting) && newer_key(state, set).is_some();
         if !self.centre.read(may_have) {

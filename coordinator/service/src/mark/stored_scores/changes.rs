@@ -118,7 +118,6 @@ struct Reasons {
     new: BTreeMap<ItemNo, ItemKey>,
 }
 
-/// The cause of a change in an item's marks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Reason {
     Key,

@@ -15,8 +15,8 @@ use protocol::{
 use super::response_cell;
 use crate::{Service, ServiceError, blocking, exam_day::halls::sheets, query::halls::describe};
 
-/// The number of bytes of frames that are read at once. It is large because each read verifies again the stored 64 KiB
-/// run in which the previous read ended.
+/// The number of bytes of frames that are read at once. It is large because frames are stored in 64 KiB runs, and each
+/// read re-verifies the run in which the previous read ended.
 const FRAMES_BYTES: usize = 1024 * 1024;
 
 static ANSWERED: LazyLock<EscapedCell> = LazyLock::new(|| EscapedCell::new("answered"));
@@ -170,8 +170,8 @@ fn write_event(csv: &mut Writer, event: &Event, halls: &HallNames) -> Result<(),
     Ok(())
 }
 
-/// Describes a hall's entry in words. Any other note, and each part of an entry that spans several records, is returned
-/// unchanged.
+/// If `note` encodes a complete entry made by a hall's staff, describes that entry in words. Otherwise, including for
+/// one part of a longer entry, returns `note` unchanged.
 fn worded(id: GrantId, note: &str, halls: &HallNames) -> String {
     let read = |entry_id| {
         Some((

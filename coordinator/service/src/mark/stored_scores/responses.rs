@@ -76,7 +76,7 @@ pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download,
     Ok(blocking::csv(RESPONSES.header(), chunks).with_warnings(set.sitting, &warnings))
 }
 
-/// Writes the cells of [`RESPONSES`] from `response` to `script`.
+/// Writes the columns `response` to `script` of a row of [`RESPONSES`].
 fn write_answer(
     csv: &mut Writer,
     scripts: &Scripts,

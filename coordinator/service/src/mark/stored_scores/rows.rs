@@ -24,7 +24,6 @@ pub(super) enum Format {
     Json,
 }
 
-/// Makes the result rows of one set.
 pub(crate) struct Results {
     service: Service,
     set: ScoreSetKey,
@@ -33,7 +32,6 @@ pub(crate) struct Results {
     cells: WarningCells,
 }
 
-/// Streams a set's results in `format`, with its warnings.
 pub(super) async fn respond(
     service: Service,
     set: ScoreSetKey,
@@ -54,7 +52,6 @@ fn csv(results: Results) -> Result<Download, ServiceError> {
     Ok(blocking::table(RESULTS.header(), rows))
 }
 
-/// Returns a row's cells in the order of [`RESULTS`].
 fn cells(row: ResultRow) -> Vec<String> {
     vec![
         row.candidate.to_string(),

@@ -9,7 +9,6 @@ use crate::{Remedy, Service, ServiceError, query::policy_of};
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct SetQuery {
     pub(crate) key_version: Option<u16>,
-    /// Whether the set counts late answers.
     pub(crate) count_late: Option<bool>,
 }
 

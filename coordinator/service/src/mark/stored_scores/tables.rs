@@ -9,8 +9,8 @@ use ops_api::{
 use super::{events, responses, rows, set};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, mark::marks};
 
-/// The original number of columns of each table. Older clients refuse a table with more, so the added columns are sent
-/// only on request.
+/// The number of columns that each table had before more were added. Older clients refuse a table with more, so the
+/// added columns are sent only on request.
 const FIRST_COLUMNS: [(&str, usize); 3] = [(RESULTS.name, 19), (RESPONSES.name, 8), (MARKS.name, 6)];
 
 /// A streaming filter that keeps only the first `columns` cells of each CSV row.

@@ -10,9 +10,9 @@ pub(crate) struct WarningCells {
 }
 
 impl WarningCells {
-    /// Builds the cells from the warnings that concern the whole set. They are written into the file because it is
-    /// passed on without the terminal's output. Warnings about single candidates are left out, because their rows show
-    /// them.
+    /// Builds the cells from the warnings that concern the whole set. They go into the exported file because its
+    /// readers do not see the terminal's warnings. Warnings about single candidates are left out, because their rows
+    /// show them.
     pub(crate) fn of(warnings: &[ScoreWarning]) -> Self {
         let kinds = warnings.iter().filter(|warning| {
             !warning.outdated

@@ -1,4 +1,4 @@
-//! Assembles one hand of questions into an ordinary paper and its answer key.
+//! Assembles the questions that were drawn for one paper (a hand) into an ordinary paper and its answer key.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -37,7 +37,6 @@ pub(super) fn row_order(blueprint: &Blueprint) -> Vec<usize> {
     order
 }
 
-/// Parses an optional cell of a blueprint.
 pub(super) fn parsed<T: FromStr<Err: Display>>(cell: Option<&str>) -> Result<Option<T>, ServiceError> {
     cell.map(|text| {
         text.parse()
@@ -51,7 +50,8 @@ pub(super) fn takes_penalty(key: &ItemKey) -> bool {
     !matches!(key.key, Key::ByHand | Key::Program(_))
 }
 
-/// Builds the paper and the answer key for `hand`. Both carry the first source's paper number until they are sealed.
+/// Builds the paper and the answer key from the drawn questions in `hand`. Both carry the first source's paper number
+/// until they are sealed.
 pub(super) fn paper(
     bank: &Bank,
     history: &History,

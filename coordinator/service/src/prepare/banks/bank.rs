@@ -29,11 +29,11 @@ pub(super) type Origin = (u8, ItemNo);
 pub(super) struct Bank {
     /// The source papers, in order. Their questions have been moved into `groups`.
     pub(super) sources: Vec<Paper>,
-    /// The units that are dealt: a single question, or all the questions of one passage.
+    /// The units that are drawn: a single question, or all the questions of one passage.
     pub(super) groups: Vec<Vec<Question>>,
     /// The fingerprints of every question, duplicates included.
     pub(super) prints: HashMap<(PaperRef, ItemNo), Fingerprints>,
-    /// The fingerprints of questions whose copies have different keys.
+    /// The fingerprints of questions whose duplicates have different answer keys.
     pub(super) disputed: HashSet<u64>,
     places: HashMap<Origin, (usize, usize)>,
 }

@@ -1,5 +1,5 @@
-//! The leader's task that carries out approved draws, one at a time. A deal is stored before its first paper is sealed,
-//! so a new leader continues with the same hands. The seed itself is never stored.
+//! The leader's task that carries out approved draws of papers, one at a time. The chosen questions are stored before
+//! the first paper is sealed, so a new leader continues with the same ones. The seed itself is never stored.
 
 use std::{sync::Arc, time::Duration};
 

@@ -1,8 +1,9 @@
-//! Stored deals, and the history that a later draw must take into account.
+//! Stores the questions that each draw chose (its deal), and reads the history that a later draw must take into
+//! account.
 //!
 //! A count of the unused questions with a rare tag would tell their setter whether one was drawn. So each draw is also
-//! rehearsed with a fixed seed. Previews count by the rehearsal until all the draw's papers are released, and only an
-//! approved draw reads the real hands.
+//! rehearsed with a fixed seed. Previews count the rehearsal's questions as used until all the draw's papers are
+//! released. Only an approved draw reads the real ones.
 
 use std::collections::{HashMap, HashSet, hash_map::Entry};
 
@@ -23,10 +24,10 @@ use crate::{
 pub(super) struct Deal {
     /// Each paper's questions, in the paper's order.
     pub(super) hands: Vec<Vec<Origin>>,
-    /// The hands that the fixed seed produced. No paper is ever sealed from these.
+    /// Each paper's questions in a rehearsal with a fixed seed. No paper is ever sealed from these.
     pub(super) rehearsed: Vec<Vec<Origin>>,
-    /// The size to which all papers are padded. It is derived from the rehearsal, and so reveals nothing about the real
-    /// hands.
+    /// The size to which all papers are padded. It is derived from `rehearsed`, and so reveals nothing about the real
+    /// questions.
     pub(super) gzip_bytes: usize,
 }
 
@@ -61,7 +62,7 @@ impl Deal {
     }
 }
 
-/// Returns the source paper and question number of each question in a hand.
+/// Returns the source paper and question number of each question in `hand`, which is one drawn paper.
 pub(super) fn origins(draw: &Draw, hand: &[Origin]) -> Vec<(PaperRef, ItemNo)> {
     let sources: Vec<_> = draw.sources.iter().collect();
     hand.iter()
@@ -78,7 +79,11 @@ impl History {
                 .paper_draws()
                 .filter(|(_, draw)| bank.sources.iter().any(|one| draw.sources.contains(&one.paper)));
             let is_secret = |draw: &Draw| {
-                state.has_officers() && draw.papers.iter().any(|paper| state.is_hand_secret(*paper))
+                state.has_officers()
+                    && draw
+                        .papers
+                        .iter()
+                        .any(|paper| state.is_drawn_and_unreleased(*paper))
             };
             (
                 related
@@ -135,7 +140,8 @@ impl History {
                 set.extend(repeats::questions(service, paper).iter().flatten());
             }
         }
-        // Only the real deal avoids disputed questions, because a preview must not depend on a sealed key.
+        // Questions whose duplicates have different keys are avoided only in the real draw, because a preview must not
+        // depend on a sealed key.
         history.used.extend(&bank.disputed);
         Ok(history)
     }

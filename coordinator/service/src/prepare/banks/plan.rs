@@ -1,5 +1,5 @@
-//! Matches a bank against a blueprint, and finds a deal whose papers can all be padded to one size. Everything here is
-//! pure, and slow.
+//! Matches a question bank against a blueprint, and chooses each paper's questions so that all papers can be padded to
+//! one size. Everything here is pure, and slow.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -25,7 +25,6 @@ const GZIP_BYTES_MAX: usize = BLOB_BYTES_MAX - (64 << 10);
 const SPARE_BYTES: usize = 256;
 const TRIES: u8 = 8;
 
-/// A blueprint with the groups of questions that fit its rows.
 struct Plan<'a> {
     bank: &'a Bank,
     blueprint: &'a Blueprint,
@@ -33,8 +32,8 @@ struct Plan<'a> {
     preview: DrawPreview,
 }
 
-/// Rehearses a draw with a fixed seed. The returned deal has no real hands yet, and no rehearsed ones either if the
-/// preview reports a shortage.
+/// Rehearses a draw with a fixed seed. In the returned [`Deal`], `hands` is empty, and so is `rehearsed` if the preview
+/// reports a shortage.
 pub(super) fn rehearse(
     bank: &Bank,
     history: &History,
@@ -66,7 +65,8 @@ pub(super) fn rehearse(
     ))
 }
 
-/// Makes the real deal. A shuffle that puts too many large pictures into one paper is discarded and retried.
+/// Chooses each paper's real questions, using `seed`. A shuffle that puts too many large pictures into one paper is
+/// discarded and retried.
 pub(super) fn deal(
     bank: &Bank,
     history: &History,
@@ -175,8 +175,8 @@ impl<'a> Plan<'a> {
         })
     }
 
-    /// Deals each paper's questions, in order. Returns `None` if there are too few, and records in the preview which
-    /// rows lack how many.
+    /// Chooses each paper's questions, in order. Returns `None` if there are too few, and records in the preview how
+    /// many each blueprint row lacks.
     fn hands(&mut self, seed: &[u8]) -> Option<Vec<Vec<Origin>>> {
         let counts: Vec<_> = self
             .blueprint
@@ -200,8 +200,8 @@ impl<'a> Plan<'a> {
     }
 }
 
-/// Returns the row with its marks filled in, and how many questions of each group match it. All matching questions must
-/// be worth the same, or the papers' totals would differ.
+/// Returns the blueprint row with its marks filled in, and the number of matching questions in each of `bank.groups`.
+/// All matching questions must be worth the same, or the papers' totals would differ.
 fn match_row(
     bank: &Bank,
     blueprint: &Blueprint,

@@ -106,7 +106,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     words.filter(|word| !word.is_empty())
 }
 
-/// Transliterates `text` to ASCII, and keeps only its letters, in lower case, and its digits.
+/// Transliterates `text` to lower-case ASCII, and keeps only letters and digits.
 fn plain(text: &str) -> String {
     let mut plain = any_ascii(text);
     plain.retain(|letter| letter.is_ascii_alphanumeric());

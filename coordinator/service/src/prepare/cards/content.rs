@@ -17,7 +17,7 @@ use crate::{ServiceError, query};
 
 const MS_PER_MINUTE: i64 = 60_000;
 
-/// Builds cards during one read lock of the state.
+/// Builds admit cards within a single read of the state.
 pub(super) struct Reader<'a> {
     state: &'a State,
     timetable: Timetable,
@@ -30,10 +30,10 @@ pub(super) struct Reader<'a> {
     now: Instant,
 }
 
-/// One entry of a card.
+/// One exam or sitting listed on an admit card.
 pub(super) struct Entry<'a> {
     pub(super) entrant: Entrant<'a>,
-    /// The terms of the candidate's sitting, or `None` while they have no sitting in that exam.
+    /// The times and paper of the candidate's sitting at their site, or `None` while they have no sitting in that exam.
     pub(super) terms: Option<Terms<'a>>,
 }
 
@@ -128,8 +128,8 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Returns the card's fingerprint for each exam that it brings up to date. These are the exams on it, and those
-    /// that an earlier card listed and that were called off for the candidate.
+    /// Returns the fingerprint to record for each exam once this card is made. It covers the exams on the card, and any
+    /// exam on an earlier card that has since been called off for the candidate.
     fn fingerprints(&self, id: CandidateId, entries: &[Entry<'_>]) -> Vec<(ExamId, u64)> {
         let state = self.state;
         let of_exam = |exam: &ExamId| {
@@ -153,7 +153,6 @@ impl<'a> Reader<'a> {
         exams.iter().filter_map(of_exam).collect()
     }
 
-    /// Returns whether the candidate's latest card is out of date, or none was made.
     pub(super) fn is_outdated(&self, id: CandidateId, entries: &[Entry<'_>]) -> bool {
         let mut all = self.fingerprints(id, entries).into_iter();
         all.any(|(exam, fingerprint)| self.state.card(exam, id) != Some(fingerprint))
@@ -285,8 +284,8 @@ fn times(terms: &Terms<'_>, extra_permille: u16, report_before_minutes: Option<u
     times.report_ms = report_before_minutes.map(|minutes| stay.from.0 - i64::from(minutes) * MS_PER_MINUTE);
     (times.opens_ms, times.ends_ms) = (stay.from.0, stay.until.0);
     times.extra_ms = stay.until.since_ms(terms.ends());
-    // The time between the close and the end of the stay is the board's extension plus the candidate's extra time, and
-    // both lengthen the attempt.
+    // `stay.until` is when the candidate's time ends at the latest. It exceeds the close by the board's extension plus
+    // the candidate's extra time, and both lengthen the attempt.
     times.duration_ms = i64::from(terms.planned.duration_ms) + stay.until.since_ms(terms.closes());
     times
 }

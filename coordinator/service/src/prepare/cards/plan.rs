@@ -14,7 +14,6 @@ use state::State;
 use super::content::{Entry, Reader};
 use crate::{Service, ServiceError, query};
 
-/// A [`CardSelection`] with its names resolved to ids.
 struct Wanted {
     exams: Vec<ExamId>,
     /// The original sitting, even if the request named its reserve.
@@ -30,7 +29,7 @@ type Natural = (Box<str>, u64, Box<str>);
 /// The people of one venue, by hall.
 type Halls = BTreeMap<Natural, Vec<(Natural, CandidateId)>>;
 
-/// Builds the plan. It takes the state's lock for a few hundred people at a time.
+/// Lists who gets a card, venue by venue. It takes the state's lock for a few hundred people at a time.
 pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardPlan, ServiceError> {
     let (wanted, mut people) = service.centre.read(|state| {
         let wanted = Wanted::new(state, selection)?;

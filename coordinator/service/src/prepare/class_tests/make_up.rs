@@ -18,8 +18,8 @@ use crate::{
     prepare::papers::{answer_key, publish},
 };
 
-/// The minimum lead time for scheduling a release. An earlier time might pass while the command is in flight, so the
-/// paper is then released at once.
+/// A paper's release is scheduled only if it is at least this far ahead. Otherwise the paper is released at once,
+/// because the time might pass while the command is in flight.
 const SCHEDULE_AHEAD_MS_MIN: i64 = 5_000;
 
 impl Handler for PlanMakeUp {
@@ -29,7 +29,8 @@ impl Handler for PlanMakeUp {
             self.body,
             service.now(),
         );
-        // Sealing needs no approval, so a caller who could not request the resit must be refused before it.
+        // Refuse non-officers now. Sealing the new paper needs no approval, so it would happen before the resit was
+        // refused.
         if caller.officer().is_none() && service.centre.read(State::has_officers) {
             return Err(state::Rejection::OfficerNeeded.into());
         }

@@ -23,7 +23,6 @@ use crate::{
     prepare::namesakes::{day_of, read_each},
 };
 
-/// A validated change to the list of debarred people.
 #[derive(Default)]
 pub(super) struct Change {
     people: Vec<Debarment>,
@@ -169,7 +168,8 @@ impl Change {
                 "this would not change the list of the debarred, so nothing was done",
             ));
         }
-        // Refuse before staging, or the operators' token could use up the state's room for staged parts.
+        // Refuse before uploading the entries with [`stage`], or the operators' token could use up the state's room for
+        // them.
         if caller.officer().is_none()
             && service
                 .centre
@@ -253,8 +253,8 @@ fn check_defaults(rows: &[people::Person], until: &str, reason: &str) -> Result<
     })?)
 }
 
-/// Completes an entry with details from the candidate's registrations, newest first, because next year's application
-/// will have a different number. Fails if a given number belongs to somebody else.
+/// Fills in an entry's missing details from the candidate's registrations, newest first. They identify the person next
+/// year, when the application number will differ. Fails if a given number belongs to somebody else.
 fn completed(state: &State, mut one: Debarment) -> Result<Debarment, String> {
     const REMEDY: &str = "correct the number, or leave it out if it is from another system";
     for text in [

@@ -40,7 +40,6 @@ pub(super) struct Checker<'a> {
     now: Instant,
 }
 
-/// An entry that passed validation.
 pub(super) struct Accepted {
     pub(super) entry: Entry,
     pub(super) new: Registration,

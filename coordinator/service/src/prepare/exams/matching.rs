@@ -12,8 +12,9 @@ use state::{State, exam::Entry};
 use super::{detail, registrations::register};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 
-/// Applies the matches to all registrations, except those of candidates who are known to have begun. The centre does
-/// not know of somebody who began with officers' shares at an offline node, so their registration can still change.
+/// Renames the matched electives and mediums in all registrations, except those of candidates who are known to have
+/// begun. The centre does not know who began at an offline node that officers unlocked with key shares, so those
+/// registrations can still change.
 impl Handler for MatchChoices {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (exam, matches) = (lookup::exam(&service, &self.exam)?, self.body);
@@ -35,7 +36,8 @@ impl Handler for MatchChoices {
             let entries = blocking::run(move || {
                 let mut entries = Vec::new();
                 super::walk(&worker, exam, &ids, |state, id, one| {
-                    // Check each candidate, because officers' shares let people begin before the paper is released.
+                    // Check each candidate, because officers' key shares can unlock a paper before the centre releases
+                    // it.
                     if state
                         .sitting_of(exam, one)
                         .is_some_and(|own| state.has_begun(own, id))
@@ -59,7 +61,8 @@ impl Handler for MatchChoices {
     }
 }
 
-/// Checks that each match replaces a value that the papers lack, with one that they have.
+/// Checks that each match replaces an elective or medium that the papers lack, either with one that they have or with
+/// nothing.
 fn check(matches: &[ChoiceMatch], unmatched: &[UnmatchedChoice]) -> Result<(), ServiceError> {
     let mut open: Vec<_> = unmatched.iter().collect();
     for ChoiceMatch { topic, value, means } in matches {
@@ -81,8 +84,7 @@ fn check(matches: &[ChoiceMatch], unmatched: &[UnmatchedChoice]) -> Result<(), S
     Ok(())
 }
 
-/// Returns the replacement for `value`, which is empty if it was matched to nothing. A value without a match is
-/// returned unchanged.
+/// Returns what `matches` maps `value` to: nothing if its entry has no `means`, or `value` itself if it has no entry.
 fn replaced<'a>(topic: Topic, value: &'a str, matches: &'a [ChoiceMatch]) -> &'a str {
     let found = matches
         .iter()
@@ -108,8 +110,8 @@ fn patch(held: &Choices, matches: &[ChoiceMatch]) -> Option<Patch> {
     (patch != Patch::default()).then_some(patch)
 }
 
-/// Returns the meanings to remember for the next import: each matched elective, and each earlier word that was mapped
-/// to one. Mediums are not remembered, because their meaning would apply to all exams.
+/// Returns the word mappings to remember for the next import: each matched elective, and each word that was earlier
+/// mapped to such an elective. Mediums are not remembered, because their mappings would apply to all exams.
 fn meanings(state: &State, exam: &str, matches: &[ChoiceMatch]) -> Vec<Meaning> {
     let earlier = state
         .meanings()

@@ -1,5 +1,5 @@
-//! Stores what the words in lists of applicants mean. The centre remembers the board's answers, so that an import asks
-//! about each word only once.
+//! Stores the board's mappings for unknown words in applicant lists, such as another spelling of a district, so that an
+//! import asks about each word only once.
 
 use exams::Topic;
 use ops_api::prepare::registrations::{ListMeanings, SaveMeanings};
@@ -19,7 +19,8 @@ impl Handler for ListMeanings {
 
 impl Handler for SaveMeanings {
     async fn run(mut self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        // Until an upgrade is finished, answers on newer topics are used by the import but not stored.
+        // Until an upgrade is finished, mappings for topics that the old version lacks are used by the import but not
+        // stored.
         let level = service
             .centre
             .read(state::State::level)

@@ -10,8 +10,8 @@ use state::{State, Terms};
 
 use crate::{Service, close::closings::conditions, prepare::class_tests};
 
-/// Fills in the row's possible actions and publication stages. `held` are the terms of the exam's sittings wherever
-/// they take place.
+/// Fills in the row's possible actions and publication stages. `held` has the schedule of each of the exam's sittings
+/// in each area where it takes place.
 pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: Instant) {
     let exam = ExamId::of(&row.name);
     let is_open = state.editions(exam).next().is_none();
@@ -62,8 +62,8 @@ pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: In
     .collect();
 }
 
-/// Adjusts the two actions that depend on individual candidates. An exam can be closed early if all have handed in, but
-/// not during anybody's extra time. A seat in a cancelled sitting needs a new draw.
+/// Adjusts the two actions that depend on individual candidates, `Close` and `Draw`. An exam can be closed early if all
+/// have handed in, but not during anybody's extra time. A seat in a cancelled sitting needs a new draw.
 pub(super) async fn refine(service: &Service, detail: &mut ExamDetail) {
     let (exam, row) = (ExamId::of(&detail.exam.name), &mut detail.exam);
     let unclosed: BTreeSet<_> = service

@@ -31,7 +31,6 @@ use crate::{Service, ServiceError, blocking, prepare::papers::publish};
 /// ones already show.
 const PROBLEMS_MAX: usize = 50;
 
-/// Checks registrations, using the data that all registrations of one exam share.
 pub(super) struct Inspector {
     exam: ExamId,
     timetable: Timetable,
@@ -97,7 +96,7 @@ impl Fill {
     }
 }
 
-/// Extends a stay to whole days in Indian time.
+/// Extends a time span to whole days in Indian time.
 pub(super) fn days_of(stay: Stay) -> Stay {
     Stay {
         from: Day::of(stay.from).begins(),
@@ -141,7 +140,7 @@ impl Inspector {
         let shift = match timetable.slot(self.exam, one) {
             Slot::In(shift) => shift,
             Slot::Stopped(sitting) if was_held(state, sitting, one) => return Vec::new(),
-            // No sitting is planned yet, which the exam's next step already shows.
+            // No sitting is planned yet. That is not reported, because the exam's status already shows it.
             Slot::Unplanned if timetable.span(self.exam).is_none() => return Vec::new(),
             slot => return vec![(Kind::NoSitting, without_sitting(state, slot, one))],
         };

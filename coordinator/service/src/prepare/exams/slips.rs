@@ -1,5 +1,5 @@
-//! Registers people by name alone, and issues their slips. Each access code is derived from the cluster key, so a slip
-//! can be reprinted from any browser without invalidating the code that somebody is using.
+//! Registers people by name alone, and issues their printed sign-in slips. Each access code is derived from the cluster
+//! key, so a slip can be reprinted from any browser without invalidating the code that somebody is using.
 
 use exams::{Patch, Registration};
 use ops_api::{
@@ -229,7 +229,7 @@ impl Handler for ListSlips {
 }
 
 /// Derives a slip's access code. `first` is the person's first exam with slips. `since` is when their slip was last
-/// renewed, or else when that exam got slips.
+/// renewed, or else when that exam was switched to slips.
 fn derived_code(service: &Service, first: &Exam, since: Instant, id: CandidateId) -> String {
     let secret = service
         .cluster_key

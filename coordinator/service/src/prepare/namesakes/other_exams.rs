@@ -1,4 +1,4 @@
-//! Finds the other exams of the people who are named in an order or a change of details.
+//! Finds the other exams of the people named in a disqualification, a reinstatement or a change of personal details.
 //!
 //! If the officers include such an exam, it gets a separate request with its own preview, because each exam signs and
 //! publishes its own decisions.
@@ -96,8 +96,8 @@ pub(crate) fn include(
     Ok(included)
 }
 
-/// Adds the outcome in another exam to `first`. If that outcome is an error, its message is extended to say what was
-/// approved nevertheless.
+/// Adds the outcome in another exam to `first`, the decision in the main exam. If that outcome is an error, its message
+/// is extended to say what was approved nevertheless.
 pub(crate) fn append(
     first: &mut Decided,
     exam: &str,

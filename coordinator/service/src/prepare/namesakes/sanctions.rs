@@ -30,13 +30,13 @@ pub(super) struct Sanctions {
     pub(super) version: usize,
     /// The numbers of the debarment entries that have each key.
     debarred: HashMap<Key, Vec<u32>>,
-    /// For each key from [`word_keys`], the entries that have it, each with the number of words in its name.
+    /// Maps each key from [`word_keys`] to pairs of a debarment entry's number and the count of words in its name.
     by_word: HashMap<PersonKey, Vec<(u32, usize)>>,
     /// A description of each disqualification in force, by exam and candidate. No inner map is empty.
     disqualified: BTreeMap<ExamId, BTreeMap<CandidateId, Arc<str>>>,
 }
 
-/// Returns a person's keys, the most reliable first.
+/// Returns the identifiers by which a person is matched, the most reliable first.
 fn keys(
     number: Option<CandidateId>,
     application: &str,
@@ -48,7 +48,7 @@ fn keys(
         .flatten()
 }
 
-/// Returns one key for each word of a name, combined with the date of birth. Titles produce no key.
+/// Returns one key for each word of a name, combined with the date of birth. Honorifics produce no key.
 fn word_keys(name: &str, date_of_birth: &str) -> HashSet<PersonKey> {
     name.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ',' | '-'))
         .filter_map(|word| PersonKey::new(word, date_of_birth))
@@ -96,8 +96,8 @@ impl Sanctions {
             .is_some_and(|all| all.contains_key(&id))
     }
 
-    /// Returns the entries with the applicant's date of birth and a similar name: one name contains all words of the
-    /// other, and they share at least two.
+    /// Returns the debarment entries with the applicant's date of birth and a similar name: one name contains all words
+    /// of the other, and they share at least two.
     fn similar(&self, one: &Registration) -> Vec<u32> {
         let (words, mut shared) = (
             word_keys(&one.name, &one.details.date_of_birth),

@@ -7,7 +7,7 @@ use protocol::ids::{KeyVersion, PaperRef};
 
 use crate::{Service, ServiceError};
 
-/// Returns the common key of `version`, without its corrections by medium.
+/// Returns `version` of the answer key that all mediums share, without the corrections for single mediums.
 pub(crate) fn of_version(
     service: &Service,
     paper: PaperRef,
@@ -39,7 +39,6 @@ pub(crate) fn newest(service: &Service, paper: PaperRef) -> Result<KeySet, Servi
     )
 }
 
-/// Decrypts and decodes a wrapped key set.
 pub(crate) fn open(
     cluster_key: &ClusterKey,
     paper: PaperRef,

@@ -47,7 +47,7 @@ pub(crate) fn plan_warnings(service: &Service, plan: &Sitting) -> Result<Vec<Pla
     Ok(warnings)
 }
 
-/// Returns an alarm for each upcoming or open sitting in which electives give some candidates an unusual maximum. An
+/// Returns an alarm for each upcoming or open sitting in which electives give some candidates unusual maximum marks. An
 /// unknown elective alone raises none, because it may be meant for another paper.
 pub(crate) async fn alarms(service: &Service) -> Vec<Alarm> {
     let now = service.now();
@@ -116,8 +116,8 @@ fn groups(service: &Service, sitting: &Sitting) -> Groups {
     groups
 }
 
-/// Returns the candidates whose maximum marks differ from the usual maximum. That is the most frequent one among the
-/// candidates who get more than the common sections.
+/// Returns the candidates whose maximum marks differ from the usual maximum. The usual one is the most frequent among
+/// the candidates whose electives add marks to the common sections.
 fn other_maximum(key: &AnswerKey, groups: Groups) -> Option<OtherMaximum> {
     let mut by_max: BTreeMap<Decimal, Vec<CandidateId>> = BTreeMap::new();
     for (chosen, candidates) in groups {

@@ -44,8 +44,8 @@ pub(crate) fn of_question(paper: &Paper, item: &Item) -> Fingerprints {
         .collect()
 }
 
-/// Returns the fingerprints of a key's right answers, based on the options' text rather than their positions. No reply
-/// may depend on them while the key is sealed.
+/// Returns the fingerprints of a key's right answers, based on the options' text rather than their positions. No API
+/// response may depend on them while the key is sealed.
 pub(crate) fn of_key(paper: &Paper, item: &Item, key: &ItemKey) -> Fingerprints {
     let in_language = |language: &String| {
         let mut content = Content {

@@ -48,7 +48,6 @@ use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
 /// and the proposal, and the paper is then sealed again.
 const NUMBER_TRIES_MAX: usize = 5;
 
-/// The options for sealing and publishing a paper.
 #[derive(Default)]
 pub(crate) struct Sealing {
     /// The title under which staff see the paper.
@@ -58,7 +57,7 @@ pub(crate) struct Sealing {
     pub(crate) hand: Option<Hand>,
 }
 
-/// The draw that a paper belongs to, and its index in that draw.
+/// Identifies a paper that was drawn from a question bank: the draw's number, and the paper's index in that draw.
 #[derive(Clone, Copy)]
 pub(crate) struct Hand {
     pub(crate) draw: u32,
@@ -206,7 +205,7 @@ pub(super) fn read_parts(request: &ImportPaper) -> Result<(Vec<Part>, Vec<InputE
     Ok((parts, input_errors(errors)))
 }
 
-/// Seals a paper under the next number, or as the next version of an earlier one.
+/// Seals and publishes a paper under the next paper number, or as the next version of an earlier paper.
 pub(crate) async fn publish(
     service: &Service,
     caller: &Caller,

@@ -1,4 +1,4 @@
-//! Acts that two officers approve: releasing, scheduling and withdrawing papers, dealing shares, and appointing
+//! Actions that two officers approve: releasing, scheduling and withdrawing papers, dealing key shares, and appointing
 //! officers. The state machine enforces the two-officer rule.
 
 use ops_api::{
@@ -26,7 +26,6 @@ impl Handler for ReleasePaper {
     }
 }
 
-/// Schedules a paper's automatic release.
 impl Handler for ScheduleRelease {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (paper, at) = (paper_ref(&self.paper)?, Instant(self.body.at));
@@ -34,7 +33,6 @@ impl Handler for ScheduleRelease {
     }
 }
 
-/// Cancels a paper's scheduled release.
 impl Handler for UnscheduleRelease {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let act = Act::Unschedule(paper_ref(&self.paper)?);
@@ -127,9 +125,9 @@ impl Handler for AppointOfficer {
     }
 }
 
-/// Adds an officer for a client of format 1, by generating the token here and returning it to the caller. This is
-/// allowed only for the first two officers, whom the operator could both create anyway. After that, it would let one
-/// officer act as two.
+/// Adds an officer for a client that sends no `secret_hash`, by generating the token here and returning it to the
+/// caller. This is allowed only for the first two officers, because the operator could create both anyway. After that,
+/// it would let one officer act as two.
 async fn add_first_officer(
     service: &Service,
     caller: &Caller,

@@ -1,8 +1,8 @@
-//! Finds a paper's questions that were already used in an earlier shift, or whose key was unsealed in another paper.
-//! Plans, releases and closings warn about them.
+//! Finds a paper's questions that were already used in an earlier shift, or whose answer key was unsealed in another
+//! paper. Planning a sitting, releasing a paper and closing an exam all warn about them.
 //!
-//! Known gap: a question that two shifts share raises no alarm. If all releases were approved beforehand, the closing
-//! is the first to name it.
+//! Known gap: a question that two shifts share raises no alarm. If all releases were approved beforehand, it is first
+//! reported when the exam is closed.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -34,14 +34,14 @@ impl Handler for GetRepeats {
     }
 }
 
-/// Returns the warning about repeated questions that the second officer reads before approving a release, shares or a
-/// further sitting.
+/// Returns the warning about repeated questions. The second officer reads it before approving a release, a dealing of
+/// key shares or a further sitting.
 pub(crate) async fn warning(service: &Service, paper: PaperRef) -> Result<Option<String>, ServiceError> {
     Ok(at_release(service, paper).await?.map(|found| found.to_string()))
 }
 
-/// Returns the repeated questions that officers must know of before a paper leaves the centre. Sittings by batch are
-/// exempt, because they may reuse questions, as practice tests do.
+/// Returns the repeated questions that officers must know of before a paper leaves the centre. Papers used only outside
+/// exams, in sittings for a batch, are exempt: they may reuse questions, as practice tests do.
 async fn at_release(service: &Service, paper: PaperRef) -> Result<Option<RepeatedQuestions>, ServiceError> {
     let is_by_batch =
         |state: &State| state.exam_of_paper(paper).is_none() && state.sittings_on(paper).next().is_some();
@@ -60,7 +60,7 @@ pub(crate) async fn of_paper(
     blocking::run(move || compare(&service, paper)).await
 }
 
-/// Returns one sentence for each paper of `sittings` that repeats questions. Unused reserves are left out.
+/// Returns a warning for each paper of `sittings` that repeats questions. Unused reserve papers are left out.
 pub(crate) async fn of_sittings(
     service: &Service,
     sittings: &BTreeSet<SittingId>,
@@ -80,9 +80,9 @@ pub(crate) async fn of_sittings(
     Ok(sentences)
 }
 
-/// Returns the papers whose answer keys have been unsealed. Outside an exam, that is recorded only where there are
-/// officers, so a scored sitting counts too, but only if its paper was sat. Otherwise one officer could score an empty
-/// sitting with guessed questions, and test them against a sealed paper.
+/// Returns the papers whose answer keys have been unsealed. Outside an exam, unsealing is recorded only if the cluster
+/// has officers, so a scored sitting's paper counts too. That paper must have been sat: otherwise one officer could
+/// score an empty sitting with guessed questions, and test them against a sealed paper.
 pub(crate) fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
     let is_open = |one: &&Sitting| {
         state.key_opened(one.paper).is_some()
@@ -91,8 +91,9 @@ pub(crate) fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<Pap
     state.sittings().filter(is_open).map(|one| one.paper).collect()
 }
 
-/// Returns the papers of unclosed exams that were sat, and whose sittings had all ended both by now and by the opening
-/// of this paper's last sitting. Warning any earlier would confirm a guess at a sealed question.
+/// Returns the papers that were sat before `paper`, in exams that are not closed yet. All their sittings must have
+/// ended both by `now` and by the opening of the last sitting of `paper`. An earlier warning would confirm a guess at a
+/// sealed question.
 fn sat_before(state: &State, paper: PaperRef, now: Instant) -> BTreeSet<PaperRef> {
     let terms_of = |paper| state.sittings_on(paper).flat_map(|one| state.all_terms(one));
     let until = terms_of(paper)
@@ -108,14 +109,14 @@ fn sat_before(state: &State, paper: PaperRef, now: Instant) -> BTreeSet<PaperRef
 }
 
 /// Compares a paper with others by fingerprint, so a reworded question is missed. Another version of the same paper is
-/// named even if nothing matches. A drawn paper is compared only after its release, and its draw has already excluded
-/// known questions.
+/// named even if nothing matches. A paper drawn from a question bank is compared only after its release; the draw has
+/// already excluded known questions.
 fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
     let now = service.now();
     let mut others = service.centre.read(|state| {
         state
             .paper(paper)
-            .filter(|_| !state.is_hand_secret(paper))
+            .filter(|_| !state.is_drawn_and_unreleased(paper))
             .map(|_| papers_with_open_keys(state, now))
     })?;
     let sealed = &service.centre.read(|state| sat_before(state, paper, now)) - &others;

@@ -1,5 +1,5 @@
-//! The tags of a sealed paper's questions. They are stored beside the paper, wrapped like its key, and only a draw
-//! reads them.
+//! The tags of a sealed paper's questions. They are stored beside the paper, wrapped like its key, and read only when
+//! papers are drawn from a question bank.
 
 use std::collections::BTreeMap;
 

@@ -13,8 +13,8 @@ use protocol::{
 use super::{answer_key, publish};
 use crate::{Service, ServiceError};
 
-/// Returns each of the exam's unsealed papers whose key differs from that of its most recently corrected version, with
-/// the key that it would get. Blocks the thread.
+/// Finds the exam's unsealed papers that lack a key correction made to another version with the same questions. Returns
+/// each with the most recently corrected key, renumbered for it. Blocks the thread.
 pub(crate) fn older_keys(
     service: &Service,
     exam: ExamId,

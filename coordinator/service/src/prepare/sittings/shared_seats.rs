@@ -1,5 +1,5 @@
 //! Finds seats that the roster gives to two people at the same time. For the roster this is only a warning, because it
-//! has always been allowed. An exam refuses it.
+//! has always been allowed. An exam's registrations cannot share a seat.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 

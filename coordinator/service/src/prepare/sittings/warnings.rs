@@ -26,7 +26,7 @@ const CLIENT_SKEW_MS: i64 = 5 * 60_000;
 /// is a common mistake.
 const DAYTIME: std::ops::Range<i64> = 6..22;
 
-/// Returns all warnings about `plan`. Its number is 0 for a new sitting, or that of the sitting which it would replace.
+/// Returns all warnings about `plan`. Its id is 0 for a new sitting, or else that of the sitting being replanned.
 pub(super) async fn of(
     service: &Service,
     plan: Sitting,
@@ -112,8 +112,8 @@ fn surroundings(state: &State, plan: &Sitting, now: Instant) -> Vec<PlanWarning>
     warnings
 }
 
-/// Returns whether no node has joined in a district. In an exam, venues' own nodes count too. Candidates whom they do
-/// not cover appear in the readiness report once seats are assigned.
+/// Returns whether no node has joined in a district. In an exam, venues' own nodes count too; candidates left without a
+/// node appear in the readiness report once seats are assigned.
 fn lacks_nodes(state: &State, plan: &Sitting, district: DistrictId) -> bool {
     let sites = state
         .sites_in(district)

@@ -71,7 +71,7 @@ pub(crate) fn of_exam(state: &State, exam: protocol::exam::ExamId) -> Vec<String
         .collect()
 }
 
-/// Joins the first few names, and adds how many more there are.
+/// Joins the first few names, followed by a count of the rest.
 pub(crate) fn some_of(all: impl IntoIterator<Item = String>) -> String {
     first_few(all, NAMED_MAX)
 }

@@ -86,8 +86,8 @@ impl Handler for AnswerResultObjection {
     }
 }
 
-/// Returns one page of objections. `places` identifies each by sort key, candidate and item, and only the page's
-/// objections are read in full.
+/// Returns one page of objections. `places` has a sort key, candidate and item for every objection. Only those on the
+/// page are read in full.
 fn page(
     round: &Round,
     mut places: Vec<(impl Ord, CandidateId, ItemNo)>,
@@ -117,7 +117,7 @@ fn page(
     })
 }
 
-/// Converts an objection to a row. `keys` belong to the paper that it objects to, if it names one.
+/// Converts an objection to a row. `keys` are those of the paper that the objection names, if any.
 fn row(round: &Round, id: CandidateId, one: Objection, keys: Option<&Keys>) -> ObjectionRow {
     let item = keys.and_then(|keys| Some((keys, keys.item(one.place().1).ok()?)));
     let languages = |keys: &Keys| [std::slice::from_ref(&one.medium), &keys.paper.languages].concat();
@@ -167,7 +167,7 @@ fn row(round: &Round, id: CandidateId, one: Objection, keys: Option<&Keys>) -> O
     }
 }
 
-/// Describes the answers to a question in the candidate's last attempt on this paper.
+/// Describes the candidate's recorded responses to a question, in their last attempt on this paper.
 fn recorded(round: &Round, id: CandidateId, keys: &Keys, item: &Item) -> Option<Vec<String>> {
     let attempt = round.service.centre.read(|state| {
         let attempts = state.sheet(round.exam, id)?.sheet().ok()?.attempts;

@@ -41,7 +41,7 @@ pub(super) fn since_last_publication(service: &Service, exam: ExamId) -> Vec<Str
 
 /// Returns one warning for each objection that somebody other than its candidate may have withdrawn or changed.
 ///
-/// Known gap: on a portal without a line, somebody with a new access code can rewrite an objection before it is first
+/// Known gap: on an offline portal, somebody with a new access code can rewrite an objection before it is first
 /// collected. The centre then has no earlier version, and does not warn.
 pub(super) fn doubtful_changes(round: &Round) -> impl Iterator<Item = String> {
     round.objections_from(Bound::Unbounded).filter_map(|(id, one)| {

@@ -111,8 +111,7 @@ impl Handler for ExportCorrection {
     }
 }
 
-/// Normalises an expert's answer: converts its mediums to language codes, and removes a browser's line endings from its
-/// text.
+/// Normalises an expert's answer: converts its mediums to language codes, and normalises the line endings in its text.
 fn normalised(answer: QuestionAnswer) -> Result<QuestionAnswer, ServiceError> {
     let code = |name: &String| match Language::named(name) {
         Some(known) => Ok(known.code.to_owned()),
@@ -243,8 +242,8 @@ fn text(item: &Item, names: Option<&FileNames>, language: &str) -> Option<Questi
         KindOf::Choice(_) | KindOf::Choices(_) | KindOf::Select(_) | KindOf::Dropdown(_)
     );
     let option = |(choice, letter): (&Choice, char)| {
-        // Prefer the QTI identifier to a letter. A correction reads a letter as a position in the QTI file, whose
-        // options the import may have shuffled.
+        // Label an option by its QTI identifier if it has one. A key correction reads a letter as a position in the QTI
+        // file, but the import may have shuffled the options.
         let name = names.and_then(|names| names.first.get(usize::from(choice.id.0).checked_sub(1)?));
         let words = choice.text.get(language).or_else(|| choice.text.values().next());
         (

@@ -22,7 +22,6 @@ use crate::{
 
 const COLUMNS: [&str; 6] = ["item", "key", "also", "dropped", "bonus", "mediums"];
 
-/// One paper of a round of objections, with its published and its latest answer key.
 pub(super) struct Keys {
     pub(super) paper: Paper,
     /// The key that candidates objected to.
@@ -60,8 +59,8 @@ pub(super) fn correction<'a>(
     spreadsheet::rows(rows).map_err(ServiceError::fault)
 }
 
-/// Returns whether two key sets accept the same answers to `item` in every medium. Unequal keys can do so: one may list
-/// its right option twice, or have it in place of a QTI item's rules.
+/// Returns whether two key sets accept the same answers to `item` in every medium. Unequal keys can be equivalent: one
+/// may list the right option twice, or name it directly where the other uses a QTI item's scoring rules.
 fn accepts_the_same(item: &Item, one: &KeySet, other: &KeySet) -> bool {
     let mediums = one.mediums.keys().chain(other.mediums.keys());
     mediums.map(String::as_str).chain([""]).all(|medium| {
@@ -161,7 +160,7 @@ impl Keys {
         }
     }
 
-    /// Returns this paper's answers whose remedy has not been applied to its latest key.
+    /// Returns the experts' answers about this paper whose remedy has not been applied to its latest key.
     pub(super) fn awaited<'a>(&self, round: &'a Round) -> Vec<(ItemNo, &'a QuestionAnswer)> {
         let own = round
             .answers

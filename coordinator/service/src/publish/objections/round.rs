@@ -64,7 +64,6 @@ impl Round {
         found.ok_or_else(|| ServiceError::not_found(format!("this exam has no publication {number}")))
     }
 
-    /// Iterates over the rounds of all the exam's publications.
     pub(crate) fn all_of(service: &Service, exam: ExamId) -> impl Iterator<Item = Self> {
         let numbers: Vec<u32> = service
             .centre
@@ -143,8 +142,8 @@ impl Round {
         let Some(question) = objection.question.as_ref().filter(|_| !objection.is_personal()) else {
             return self.service.centre.read(|state| {
                 let (of, one) = state.result_answers((self.exam, self.number), id).next()?;
-                // One answer covers all the responses that a candidate has disputed so far, so a later dispute counts
-                // as unanswered.
+                // The board's one answer covers all responses that the candidate had disputed by then, so a later
+                // dispute counts as unanswered.
                 let is_covered = objection.question.is_none() || objection.at <= one.at;
                 (of == id && is_covered).then(|| one.answer.clone())
             });

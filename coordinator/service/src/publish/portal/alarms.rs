@@ -21,7 +21,8 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     if portals.is_empty() {
         return Vec::new();
     }
-    // A one-PC portal is reachable only from its own machine, and raises no alarm until it has something to show.
+    // A one-PC installation's own portal is checked only on the leader, the one machine that can reach it, and only
+    // once a publication is scheduled.
     let is_used = || {
         service.centre.is_leader()
             && service.centre.read(|state| {
@@ -48,7 +49,8 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     kinds.map(|kind| Alarm::new(kind, AlarmPlace::CENTRE)).collect()
 }
 
-/// Returns the problems that the portal's status shows, or else why the leader's last attempts failed.
+/// Returns the problems that the portal's status shows, or else why the leader's last sync or refill of the portal
+/// failed.
 fn problems(service: &Service, url: &str) -> Vec<String> {
     let seen = found(service, url, PortalTask::Watch);
     if seen.is_empty() {
@@ -103,8 +105,7 @@ fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
             .rfind(|one| one.value.stage == Stage::Correction)?
             .value;
 
-        // The portals keep confirming the old certificates until this particular publication is live, whatever else is
-        // scheduled.
+        // The portals keep confirming the old certificates until this correction is live, whatever else is scheduled.
         let is_live = state
             .timings(exam.id())
             .any(|(number, timing)| number == newest.number && timing.live_at <= now);

@@ -1,5 +1,5 @@
-//! The task by which each coordinator fetches its own copy of the evidence that collected objections refer to. The
-//! wanted files follow from the state, so nothing about the copies is replicated.
+//! The task by which each coordinator fetches its own copy of the evidence files attached to collected objections. The
+//! list of files is derived from the state, so nothing about the copies is replicated.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,8 +20,8 @@ use crate::{
 };
 
 const DAY_MS: i64 = 86_400_000;
-/// How long after its objections close an exam's files are still checked after every state change. From then on they
-/// are checked daily.
+/// For this long after its objections close, an exam's evidence is checked after every state change. From then on it is
+/// checked daily.
 const RECENT_MS: i64 = 60 * DAY_MS;
 const ALL_EVERY: Duration = Duration::from_hours(24);
 /// The bounds of the pause between rounds, which is otherwise ten times the last round's duration.
@@ -30,7 +30,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(30);
 /// How long evidence may be missing before an alarm is raised. Evidence from a USB drive arrives some time after its
 /// objections.
 const ALARM_AFTER: Duration = Duration::from_mins(1);
-/// How long a page of objections waits for its evidence. The background task fetches the rest afterwards.
+/// How long collecting a page of objections waits for their evidence. The background task fetches the rest afterwards.
 const PREFETCH_WITHIN: Duration = Duration::from_secs(5);
 
 pub(crate) async fn run(service: Service) {

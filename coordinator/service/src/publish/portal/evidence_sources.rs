@@ -9,7 +9,6 @@ use tokio::sync::OnceCell;
 
 use crate::{Service, ServiceError, blocking, publish::portal_client::Client};
 
-/// An evidence file that is attached to an objection.
 pub(super) struct Attached {
     pub(super) exam: String,
     pub(super) candidate: CandidateId,
@@ -52,7 +51,6 @@ impl Attached {
         self.open(service, &sealed).is_ok().then_some(sealed)
     }
 
-    /// Verifies a file, and stores it on this coordinator's disk.
     pub(super) async fn store(&self, service: &Service, sealed: Vec<u8>) -> Result<(), ServiceError> {
         self.open(service, &sealed)?;
         let (files, id) = (service.centre.evidence().clone(), self.stored_id());

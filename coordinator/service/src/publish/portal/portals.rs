@@ -34,8 +34,8 @@ impl Handler for InvitePortal {
             normal_url(&self.body.url)?,
             service.centre.read(State::portal_board).portals,
         );
-        // Nobody outside the lab can reach a one-PC portal, so by default the first other portal takes over the
-        // objections.
+        // Nobody outside the computer lab can reach a one-PC installation's own portal, so by default the first
+        // external portal takes over receiving objections.
         let as_it_is = || {
             held.iter()
                 .all(|one| one.url != url && local_portal::is_url(&one.url))

@@ -63,8 +63,8 @@ pub(super) async fn run(service: &Service, portal: &Portal) {
 }
 
 impl Refill<'_> {
-    /// Refills all exams, starting with the one whose objections close last. A failure in one exam does not hold up the
-    /// others.
+    /// Restores the lost objections of all exams, starting with the exam whose objections close last. A failure in one
+    /// exam does not hold up the others.
     async fn all(&self) -> Result<(), ServiceError> {
         let (mut exams, mut outcome) = (self.service.centre.read(exams_with_objections), Ok(()));
         exams.sort_by_key(|(_, until)| std::cmp::Reverse(*until));

@@ -57,7 +57,6 @@ pub(super) fn silent_row(portal: &Portal, problem: Option<String>) -> PortalRow 
     }
 }
 
-/// Queries the portal's status, and compares it with the state.
 pub(super) async fn ask(
     service: &Service,
     portal: &Portal,

@@ -40,7 +40,6 @@ pub(crate) struct PortalSync {
     service: Service,
 }
 
-/// Keeps one portal up to date.
 struct Syncer {
     service: Service,
     client: Client,
@@ -224,7 +223,8 @@ impl Syncer {
                 break;
             }
         }
-        // Do not advance the cursor, so that the portal shows as not current until somebody has dealt with the files.
+        // Do not advance the cursor, so that the portal shows as not current until somebody has dealt with the
+        // undecryptable lists.
         if !unreadable.is_empty() {
             return Err(ServiceError::conflict(format!(
                 "the objections of candidate {} and {} others in exam {name} do not open; delete their files on the portal and restart it, and it gets back what was collected",

@@ -133,8 +133,8 @@ fn lacks_portal(service: &Service) -> bool {
     service.centre.read(State::portal_board).portals.is_empty()
 }
 
-/// Returns the stage and the note for the next publication. It is `Interim` unless a final result exists, because an
-/// interim result can be repeated and need not wait for an open make-up.
+/// Returns the stage and the note for the next publication: `Correction` after a final result, and otherwise `Interim`.
+/// An interim result can be repeated, and need not wait for an open make-up test.
 fn next_stage(state: &State, exam: ExamId) -> (Stage, &'static str) {
     if state.publications(exam).any(|one| one.value.stage.is_final()) {
         (Stage::Correction, "The marks were revised.")
@@ -164,7 +164,7 @@ fn repeated_in(service: &Service, view: &View) -> Result<Vec<String>, ServiceErr
         let is_coming = |one: &&Sitting| {
             one.exam().and_then(|exam| state.slips_since(exam)).is_some()
                 && !state.is_closed(one.id)
-                && !(state.has_officers() && state.is_hand_secret(one.paper))
+                && !(state.has_officers() && state.is_drawn_and_unreleased(one.paper))
                 && state
                     .all_terms(one)
                     .any(|terms| terms.takes_place() && now < terms.ends())

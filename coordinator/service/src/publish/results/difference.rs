@@ -13,7 +13,6 @@ use results::{Decisions, Entry, OutOf, Row, Status};
 use super::{sheets::Sheets, stored, view::View};
 use crate::{Service, ServiceError};
 
-/// The maximum number of candidates that one warning names.
 const WARNED_OF_MAX: usize = 10;
 
 pub(super) fn between(
@@ -30,8 +29,8 @@ pub(super) fn between(
         before: before.results.counts(),
         ..ResultDifference::default()
     };
-    // Bystanders, whom the change does not name, come first. Within each half the order is: no longer qualified, newly
-    // qualified, other changes.
+    // The first three lists are for bystanders, whom the change affects without naming them, and the last three for the
+    // named candidates. In each half the order is: no longer qualified, newly qualified, other changes.
     let mut named: [Vec<StatusChange>; 6] = Default::default();
     for (place, (entry, new)) in after
         .sheets
@@ -92,8 +91,8 @@ fn comparable_marks(old: Option<&Row>, new: &Row) -> [Option<OutOf>; 2] {
     both.map(|row| row?.marks())
 }
 
-/// Returns the candidates whom the change is meant to affect: those with a different sheet, and those covered by a new
-/// order or cancellation.
+/// Returns the candidates whom the change from `before` to `after` is meant to affect: those with a different sheet, a
+/// new order or cancellation, or a change in whether their answers are missing.
 fn named_between(before: &View, after: &View) -> BTreeSet<CandidateId> {
     let (then, now, table) = (
         &before.inputs.decisions,
@@ -128,7 +127,8 @@ fn named_between(before: &View, after: &View) -> BTreeSet<CandidateId> {
         .collect()
 }
 
-/// Warns about accepted personal objections after which nothing has changed for the candidate. Blocks the thread.
+/// Warns about accepted objections to a candidate's own result after which nothing has changed for that candidate.
+/// Blocks the thread.
 pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<String>, ServiceError> {
     let (exam, mut found) = (now.sheets.exam, Vec::new());
     for number in 1..service.centre.read(|state| state.next_publication(exam)) {
@@ -159,7 +159,7 @@ pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<Str
     Ok(found)
 }
 
-/// Keeps only the `candidates` who have had no remedy since publication `number`.
+/// Keeps only the `candidates` whose sheet and result have not changed since publication `number`.
 fn retain_unchanged(
     service: &Service,
     now: &View,
@@ -180,8 +180,8 @@ fn retain_unchanged(
         };
         candidates.retain(|id| result(&then, *id) == result(now, *id));
     } else {
-        // A provisional key declares no results to compare. Apart from a new sheet, only an award or an annulment
-        // counts as a remedy.
+        // A provisional key declares no results to compare. Instead, check whether a new order has awarded the
+        // candidate marks or annulled their attempt.
         let orders = |inputs: &results::Inputs, id| inputs.decisions.adjustments.naming(id).count();
         candidates.retain(|id| orders(&publication.inputs, *id) == orders(&now.inputs, *id));
     }

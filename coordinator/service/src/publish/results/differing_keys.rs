@@ -12,8 +12,8 @@ use crate::{
     prepare::papers::{fingerprints, publish, repeats},
 };
 
-/// Returns a description of each such question, keyed by its name in the rules, such as `2v1:7`. Each is compared with
-/// the first paper that contains it.
+/// Describes each question whose right answer differs from that in the first paper that contains it. The map's keys are
+/// the questions' names as the rules write them, such as `2v1:7`.
 pub(super) fn find(
     service: &Service,
     inputs: &Inputs,

@@ -1,4 +1,4 @@
-//! Explains how one candidate's result was computed, in the words of their own paper.
+//! Explains how one candidate's result was computed, quoting the questions and answers from their own paper.
 
 use std::collections::BTreeMap;
 

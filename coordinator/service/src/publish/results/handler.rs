@@ -1,5 +1,3 @@
-//! Helpers that the handlers for results share.
-
 use protocol::exam::ExamId;
 use state::{Act, SubjectCommand, results::ResultCommand};
 

@@ -93,8 +93,8 @@ pub(super) fn rules_and_orders(
     Ok((inputs.rules, inputs.decisions))
 }
 
-/// Returns an exam's annulments, awards and revocations, even while it is open. Published ones come first, so that a
-/// restored centre keeps them and their numbers.
+/// Returns an exam's annulments, awards of marks and revocations, even before it is closed. Published ones come first,
+/// so that a centre restored from a backup keeps them and their numbers.
 pub(crate) fn adjustments_of(service: &Service, exam: ExamId) -> Result<Adjustments, ServiceError> {
     let published = stored::last(service, exam)?.map(|one| one.inputs.decisions.adjustments.clone());
     let own: Vec<_> = service
@@ -116,8 +116,8 @@ fn continued(
     Ok(all)
 }
 
-/// Converts a stored order to the form in which a publication lists it after `earlier`. A revocation is resolved to the
-/// number that its target has in `earlier`.
+/// Converts a stored order to the form in which a publication lists it after the `earlier` orders. A revocation is
+/// resolved to the number that its target has in `earlier`.
 pub(super) fn signed_form(
     earlier: &Adjustments,
     order: Approved<state::results::Adjustment>,
@@ -257,8 +257,9 @@ fn facts(state: &State, sheets: &Sheets, id: SittingId, paper: &str) -> SittingF
     facts
 }
 
-/// Returns the versions of each unsealed key, starting from the version that its closing signed. An unused reserve's
-/// key is omitted even after a later exam has unsealed it, unless it is already in this exam's `published` inputs.
+/// Returns the versions of each unsealed answer key, starting from the version that was signed at the closing. The key
+/// of an unused reserve paper is omitted even after a later exam has unsealed it, unless it is already in this exam's
+/// `published` inputs.
 fn key_versions(
     service: &Service,
     sheets: &Sheets,

@@ -50,7 +50,8 @@ impl<'a> ExamPeople<'a> {
         }
     }
 
-    /// Returns whether the candidate's signed sheet marks them as removed. An order can undo only such a removal.
+    /// Returns whether the candidate's signed sheet marks them as removed. A reinstatement can undo a removal only once
+    /// it is on the sheet.
     pub(super) fn is_removed_on_sheet(&self, id: CandidateId) -> bool {
         let table = self.sheets.as_ref().map(|sheets| &sheets.table);
         table.is_some_and(|table| {

@@ -41,8 +41,8 @@ impl Handler for GiveOrder {
             let order = resolved(service, exam, self.body.clone())?;
             let cases = cases_to_name(service, exam, &order);
             let mut found = preview(service, exam, order.clone(), cases.as_ref())?;
-            // An order that changes no status is still allowed if it decides an open case. A case that arrived after
-            // its candidate was withheld needs the same order again.
+            // An order that changes no status is still allowed if it decides an open case, such as a report of
+            // cheating. If a case is reported after its candidate was withheld, deciding it needs the same order again.
             let ends_case = found.cases.iter().any(|one| one.was_open && one.is_decided);
             if found.unchanged == found.named && !ends_case {
                 return Err(ServiceError::conflict(format!(
@@ -85,8 +85,8 @@ fn cases_to_name(service: &Service, exam: ExamId, order: &Order) -> Option<BTree
     service.centre.read(|state| state.cases_to_name(exam, order, now))
 }
 
-/// Resolves the candidates of a new order. Refuses unknown numbers, and the reinstatement of somebody who has nothing
-/// to be reinstated from. Blocks the thread.
+/// Resolves the candidates of a new order. Refuses unknown numbers, and the reinstatement of somebody who was never
+/// withheld, disqualified or removed. Blocks the thread.
 fn resolved(service: &Service, exam: ExamId, new: NewOrder) -> Result<Order, ServiceError> {
     let people = ExamPeople::of(service, exam)?;
     let candidates = people.resolve(new.candidates, new.applications)?;
@@ -169,7 +169,8 @@ pub(crate) fn preview(
     })
 }
 
-/// Previews an order from the earlier orders alone, because a status or a total would leak the answer key.
+/// Previews an order before the exam is closed. It uses only the earlier orders, because showing a status or a total
+/// would leak the answer key.
 fn preview_while_open(
     people: &ExamPeople<'_>,
     decisions: &results::Decisions,

@@ -1,4 +1,4 @@
-//! The next step of a closed exam, from its marking to its final result on the portals.
+//! Works out a closed exam's next step, from its marking to its final result on the portals.
 
 use exams::Stage;
 use ops_api::publish::{

@@ -1,4 +1,4 @@
-//! An exam's numbered publications: signing one, listing and exporting them, and taking them back after a restore.
+//! An exam's numbered publications: signing one, listing and exporting them, and recovering them after a restore.
 
 mod files;
 pub(super) mod portal_file;

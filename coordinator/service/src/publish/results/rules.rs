@@ -63,8 +63,8 @@ fn checked(service: &Service, rules: Rules) -> Result<Rules, ServiceError> {
         .map_err(|why| ServiceError::bad_request(why.0))
 }
 
-/// Checks that a new `normalise_anew_after` names the latest final or revised result. Because it names the result whose
-/// scale it discards, it takes effect only once, however long it stays in the rules.
+/// Checks that a newly set `normalise_anew_after` names the latest final or revised result. The setting discards that
+/// result's normalisation scale, so it takes effect only once, however long it stays in the rules.
 pub(crate) fn check_anew(service: &Service, exam: ExamId, rules: &Rules) -> Result<(), ServiceError> {
     let (asked, (earlier, _)) = (
         rules.normalise_anew_after,
@@ -140,8 +140,7 @@ pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
     Ok(preview)
 }
 
-/// Returns the warnings about papers and sections named in the rules that are possible while the papers are still
-/// sealed.
+/// Warns about the papers and sections that the rules name, as far as they can be checked while the papers are sealed.
 fn before_closing(service: &Service, exam: ExamId, rules: &Rules) -> Vec<String> {
     let planned: Vec<_> = service.centre.read(|state| {
         state

@@ -69,7 +69,7 @@ fn fixed(
 }
 
 /// Works out which papers were assigned by lot. A paper qualifies if it was planned in every district that has
-/// candidates, and a draw chose nearly all of its candidates.
+/// candidates, and a seat draw assigned nearly all of its candidates to it.
 fn lots(service: &Service, sheets: &Sheets, inputs: &Inputs) -> Option<Normalisation> {
     let shifts: BTreeMap<SittingId, _> = service.centre.read(|state| {
         let all = inputs

@@ -1,4 +1,4 @@
-//! The answer sheets of an exam as of one edition, parsed and with their names.
+//! An exam's answer sheets as of one signed edition, parsed and with the candidates' names.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -32,8 +32,8 @@ pub(super) type Fixed = (Option<FixedScale>, Vec<FixingResult>);
 /// Caches of values that are slow to compute and never change. Most are keyed by a root hash.
 #[derive(Default)]
 pub(crate) struct ResultCaches {
-    /// Has room for three, because two exams are usually worked on together, and a publication is compared with an
-    /// older edition.
+    /// The cache holds three sets of sheets, because two exams are usually worked on together, and a publication is
+    /// compared with an older edition.
     sheets: Recent<Hash, Sheets, 3>,
     pub(super) publications: Recent<Hash, Publication, 4>,
     pub(super) trees: Recent<Hash, Tree, 1>,
@@ -41,7 +41,8 @@ pub(crate) struct ResultCaches {
     pub(super) unadmitted: Recent<(usize, Vec<u64>), Unadmitted, 4>,
     /// Keyed by the root of the latest final or revised result, and the answer keys.
     pub(super) scales: Recent<(Hash, Vec<KeyVersion>), Fixed, 4>,
-    /// Keyed by the sheets' root, the inputs that score them, and the accepted number of false leads.
+    /// Screenings for copying, keyed by the sheets' root hash, the inputs that score them, and the accepted number of
+    /// false positives.
     pub(crate) screenings: Recent<(Hash, Inputs, Option<u32>), Screened, 2>,
 }
 

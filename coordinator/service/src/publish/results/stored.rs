@@ -30,7 +30,6 @@ pub(crate) fn asked_at(row: &state::results::Publication) -> i64 {
     serde_json::from_str::<Brief>(&row.summary).unwrap_or_default().at
 }
 
-/// Returns the state's row for publication `number`.
 pub(super) fn row(
     service: &Service,
     exam: ExamId,
@@ -136,7 +135,6 @@ pub(super) fn tree(
     })
 }
 
-/// Returns the row of an exam's latest final or revised result.
 pub(super) fn last_final(service: &Service, exam: ExamId) -> Option<state::results::Publication> {
     service.centre.read(|state| {
         Some(

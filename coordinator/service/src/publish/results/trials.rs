@@ -102,8 +102,8 @@ pub(crate) fn key_effects(
 
 /// Reports how the result would change if `newer` replaced its candidates' current sheets. Blocks the thread.
 ///
-/// Returns `None` until a result is published, so that officers admit answers without knowing what they are worth. Also
-/// returns `None` while a key is sealed.
+/// Returns `None` until a result is published, so that officers decide on late answers without knowing what they are
+/// worth. Also returns `None` if the result cannot be computed, such as while a key is sealed.
 pub(crate) fn sheet_effects(
     service: &Service,
     exam: ExamId,

@@ -21,7 +21,7 @@ use state::{
 use super::sheets::{Sheets, Unadmitted};
 use crate::{Service, ServiceError, query::CANDIDATES_AT_ONCE};
 
-/// The answers that may be missing from one original sitting.
+/// The answers that may be missing from one sitting, together with its reserve sittings.
 #[derive(Default)]
 struct Missing {
     sites: BTreeSet<Site>,
@@ -91,8 +91,8 @@ fn list_sites(
 /// Adds a candidate to `not_received` or `incomplete`, if answers that may be missing from this sitting would count for
 /// them.
 ///
-/// Known gap: an attempt that was handed in, and then reopened behind a cut line, looks complete until that log
-/// arrives. The publication names only its site.
+/// Known gap: an attempt that was handed in, and then reopened while its node was offline, looks complete until that
+/// node's log arrives. The publication names only its site.
 fn flag_if_answers_missing(
     state: &State,
     (original, missing): (SittingId, &Missing),

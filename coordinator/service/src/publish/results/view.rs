@@ -65,13 +65,14 @@ impl View {
 
     /// Returns the result's statistics, and everything that blocks its publication.
     ///
-    /// Known gap: `keep_keys` names a question, not its keys. If a later correction makes the keys differ in another
-    /// way, that is only a warning.
+    /// Known gap: the rule `keep_keys` accepts that a question's key differs between papers, without recording the
+    /// keys. If a later correction makes them differ in another way, that is only a warning.
     pub(super) fn summary(&self, service: &Service) -> Result<Summary, ServiceError> {
         let districts = &self.sheets.manifest().districts;
         let mut summary = Summary::new(&self.sheets.table, &self.results, &self.inputs, districts);
         summary.differing_keys = differing_keys::find(service, &self.inputs, &self.results.papers)?;
-        // Until the upgrade is finished, the rules cannot keep a differing key, so it is only a warning.
+        // Until the upgrade is finished, the rules cannot have `keep_keys`, so a key that differs between papers is
+        // only a warning.
         let (kept, can_decide) = (
             self.inputs.current_rules().keep_keys,
             service.centre.read(state::State::has_shifts),

@@ -2,7 +2,7 @@
 //! it is applied, and the entry lists those that changed.
 //!
 //! Every coordinator must write the same entry, or their hash chains diverge. A change of wording therefore needs a new
-//! level. A golden test pins the hash chain over all commands.
+//! cluster level. A golden test pins the hash chain over all commands.
 
 mod subject;
 mod values;
@@ -22,7 +22,7 @@ use crate::{
 
 /// The parts of an audit entry that must be read before the command is applied.
 pub(super) struct Draft {
-    /// The act that the command requests, approves or rejects, if any.
+    /// The two-officer action that the command requests, approves or rejects, if any.
     act: Option<Act>,
     /// The officer who gave the act its first approval, if a request was already waiting.
     pub(super) asked_by: Option<String>,

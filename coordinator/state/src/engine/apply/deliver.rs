@@ -1,5 +1,6 @@
-//! Applies delivered frames: checks the hash, the node and that the frame continues its log, merges the records, and
-//! advances the log's watermark. One command does all of this, so a watermark is never ahead of the merged records.
+//! Applies delivered frames. It checks each frame's hash, its node, and that it continues its log; then it merges the
+//! records and advances the log's watermark. One command does all of this, so a watermark is never ahead of the merged
+//! records.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +25,6 @@ use crate::{
     subjects::{cases, deliveries::Activity},
 };
 
-/// The sender of a delivery of frames, and the time of the delivery.
 #[derive(Clone, Copy)]
 pub(super) struct Courier<'a> {
     pub(super) at: Instant,
@@ -49,7 +49,6 @@ impl State {
         for bytes in frames {
             match Frame::parse(bytes.clone()) {
                 Ok(frame) => {
-                    // Once a frame is refused, skip the remaining frames of its log.
                     if !matches!(logs.get(&frame.log()), Some(Err(_))) {
                         let result = self.take(&frame, bringer, changes);
                         logs.insert(frame.log(), result);

@@ -24,8 +24,8 @@ impl State {
     ) -> Result<Outcome, Rejection> {
         match &stamped.command {
             Command::ImportCandidates { candidates } => {
-                // The leader proposes this command for moves that have become due. If it races with a candidate's
-                // removal, it must not undo the removal.
+                // The leader proposes this command when candidates' scheduled moves to another district become due. If
+                // it races with a candidate's removal, it must not undo the removal.
                 let mut candidates = candidates.clone();
                 candidates.retain(|one| self.removal(one.id).is_none());
                 self.enrol(&candidates, None, stamped, changes)
@@ -72,7 +72,7 @@ impl State {
 
     /// Checks whether enrolling only this candidate would be accepted now. Changes nothing.
     pub fn check_enrolment(&self, candidate: &Candidate) -> Result<(), Rejection> {
-        // Level 0 lacks `EnrolPastWithdrawn`.
+        // Cluster level 0 lacks `EnrolPastWithdrawn`, so there even sittings of withdrawn papers count as clashes.
         let rule = if self.level() == 0 {
             Clashes::Every
         } else {

@@ -46,7 +46,6 @@ impl State {
             .collect()
     }
 
-    /// Returns the number of rows of paged tables that are in memory.
     pub fn loaded_rows(&self) -> usize {
         self.paged_tables().map(Evict::loaded_rows).sum()
     }

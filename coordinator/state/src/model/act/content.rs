@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 /// A change to a sitting in some of its districts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingChange {
-    /// The sitting to change. Naming a reserve sitting changes its original, whose amendments the reserve shares.
+    /// The sitting to change. Naming a reserve sitting (a standby with another paper) changes its original, because the
+    /// two share their amendments.
     pub sitting: SittingId,
     /// The districts in which the change applies, all of which must belong to the sitting. Empty only if the act names
     /// venues instead.
@@ -25,7 +26,6 @@ pub struct SittingChange {
     pub reason: String,
 }
 
-/// A change that the board can make to a sitting.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Change {
@@ -49,7 +49,6 @@ pub enum Change {
 pub struct NewResit {
     /// The sitting that the resit replaces for its candidates. The resit has the same duration.
     pub original: SittingId,
-    /// The title shown to candidates.
     pub title: String,
     /// The resit's paper, which usually differs from the original sitting's.
     pub paper: PaperRef,
@@ -57,7 +56,8 @@ pub struct NewResit {
     pub opens: Instant,
     /// The end of the window in which an attempt may begin.
     pub closes: Instant,
-    /// The resit's candidates. Each sits in the district that the roster lists for them.
+    /// The resit's candidates. Each sits in their current district, according to the original sitting's exam or else
+    /// the roster.
     pub candidates: BTreeSet<CandidateId>,
     /// The reason, which is recorded in the audit log.
     pub reason: String,
@@ -76,7 +76,6 @@ pub struct Profile {
     pub districts: BTreeSet<DistrictId>,
 }
 
-/// A change to accounts, tokens or strict mode.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccessChange {
@@ -86,13 +85,12 @@ pub enum AccessChange {
     EditAccount(Profile) = 1,
     /// Ends an account's sessions, erases its password and second factor, and invites the person again.
     ResetAccount(String) = 2,
-    /// Closes an account permanently.
     RemoveAccount(String) = 3,
     /// Creates a token for a program. The hash is the BLAKE3 of the token's secret.
     AddToken(Profile, Hash) = 4,
-    /// Revokes the token with this name.
     RemoveToken(String) = 5,
-    /// Switches strict mode on or off.
+    /// Switches strict mode on or off. In strict mode, the operators' token has only an engineer's permissions, and
+    /// officers must sign in.
     SetStrict(bool) = 6,
 }
 

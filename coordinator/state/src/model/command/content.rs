@@ -21,7 +21,6 @@ pub enum NewNewcomer {
     NewNode {
         /// The node's name, such as `mumbai-1`. It is unique in the cluster.
         name: String,
-        /// The district whose candidates the node serves.
         district: DistrictId,
     } = 0,
     /// A coordinator, which always gets a new id.
@@ -39,7 +38,6 @@ pub struct NewSitting {
     pub closes: Instant,
     /// The duration of an attempt, without extra time.
     pub duration_ms: u32,
-    /// The districts whose nodes serve the sitting.
     pub districts: Vec<DistrictId>,
     /// The batch whose candidates take the sitting, or empty for all batches.
     pub batch: String,
@@ -63,7 +61,6 @@ impl From<Sitting> for NewSitting {
 }
 
 impl NewSitting {
-    /// Converts the plan into a [`Sitting`] with the number `id`.
     pub fn numbered(self, id: SittingId) -> Sitting {
         Sitting {
             id,
@@ -79,7 +76,7 @@ impl NewSitting {
     }
 }
 
-/// A mark for one script.
+/// A manual mark for one candidate's answer (script).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewMark {
     pub script: ScriptId,
@@ -97,9 +94,7 @@ pub struct ScoreRow {
     pub max: String,
     /// The digest of the responses that were scored.
     pub digest: Hash,
-    /// How many items were judged right.
     pub right: u16,
-    /// How many items were judged wrong.
     pub wrong: u16,
     /// The number of items without a response.
     pub omitted: u16,
@@ -113,11 +108,12 @@ pub struct ScoreRow {
 /// set. It is computed without loading the attempts, and changes whenever a score could change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreInputs {
-    /// A hash of how far each log that has records of the sitting extends.
+    /// A hash of the last sequence of each log that has records of the sitting. For a closed sitting, it is the root
+    /// hash of the answer sheets instead.
     pub logs: Hash,
     /// The number of entries in the history of the sitting's marks.
     pub marks: u64,
-    /// A hash of the sitting's tolerances.
+    /// A hash of the sitting's tolerances: how far two markers may differ on each item.
     pub tolerances: Hash,
     /// How many decisions were made on answers under review.
     pub decisions: u64,
@@ -128,7 +124,8 @@ pub struct ScoreInputs {
 pub struct ScoreRecord {
     /// The inputs as they were when the scoring began.
     pub inputs: ScoreInputs,
-    /// A checksum of the rows that the scoring produced. It differs from the stored rows' if two scorings overlapped.
+    /// A checksum of the rows that the scoring produced. If two scorings overlapped, it differs from the checksum of
+    /// the stored rows.
     pub rows: Hash,
     /// How many of the scored attempts were not handed in.
     pub open: u32,
@@ -148,7 +145,7 @@ pub struct NewDecision {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ruling {
-    /// Of several conflicting answers, the one at this index of the register's versions counts.
+    /// The index of the answer that counts, among the conflicting versions that devices sent.
     Answer(u8) = 0,
     /// These marks count, for an answer that the key cannot judge. They are in the format of
     /// [`crate::GivenMark::marks`].
@@ -163,7 +160,7 @@ pub struct CorrectedName {
     pub roll: String,
 }
 
-/// The cluster's keys for endorsements and exported logs.
+/// The cluster's keys for signing nodes' public keys and for decrypting exported logs.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EvidenceKeys {
     pub public: ClusterKeys,

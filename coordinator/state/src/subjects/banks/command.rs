@@ -37,9 +37,9 @@ pub enum BankCommand {
     NoteTags(Hash, Vec<u8>) = 0,
     /// Begins a draw, with two officers' approval. It withdraws the source papers permanently.
     Draw(BTreeSet<PaperRef>, Box<Blueprint>) = 1,
-    /// Stores the wrapped deal.
+    /// Stores the deal: the encrypted assignment of questions to the new papers.
     Deal(u32, Vec<u8>) = 2,
-    /// Ends a draw for which no deal was found, with the reason.
+    /// Ends a draw whose questions could not be assigned to papers, with the reason.
     Fail(u32, String) = 3,
     /// Publishes the drawn paper at this zero-based index, by applying the enclosed [`Command::PublishPaper`].
     Seal(u32, u16, Box<Command>) = 4,

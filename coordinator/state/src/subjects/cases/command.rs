@@ -1,5 +1,5 @@
-//! The commands that open cases for leads and dismiss cases. Resits and orders to withhold a result also decide cases,
-//! but have their own commands elsewhere.
+//! The commands that open cases for screening leads, and that dismiss cases. Resits and orders to withhold a result
+//! also decide cases, but have their own commands elsewhere.
 
 use std::collections::BTreeSet;
 
@@ -31,14 +31,16 @@ pub const DISMISSED_AT_ONCE_MAX: usize = 200;
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CaseCommand {
-    /// Dismisses these cases without action, for this reason. It needs two officers if any case suggests cheating.
+    /// Dismisses these cases without action, for this reason. It needs two officers if any is a report of unfair means,
+    /// a screening lead or a start at two sites.
     Dismiss(BTreeSet<CaseId>, String) = 0,
-    /// Opens a case for each lead that does not have one yet.
+    /// Opens a case for each screening lead that does not have one yet.
     OpenForLeads(Vec<Lead>) = 1,
 }
 
 impl State {
-    /// Whether any of these cases suggests cheating, so that dismissing them needs two officers.
+    /// Whether any of these cases is a report of unfair means, a screening lead or a start at two sites, so that
+    /// dismissing them needs two officers.
     pub fn has_suspicion_among(&self, ids: &BTreeSet<CaseId>) -> bool {
         let sat_twice = ids.iter().any(|id| matches!(id.source, Source::SatTwice(_)));
         sat_twice || self.kinds_of(ids).any(Kind::is_suspicion)

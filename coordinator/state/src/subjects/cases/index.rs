@@ -124,13 +124,13 @@ impl State {
         self.record_from_hall((log, sequence), record, (&entry.by, fields), changes);
     }
 
-    /// Whether a candidate's start of an original sitting, on any paper, has arrived. It also works after the sitting
-    /// is evicted.
+    /// Whether a record has arrived that the candidate began the sitting `original` or one of its reserves. It also
+    /// works after the sitting is evicted.
     pub fn has_begun(&self, original: SittingId, who: CandidateId) -> bool {
         self.subjects.cases.has_begun((original, who))
     }
 
-    /// Whether any start of an original sitting has arrived.
+    /// Whether a record has arrived that anybody began the sitting `original` or one of its reserves.
     pub(crate) fn has_anybody_begun(&self, original: SittingId) -> bool {
         let all = (original, Offset(0))..=(original, Offset(u32::MAX));
         self.subjects.cases.begun.range(all).next().is_some()
@@ -160,7 +160,8 @@ impl Cases {
             return None;
         }
         let mut notes = BTreeMap::new();
-        // This cannot match inside a JSON string, where the quotes would be escaped.
+        // Only an entry with continuation parts has this field. The text cannot match inside a JSON string, where the
+        // quotes would be escaped.
         if note.contains(r#","parts":"#) {
             let parts = self.parts.range(key(attempt, 0)..=key(attempt, u64::MAX));
             notes.extend(parts.map(|((_, (_, number)), part)| (GrantId(number.0), part.clone())));
@@ -176,7 +177,7 @@ impl Cases {
     fn incident_count(&self, sitting: SittingId, district: DistrictId) -> usize {
         let place = (sitting, district);
         self.incidents
-            // Count only the halls' entries, whose ids have 48 bits. The keys of leads are higher.
+            // Count only the halls' entries, whose ids have 48 bits. Screening leads have higher keys.
             .range((place, Number(0))..=(place, Number(1 << 48)))
             .count()
     }

@@ -1,5 +1,5 @@
-//! Turns a lead from the screening of a closed exam into a case. It is stored like a hall's incident, but under a key
-//! that no hall can produce.
+//! Turns a lead (a suspicion raised by statistical screening of a closed exam) into a case. It is stored like a hall's
+//! incident, but under a key that no hall can produce.
 
 use std::collections::BTreeSet;
 
@@ -32,7 +32,6 @@ const CANDIDATES_MAX: usize = 5_000;
 pub struct Lead {
     /// The original sitting, never a reserve.
     pub sitting: SittingId,
-    /// The district in which the candidates sat.
     pub district: DistrictId,
     /// Either [`Kind::Agreement`] or [`Kind::Speed`].
     pub kind: Kind,

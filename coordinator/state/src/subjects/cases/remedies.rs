@@ -33,11 +33,12 @@ pub(super) struct Remedies<'a> {
 }
 
 impl State {
-    /// Returns the cases that a new order should name, or `None` below level 10, where orders cannot name cases.
+    /// Returns the cases that a new order should name, or `None` below cluster level 10, where orders cannot name
+    /// cases.
     ///
-    /// An order to withhold or disqualify names those of its candidates' cases that no resit or dismissal has ended. A
-    /// reinstatement names none: it may concern only missing documents, and must not clear the candidate of anything
-    /// else.
+    /// An order to withhold or disqualify names its candidates' cases (at most the `ORDER_CASES_MAX` gravest), except
+    /// those ended by a resit or a dismissal. A reinstatement names none: it may concern only missing documents, and
+    /// must not clear the candidate of anything else.
     pub fn cases_to_name(&self, exam: ExamId, order: &Order, now: Instant) -> Option<BTreeSet<CaseId>> {
         if self.level() < 10 {
             return None;
@@ -69,7 +70,7 @@ impl State {
         )
     }
 
-    /// Returns the cases of a new order's candidates that it would decide or leave open, gravest first.
+    /// Previews the order `new`: returns its candidates' cases that it would decide or leave open, gravest first.
     pub fn cases_after_order(&self, exam: ExamId, new: GivenOrder<'_>) -> Vec<OrderedCase> {
         let (order, mut found) = (&new.order.value, Vec::new());
         for sitting in self.originals_in(exam) {
@@ -178,7 +179,8 @@ impl<'a> Remedies<'a> {
 fn decides(GivenOrder { order, cases }: GivenOrder<'_>, case: &Case<'_>) -> bool {
     match (cases, order.value.kind) {
         (Some(named), _) => named.contains(&case.id),
-        // Orders from before level 10 keep the rule under which they were given, so that an upgrade reopens no case.
+        // Orders from before cluster level 10 name no cases. They keep their old effect, so that an upgrade reopens no
+        // case.
         (None, Hold::Withhold | Hold::Disqualify) => true,
         (None, Hold::Reinstate) => {
             (is_cheating(case.kind) || case.kind == Kind::Conduct) && case.at < order.at

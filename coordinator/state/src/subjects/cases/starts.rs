@@ -49,8 +49,8 @@ impl State {
         }
     }
 
-    /// Returns the site at which a candidate began an original sitting, on any paper. If they began at two, returns the
-    /// one that delivered first.
+    /// Returns the site at which a candidate began the sitting `original` or one of its reserves. If they began at two
+    /// sites, returns the one whose record arrived first.
     pub fn began_at(&self, original: SittingId, who: CandidateId) -> Option<Site> {
         self.site_of_node(*self.subjects.cases.starts.get(&(original, who))?)
     }

@@ -1,5 +1,6 @@
-//! Lets an exam adopt finished sittings by batch. Their candidates get registrations, and the sittings are then changed
-//! to name the exam like its own sittings. No other code therefore needs to know about adoption.
+//! Lets an exam adopt finished sittings that were planned by batch, outside any exam. Their candidates get
+//! registrations, and the sittings are then changed to name the exam, as its own sittings do. No other code therefore
+//! needs to know about adoption.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +19,6 @@ use crate::{
 };
 
 impl State {
-    /// The sittings that an exam is adopting.
     pub fn adopting(&self, exam: ExamId) -> impl Iterator<Item = SittingId> {
         let all = self.subjects.closings.adopting.iter();
         all.filter(move |(_, by)| **by == exam)

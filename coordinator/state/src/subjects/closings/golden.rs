@@ -12,7 +12,7 @@ use protocol::{
 use super::{ClosingCommand as C, NewException, Signature, StoredSheet};
 use crate::{SubjectCommand::Closing, tests::Golden};
 
-/// A sitting by batch that is over, which the golden test plans before it applies these commands.
+/// A finished sitting that belongs to no exam. The golden test plans it before it applies these commands.
 pub(crate) const PAST_SITTING: SittingId = SittingId(1001);
 
 pub(crate) fn golden() -> Golden {

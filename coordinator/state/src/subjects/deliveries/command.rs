@@ -26,7 +26,7 @@ use crate::{
     subjects::results::Approved,
 };
 
-/// The commands that change a site's delivery status. Each names an original sitting.
+/// The commands that change a site's delivery status. Each names an original sitting, never a reserve.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DeliveryCommand {

@@ -1,5 +1,5 @@
-//! Finds the nodes that can confirm a sitting now. It reads the tallies, which are not replicated, so only a proposer
-//! may call it, and never the code that applies a command.
+//! Finds the nodes that can confirm a sitting's delivery now. It reads the per-sitting tallies, which are not
+//! replicated, so only a proposer may call it, and never the code that applies a command.
 
 use protocol::{
     ids::{NodeId, SittingId},
@@ -42,7 +42,7 @@ impl State {
         found
     }
 
-    /// Returns the latest time at which an attempt that began at `site` accepts, or accepted, answers as in time.
+    /// Returns the latest deadline for in-time answers among the attempts that began at `site`.
     pub fn busy_until(&self, original: SittingId, site: Site) -> Instant {
         let of_site = |tally: &crate::tables::tally::Tally| {
             let own = self.nodes_ever_at(site).filter_map(|node| tally.nodes.get(&node));
@@ -65,8 +65,8 @@ impl State {
                 .all(|one| one.write_off.is_some())
     }
 
-    /// Whether a node signed a head within `time` whose records it has not all delivered. This catches a log that the
-    /// node has lost, which its later reports no longer mention.
+    /// Whether the centre lacks records up to a log head that the node signed within `time`. This catches a log that
+    /// the node has lost, which its later reports no longer mention.
     fn lacks_signed_records(&self, node: NodeId, time: std::ops::RangeInclusive<Instant>) -> bool {
         let [first, last] = [0, u64::MAX].map(|incarnation| protocol::ids::LogId {
             node,

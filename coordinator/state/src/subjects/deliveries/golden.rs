@@ -33,7 +33,7 @@ pub(crate) fn golden() -> Golden {
     Golden { commands, rows: ROWS }
 }
 
-/// Raises the level to 10 before [`PAST_SITTING`] ends, and leaves its district waiting.
+/// Raises the feature level to 10 before [`PAST_SITTING`] ends, and leaves its district's answers undelivered.
 pub(crate) fn prepare_golden(state: &mut State) {
     let mut changes = Changes {
         at: Instant(-1_000_000),

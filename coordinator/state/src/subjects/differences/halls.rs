@@ -22,8 +22,8 @@ use crate::{
     storage::row::{Number, Offset},
 };
 
-/// A node writes the entry with the invigilator's name right after the record of the act. These two limits, in rows and
-/// milliseconds, bound the search backwards for that act.
+/// A node logs the entry with the invigilator's name right after the record of extra time or a reopening. These two
+/// limits, in rows and milliseconds, bound the search backwards for that record's difference.
 const ENTRY_LAG_ROWS_MAX: u64 = 1_000;
 const ENTRY_LAG_MS_MAX: u64 = 5_000;
 
@@ -59,7 +59,8 @@ impl State {
         }
     }
 
-    /// Records a hall's entry that gave a candidate time or access, or replaced their photo.
+    /// Records a hall-log entry as a difference if it gave a candidate a one-time code or replaced their photo. An
+    /// entry about extra time or a reopening only adds the invigilator's name to the existing difference.
     pub(crate) fn record_help(
         &mut self,
         position: (LogId, Sequence),
@@ -84,8 +85,8 @@ impl State {
         }
     }
 
-    /// Raises the stored amount of a record to `amount`, and returns the previous amount. Returns `None` if this copy
-    /// of the record adds nothing, or if the sitting's differences are not recorded.
+    /// Deduplicates a grant across logs: raises its stored amount to `amount`, and returns the previous amount. Returns
+    /// `None` if `amount` is no higher, or if the sitting's differences are not recorded.
     fn raise_amount(
         &mut self,
         AttemptKey { sitting, candidate }: AttemptKey,
@@ -103,8 +104,8 @@ impl State {
         })
     }
 
-    /// Adds the invigilator's name to the differences for the extra time or reopening that precede their entry. The
-    /// records of those acts carry no name.
+    /// Adds the invigilator's name to the extra-time or reopening differences just before `entry`. The records behind
+    /// those differences carry no name.
     fn attribute_grant(&mut self, log: LogId, entry: &Record, invigilator: &str, changes: &mut Changes) {
         let AttemptKey { sitting, candidate } = entry.attempt;
         let Some(list) = self.list_of(sitting) else { return };
@@ -125,7 +126,7 @@ impl State {
         }
     }
 
-    /// Returns a candidate's seat and choices, with the hall's corrections so far applied.
+    /// Returns a candidate's seat, electives and medium, with the invigilators' corrections so far applied.
     pub(crate) fn values_in_hall(&self, attempt: AttemptKey) -> Vec<(&'static str, String)> {
         let (original, id) = (self.registry.original_of(attempt.sitting), attempt.candidate);
         let Some(row) = self

@@ -1,6 +1,6 @@
-//! Protects orders against changes of identity. Officers approve an order about a person, but it stores only a
-//! candidate number. From the first approval on, every change to that number's registration must therefore be noticed,
-//! even long before the exam.
+//! Protects orders on results, such as a disqualification, against changes of identity. Officers approve an order about
+//! a person, but it stores only a candidate number. From the first approval on, every change to that number's
+//! registration must therefore be noticed, even long before the exam.
 
 use protocol::{exam::ExamId, ids::CandidateId};
 
@@ -20,7 +20,6 @@ impl State {
             || self.adjustments_of(exam).any(|one| one.value.names(id))
     }
 
-    /// The open exams that have an order.
     pub(super) fn open_exams_with_orders(&self) -> Vec<ExamId> {
         let has_orders = |exam: &ExamId| {
             self.orders_of(*exam).next().is_some() || self.adjustments_of(*exam).next().is_some()
@@ -29,8 +28,7 @@ impl State {
         found.into_iter().map(crate::exam::Exam::id).collect()
     }
 
-    /// Withdraws each pending request for an order that names a candidate whose personal details the current command
-    /// has changed.
+    /// Withdraws pending requests for orders about any candidate whose identity the current command has changed.
     pub(super) fn withdraw_order_requests(&mut self, changes: &mut Changes) {
         let other_persons = |exam: &ExamId| {
             let all = registrations::compare(self, *exam, changes).into_iter();

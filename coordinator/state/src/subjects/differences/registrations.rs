@@ -69,8 +69,8 @@ fn values(state: &State, row: Option<&RegistrationRow>) -> Vec<(&'static str, St
     values
 }
 
-/// Formats extra time as minutes per hour, without rounding. Otherwise several small increases could add time without
-/// showing as a difference.
+/// Formats extra time as minutes per hour, with two decimals. With whole minutes, several small increases could add
+/// time without showing as a difference.
 fn minutes_an_hour(permille: u16) -> String {
     let hundredths = u32::from(permille) * 6;
     match (hundredths / 100, hundredths % 100) {

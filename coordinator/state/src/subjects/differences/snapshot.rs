@@ -76,7 +76,7 @@ impl Snapshot {
                 Part::Amendment(sitting, site) => (None, Some(sitting), Some(site)),
                 Part::Reopening(attempt) => (Some(attempt.candidate), Some(attempt.sitting), None),
             };
-            // A venue inherits its district's amendment until it has its own, so that is its old value.
+            // A venue inherits its district's amendment until it has its own, so the district's is the old value.
             let old = old.or_else(|| self.0.get(&Part::Amendment(sitting?, site?.of_district())));
             let [old, new] = [old, new].map(|values| values.map_or(&[][..], Vec::as_slice));
             let places = found.entry((candidate, sitting, FieldChange::between(old, new)));

@@ -1,6 +1,6 @@
-//! Enforces that nobody sits two exams at once and that no seat has two people at once, with extra time included. The
-//! seat of a candidate who is named in a resit is their seat for that resit, so somebody else may have had it in the
-//! original sitting.
+//! Enforces that nobody sits two exams at once and that no seat has two people at once, with extra time included. A
+//! registration has only one seat. For a resit's candidate that is the resit's seat, which somebody else may have used
+//! in the original sitting.
 //!
 //! Known gap: a new seat for a resit's candidate is checked only at the resit's time, even while the candidate's
 //! original sitting still runs.
@@ -28,8 +28,8 @@ use crate::{
 /// A registration with its exam and candidate number.
 type Keyed<'a> = ((ExamId, CandidateId), &'a Registration);
 
-/// The candidates who had their exam's only sitting by default, and must be assigned to it explicitly when a second
-/// sitting is planned.
+/// The candidates who were in their exam's only sitting by default. They must be assigned to it explicitly when a
+/// second sitting is planned.
 pub(crate) struct Staying {
     exam: ExamId,
     sittings: Vec<(CandidateId, SittingId)>,
@@ -60,8 +60,8 @@ impl Timetable {
 }
 
 impl State {
-    /// Whether two registrations would need a seat at the same time, so that the first cannot have the second's. Resit
-    /// times count only if the first is in a resit: planning a resit checks no seats, so it must not block a later
+    /// Whether two registrations would need a seat at the same time, so that `one` cannot have the seat of `other`.
+    /// Resit times count only if `one` is in a resit: planning a resit checks no seats, so it must not block a later
     /// change to an ordinary sitting.
     fn need_seat_at_once(
         &self,
@@ -81,7 +81,8 @@ impl State {
         }
     }
 
-    /// Whether a candidate's current seat differs from the seat that they had in their own sitting.
+    /// Whether a candidate's current seat differs from the seat that they had in their regular sitting, before any
+    /// resit.
     fn has_left_seat(&self, timetable: &Timetable, ((exam, id), one): Keyed<'_>) -> bool {
         let own = timetable
             .slot(exam, one)
@@ -171,8 +172,8 @@ impl State {
             })
     }
 
-    /// Returns a candidate's sittings outside this exam that overlap `within`. Each comes with its time, and with the
-    /// registration unless it is a sitting by batch.
+    /// Returns a candidate's sittings outside this exam that overlap `within`. Each comes with its time span and the
+    /// registration, which is `None` for a sitting that belongs to no exam.
     pub fn other_stays(
         &self,
         timetable: &Timetable,
@@ -212,7 +213,8 @@ impl State {
         self.check_time_naming(timetable, key, one, format_args!("candidate {}", key.1))
     }
 
-    /// Like [`Self::check_time`], but the refusal calls the person `who`. An applicant may have no number yet.
+    /// Like [`Self::check_time`], but the error message names the person as `who`, because an applicant may have no
+    /// number yet.
     pub fn check_time_naming(
         &self,
         timetable: &Timetable,
@@ -282,8 +284,8 @@ impl State {
         Ok(())
     }
 
-    /// Checks for clashes of time and seat if a sitting had these `terms` at their sites. Does nothing for a sitting by
-    /// batch or a resit.
+    /// Checks for clashes of time and seat if a sitting had the times in `terms`, which has one entry per site. Does
+    /// nothing for a resit, or for a sitting that belongs to no exam.
     pub(crate) fn check_exam_times(&self, terms: &[Terms<'_>]) -> Result<(), Rejection> {
         let Some(exam) = terms
             .first()
@@ -305,14 +307,14 @@ impl State {
         })
     }
 
-    /// Checks a new sitting of an exam for clashes of time and seat, without planning it. Does nothing for a sitting by
-    /// batch.
+    /// Checks a new sitting of an exam for clashes of time and seat, without planning it. Does nothing for a sitting
+    /// that belongs to no exam.
     pub fn preview_exam_plan(&self, new: &NewSitting, now: Instant) -> Result<(), Rejection> {
         self.check_exam_plan(new, now).map(drop)
     }
 
     /// Checks a new sitting of an exam. If it is the second sitting, returns the candidates who must stay in the first
-    /// because they have a seat there or may have sat it. Returns `None` for a sitting by batch.
+    /// because they have a seat there or may have sat it. Returns `None` for a sitting that belongs to no exam.
     pub(crate) fn check_exam_plan(
         &self,
         new: &NewSitting,

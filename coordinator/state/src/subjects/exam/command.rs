@@ -46,7 +46,6 @@ const REPORT_BEFORE_MINUTES_MAX: usize = 720;
 pub enum ExamCommand {
     /// Creates an exam with this name.
     Create(String, ExamSettings) = 0,
-    /// Replaces an exam's settings.
     Update(ExamId, ExamSettings) = 1,
     /// Reserves this many consecutive candidate numbers. Returns [`Outcome::Numbers`].
     ReserveNumbers(u32) = 2,
@@ -56,12 +55,11 @@ pub enum ExamCommand {
     Remove(ExamId, CandidateId, String) = 4,
     /// Undoes a removal, but does not restore the seat.
     Restore(ExamId, CandidateId) = 5,
-    /// Stores the meanings of words in imported lists.
+    /// Stores mappings from words in imported lists to known values.
     SetMeanings(Vec<Meaning>) = 6,
     /// Records a seat draw. Its seats follow in [`Self::Seat`] commands.
     Draw {
         exam: ExamId,
-        /// The seed of the draw's random numbers.
         seed: u64,
         /// The percentage of computers that the draw keeps spare.
         spare_percent: u8,
@@ -91,7 +89,6 @@ pub struct Entry {
 pub struct DrawnSeat {
     pub id: CandidateId,
     pub sitting: SittingId,
-    /// The venue's district.
     pub district: DistrictId,
     /// The venue's [`exams::Venue::key`].
     pub venue: u64,
@@ -137,8 +134,8 @@ impl Rules for ExamCommand {
             Self::ReserveNumbers(count) => {
                 count_within("numbers at once", *count as usize, REGISTRATIONS_MAX)
             }
-            // Checking these commands already computes their result, so `apply` does both. It writes nothing until the
-            // checks have passed.
+            // Checking these three commands already computes their result, so `apply` both checks and applies them. It
+            // writes nothing until the checks have passed.
             Self::Register(..) | Self::Correct(..) | Self::Seat(..) => Ok(()),
             Self::Remove(exam, id, reason) => {
                 row(state, *exam, *id).and_then(|_| text("the reason", reason, REASON_BYTES_MAX))

@@ -1,6 +1,6 @@
 //! The rules for changing registrations once an exam has begun or is closed. A closing freezes them: only an exception
-//! can change personal details, and only the candidates of a resit can get another seat. Access codes are not part of a
-//! registration, and can always be replaced.
+//! that officers approve can change personal details, and only the candidates of a resit can get another seat. Access
+//! codes are not part of a registration, and can always be replaced.
 
 use exams::{Patch, Registration, sheet::is_same_person};
 use protocol::{
@@ -19,9 +19,9 @@ use crate::{
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Altered {
-    /// The change affects only where, when or how the candidate sits.
+    /// The change affects only where, when or how the candidate sits, but not their medium.
     Place,
-    /// The change affects who the candidate is, or whether they are in the exam.
+    /// The change affects who the candidate is, their medium, or whether they are in the exam.
     Person,
 }
 
@@ -110,7 +110,7 @@ impl State {
     }
 
     /// If the exam has begun, returns its first opened sitting and the candidates whose identity `command` changes.
-    /// Returns `None` if there are no such candidates. This is the rule of level 9.
+    /// Returns `None` if there are no such candidates. This is the rule at feature level 9.
     pub(crate) fn changed_after_opening(
         &self,
         command: &ExamCommand,

@@ -32,9 +32,10 @@ use crate::{
 pub(crate) struct Index {
     /// The candidates on each feed page. No set is empty.
     pages: BTreeMap<(Site, ExamId, u32), RoaringBitmap>,
-    /// The seated candidates of each hall, keyed by the hash of their seat's label. No set is empty.
+    /// Each hall's seated candidates, as pairs of the seat label's hash and the candidate. No set is empty.
     halls: BTreeMap<(ExamId, DistrictId, HallId), BTreeSet<(u32, CandidateId)>>,
-    /// Every candidate who has a district, by the hall that their registration names. No entry is empty.
+    /// Every candidate who has a district and is not removed, by the hall that their registration names. No entry is
+    /// empty.
     rolls: BTreeMap<(ExamId, DistrictId), BTreeMap<Hall, RoaringBitmap>>,
     removed: BTreeSet<(CandidateId, ExamId)>,
     /// The extra time, in thousandths of the duration, of each candidate who has any and is not removed.
@@ -211,14 +212,14 @@ impl State {
     }
 
     /// Returns a registered candidate's extra time without loading their row. The leader needs everybody's after each
-    /// change, and reading the rows for that took a fifth of a draw's CPU time.
+    /// change, and reading the rows for that took a fifth of a seat draw's CPU time.
     pub(crate) fn extra_permille_in(&self, exam: ExamId, id: CandidateId) -> u16 {
         let extra_times = &self.subjects.exams.index.extra_times;
         extra_times.get(&(exam, id)).copied().unwrap_or_default()
     }
 
-    /// Returns the extra time of an [entrant](Self::entrant), or 0 for an unknown candidate. It loads a registration
-    /// only if the candidate was removed.
+    /// Returns a candidate's extra time in `exam`, or in the roster if `exam` is `None`. Returns 0 for an unknown
+    /// candidate. It loads a registration only if the candidate was removed.
     pub fn extra_permille_of(&self, exam: Option<ExamId>, id: CandidateId) -> u16 {
         match exam.filter(|exam| !self.subjects.exams.index.removed.contains(&(id, *exam))) {
             Some(exam) => self.extra_permille_in(exam, id),
@@ -241,7 +242,6 @@ impl State {
         districts.flat_map(|((_, district), halls)| halls.iter().map(|(hall, ids)| (*district, hall, ids)))
     }
 
-    /// Returns how many of an exam's candidates have a seat.
     pub fn seated_count(&self, exam: ExamId) -> u64 {
         // District ids start at 1, so any key with district 0 sorts before all of the exam's halls.
         let halls = self

@@ -30,15 +30,15 @@ impl Namesakes {
         }
     }
 
-    /// Returns the candidates who may have this key. The index stores only half of each key, so the caller must compare
-    /// their registrations.
+    /// Returns the candidates who may have this key, at most `NAMESAKES_MAX`. The index stores only half of each key,
+    /// so the caller must compare their registrations.
     pub fn probable(&self, exam: ExamId, key: PersonKey) -> impl Iterator<Item = CandidateId> {
         let range = (key.short(), CandidateId(0))..=(key.short(), CandidateId(u32::MAX));
         let found = self.0.get(&exam).map(|all| all.range(range));
         found.into_iter().flatten().map(|(_, id)| *id).take(NAMESAKES_MAX)
     }
 
-    /// Returns the candidates who may share their key with another in the exam.
+    /// Returns the candidates who may have the same name and date of birth as another in the exam.
     pub fn colliding(&self, exam: ExamId) -> BTreeSet<CandidateId> {
         let all = self.0.get(&exam).into_iter().flatten();
         let pairs = all.clone().zip(all.skip(1)).filter(|(one, next)| one.0 == next.0);

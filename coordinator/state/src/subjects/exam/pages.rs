@@ -27,7 +27,7 @@ pub(super) struct EntrantsRow {
     since: Revision,
 }
 
-/// The pages that a command has changed so far.
+/// The feed pages of registrations that a command has changed so far.
 #[derive(Default)]
 pub(super) struct Touched(BTreeSet<((Site, ExamId), Offset)>);
 
@@ -73,8 +73,8 @@ impl State {
     }
 
     pub(super) fn send_entrants(&mut self, touched: Touched, changes: &mut Changes) {
-        // Always advance the revision, because it invalidates cached views. Those also show people without a district,
-        // who are on no page.
+        // Always advance the revision, even if no page changed: it invalidates cached views, which also show people who
+        // have no district and so are on no page.
         self.registry.bump(changes);
         for page in touched.0 {
             let revision = self.registry.bump(changes);
@@ -104,13 +104,13 @@ impl State {
         }
     }
 
-    /// Gives every page a new revision so that it is resent, because the access code hashes in the pages have changed.
+    /// Gives every feed page of registrations a new revision, so that it is resent. Call it when the access code hashes
+    /// in the pages have changed.
     pub(crate) fn resend_entrants(&mut self, changes: &mut Changes) {
         let all = self.subjects.exams.pages.iter().map(|(page, _)| *page);
         self.send_entrants(Touched(all.collect()), changes);
     }
 
-    /// Returns the candidates of an exam whom a site serves.
     pub(crate) fn served_by(&self, site: Site, exam: ExamId) -> RoaringBitmap {
         self.subjects.exams.index.served_by(site, exam)
     }

@@ -217,8 +217,8 @@ impl State {
         })
     }
 
-    /// Validates a draw's seats, and returns the registrations that they would produce. Candidates who got a seat or
-    /// were removed since the draw began are skipped.
+    /// Validates a draw's seats, and returns the registrations that they would produce. It skips candidates who are
+    /// removed, and those who already have a seat, unless their sitting is cancelled or its paper withdrawn.
     pub(super) fn check_drawn(&self, exam: ExamId, seats: &[DrawnSeat]) -> Result<Patched, Rejection> {
         self.known_exam(exam)?;
         count_within("seats in one command", seats.len(), SEATS_PER_COMMAND_MAX)?;

@@ -1,5 +1,5 @@
 //! The timetable: when each exam's sittings take place in each district. Build it once to check many registrations. A
-//! plan that is not yet in the state can be added to it.
+//! proposed sitting can be added to it for checking.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,13 +20,13 @@ const EXTRA_PERMILLE_MAX: u16 = 1000;
 /// The times of all exams' sittings. Reserves and resits are not listed as sittings of their own.
 #[derive(Debug, Clone, Default)]
 pub struct Timetable {
-    /// The shifts of each exam at each site, each with whether it is stopped (cancelled or withdrawn). A venue has an
-    /// entry only if it may differ from its district.
+    /// The sittings' times for each exam and site. The bool is true if the sitting is cancelled or its paper withdrawn.
+    /// A venue has an entry only if it may differ from its district.
     shifts: BTreeMap<(ExamId, Site), Vec<(Shift, bool)>>,
     /// For each exam, the time from its first opening until the last candidate with maximum extra time could finish.
     spans: BTreeMap<ExamId, Stay>,
-    /// The sitting numbers of each exam's resits, oldest first. It is empty below level 10, where seat checks ignore
-    /// resits.
+    /// The sitting numbers of each exam's resits, oldest first. It is empty below feature level 10, where seat checks
+    /// ignore resits.
     resits: BTreeMap<ExamId, Vec<SittingId>>,
 }
 
@@ -39,12 +39,11 @@ pub enum Slot {
     Unassigned,
     /// The candidate's sitting is cancelled at their site, or its paper is withdrawn.
     Stopped(SittingId),
-    /// The candidate sits in this shift, which takes place.
+    /// The candidate sits at these times.
     In(Shift),
 }
 
 impl Slot {
-    /// Returns the shift, or `None` unless the slot is `In`.
     pub fn shift(self) -> Option<Shift> {
         match self {
             Self::In(shift) => Some(shift),
@@ -86,7 +85,7 @@ impl State {
         timetable.resits.get(&exam)?.iter().copied().rfind(names)
     }
 
-    /// Returns the sitting that a candidate's seat is for: their newest resit, or else their own sitting.
+    /// Returns the sitting that a candidate's seat is for: their newest resit, or else their regular sitting.
     pub fn seated_for(
         &self,
         timetable: &Timetable,
@@ -134,7 +133,7 @@ impl State {
 }
 
 impl Timetable {
-    /// Adds a sitting at one site, or replaces it. Does nothing for a sitting by batch.
+    /// Adds a sitting at one site, or replaces it. Does nothing for a sitting that belongs to no exam.
     pub(super) fn put(&mut self, terms: &Terms<'_>) {
         let (Some(exam), shift) = (terms.exam, terms.shift()) else {
             return;
@@ -171,7 +170,8 @@ impl Timetable {
         all.any(|(shift, is_stopped)| *is_stopped && shift.sitting == sitting)
     }
 
-    /// Returns a registration's slot. An assigned sitting that does not exist in its district counts as no sitting.
+    /// Returns a registration's slot. If its assigned sitting is not among those of its district, it does not fall back
+    /// to the default sitting.
     pub fn slot(&self, exam: ExamId, registration: &Registration) -> Slot {
         let Some(shifts) = self
             .site_of(exam, registration)
@@ -202,7 +202,8 @@ impl Timetable {
         )
     }
 
-    /// Returns an exam's shifts that take place, once for each district and sitting.
+    /// Returns the times of an exam's sittings, once for each district and sitting. It omits those that are cancelled
+    /// or whose paper is withdrawn.
     pub fn shifts(&self, exam: ExamId) -> impl Iterator<Item = Shift> {
         let own = self
             .shifts
@@ -218,8 +219,8 @@ impl Timetable {
         self.spans.get(&exam).copied()
     }
 
-    /// Returns the exams in which somebody may be sitting during `stay`. Other exams' registrations need not be loaded
-    /// to check for clashes.
+    /// Returns the exams in which somebody may be sitting during `stay`, ignoring resits. Other exams' registrations
+    /// need not be loaded to check for clashes.
     pub fn exams_during(&self, stay: Stay) -> impl Iterator<Item = ExamId> {
         self.spans
             .iter()

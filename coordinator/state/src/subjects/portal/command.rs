@@ -48,7 +48,6 @@ const CURSOR_BYTES_MAX: usize = 100;
 const OBJECTIONS_MAX: usize = 10_000_000;
 const QUESTION_ANSWERS_MAX: usize = 100_000;
 
-/// The commands that manage the portals, their notices and the objections.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PortalCommand {
@@ -62,7 +61,7 @@ pub enum PortalCommand {
     /// Removes the notice that was posted at this time.
     RemoveNotice(Instant) = 3,
     /// Sets when the publication with this number goes live, and when its objections close. Once it is live, only the
-    /// closing time can change, and only to a later time.
+    /// closing time can change, and only to a later time unless the stored one is implausibly late.
     Schedule(ExamId, u32, Timing) = 4,
     /// Stores the given objections that are newer than the stored versions.
     Collect(ExamId, Vec<(CandidateId, Objection)>) = 5,
@@ -70,7 +69,7 @@ pub enum PortalCommand {
     NoteCursor(String, ExamId, String) = 6,
     /// Answers all objections to a question of the publication with this number. The proposer has checked the remedy against the key.
     AnswerQuestion(ExamId, u32, (PaperRef, ItemNo), QuestionAnswer) = 7,
-    /// Answers all personal objections of a candidate to the publication with this number.
+    /// Answers a candidate's objections to their own sheet or result in the publication with this number.
     AnswerResult(ExamId, u32, CandidateId, ResultAnswer) = 8,
     /// Replaces the board's name and contact details.
     SetBoard(BoardDetails) = 9,

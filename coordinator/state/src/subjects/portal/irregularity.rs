@@ -2,7 +2,8 @@
 //! is allowed, but becomes an incident that somebody else must mark as seen. The portals are compared before and after
 //! each portal command.
 //!
-//! A centre without officers records nothing, because there is nobody else to review it.
+//! A centre without officers, or in which one officer approves alone, records nothing, because there is nobody else to
+//! review it.
 
 use exams::{Stage, portal::Timing};
 use numbered::numbered;
@@ -16,8 +17,8 @@ use crate::{
     storage::row::Number,
 };
 
-/// The time within which a correction should go live. Until it does, the portals still confirm certificates that it
-/// cancels.
+/// The time within which a corrected publication should go live. Until then, the portals still confirm certificates
+/// that it cancels.
 const CORRECTION_WITHIN_MS: i64 = 24 * 3_600_000;
 
 /// The maximum number of these irregularities that are kept. Beyond it the oldest is dropped, but its command remains
@@ -30,11 +31,10 @@ pub struct PortalIrregularity {
     change: PortalChange,
     /// Who made the change, in the form that the audit log uses.
     pub by: String,
-    /// When the centre applied the change.
     pub at: Instant,
 }
 
-/// The kind of an irregular change. A portal is identified by its URL.
+/// The kind of a [`PortalIrregularity`]. A portal is identified by its URL.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum PortalChange {
@@ -87,8 +87,8 @@ impl State {
             })
     }
 
-    /// Whether the cluster's level records portal irregularities, and lets an implausible closing time for objections
-    /// be moved back.
+    /// Whether the cluster's feature level records portal irregularities, and lets an implausible closing time for
+    /// objections be moved back.
     pub(super) fn watches_portals(&self) -> bool {
         self.level() >= 10
     }
@@ -114,8 +114,9 @@ impl State {
         found
     }
 
-    /// Returns an irregularity if `new` makes a correction go live too late. Call it before the timing is stored. The
-    /// delay counts from the officers' approval, so that postponing it day by day is detected too.
+    /// Returns an irregularity if the timing `new` makes a corrected publication go live too late. Call it before the
+    /// timing is stored. The delay counts from the officers' approval, so that postponing it day by day is detected
+    /// too.
     pub(super) fn late_correction(
         &self,
         (exam, number): (ExamId, u32),

@@ -18,12 +18,10 @@ use crate::{
 /// likeliest to be the candidate's own.
 const VERSIONS_MAX: u32 = 20;
 
-/// One replacement of a candidate's access code.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewCode {
     /// Who created the code, in the form that the audit log uses.
     pub by: String,
-    /// When the centre stored the code.
     pub at: Instant,
 }
 
@@ -73,7 +71,7 @@ impl State {
         }
     }
 
-    /// Keeps the version that `new` is about to replace, if its candidate has got a new code.
+    /// Keeps the version of an objection that `new` is about to replace, if its candidate has got a new access code.
     pub(super) fn keep_earlier_version(
         &mut self,
         exam: ExamId,

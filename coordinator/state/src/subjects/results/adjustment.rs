@@ -23,31 +23,31 @@ use crate::{
 /// The maximum number of candidates that a request or an audit entry lists. The order itself has all of them.
 pub(super) const NAMED_MAX: usize = 20;
 
-/// An award is stored in ten-thousandths of a mark.
+/// Marks awarded by an order are stored in ten-thousandths of a mark.
 const STEPS_PER_MARK: i64 = 10_000;
 
 /// The most marks that one order gives one candidate.
 const AWARD_MARKS_MAX: i64 = 10_000;
 
-/// The maximum length in bytes of an annulment's place. It allows for the names of a venue, a hall and a district.
+/// The maximum length of the text that says where attempts are annulled. It allows for the names of a venue, a hall and
+/// a district.
 const PLACE_BYTES_MAX: usize = 2 * CENTRE_BYTES_MAX;
 
-/// An annulment, an award or a revocation.
+/// An order that annuls attempts, awards marks or revokes another such order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Adjustment {
-    /// What the order does, and to whom.
     pub effect: AdjustmentEffect,
-    /// The reason in the first officer's words.
     pub reason: String,
 }
 
-/// The effect of an [`Adjustment`]. The proposer has checked the sitting, the candidates and the order that it names.
+/// The effect of an [`Adjustment`]. The proposer has checked that the sitting, candidates or earlier order that it
+/// names are valid.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AdjustmentEffect {
     /// Annuls these candidates' attempts in a sitting and its reserves, so that they do not count.
     Annul {
-        /// An original sitting of the exam.
+        /// A sitting of the exam, never a reserve.
         sitting: SittingId,
         /// A description of the venue or hall, or empty if the officers listed candidate numbers instead.
         place: String,
@@ -57,7 +57,8 @@ pub enum AdjustmentEffect {
     } = 0,
     /// Awards each candidate the given amount, in ten-thousandths of a mark.
     Award(BTreeMap<CandidateId, i64>) = 1,
-    /// Revokes an annulment or an award. After a restore, that order may exist only in a publication.
+    /// Revokes an annulment or an award of marks. After a restore from a backup, the revoked order may exist only in a
+    /// publication.
     Revoke {
         /// The order's number as it was shown to the officers.
         number: u32,
@@ -92,7 +93,7 @@ impl Adjustment {
         count_within("candidates of one order", count, RESIT_CANDIDATES_MAX)
     }
 
-    /// The candidates whom an annulment or an award names.
+    /// The candidates whose attempts are annulled or who are awarded marks. It is empty for a revocation.
     pub fn candidates(&self) -> BTreeSet<CandidateId> {
         match &self.effect {
             AdjustmentEffect::Annul { candidates, .. } => candidates.clone(),

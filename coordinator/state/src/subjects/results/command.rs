@@ -35,14 +35,13 @@ const VERSIONS_MAX: usize = 100;
 const ORDERS_MAX: usize = 2000;
 const JSON_BYTES_MAX: usize = 16 * 1024;
 
-/// The commands that set an exam's rules, give orders and publish results.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ResultCommand {
     /// Replaces the rules, with two officers' approval. The proposer has validated the JSON.
     SetRules(ExamId, String) = 0,
-    /// Gives an order about candidates, with two officers' approval. From level 10 on, [`Self::OrderWithCases`] is
-    /// proposed instead.
+    /// Withholds results, disqualifies or reinstates candidates, with two officers' approval. From feature level 10 on,
+    /// [`Self::OrderWithCases`] is proposed instead.
     Order(ExamId, Order) = 1,
     /// Adds a part to the draft of a publication.
     Draft {
@@ -56,12 +55,12 @@ pub enum ResultCommand {
     /// Publishes the draft, with two officers' approval. The proposer has checked that the exam's current inputs still
     /// produce it.
     Publish(ExamId, Publication) = 3,
-    /// Restores from the draft a publication that was made before this centre was restored. The proposer has verified
-    /// the board's signature.
+    /// Re-imports a publication that this centre lost when it was restored from a backup. Its files are in the draft,
+    /// and the proposer has verified the board's signature.
     TakeBack(ExamId, Publication) = 4,
-    /// Restores a wrapped answer key that such a restored publication uses and the centre lacks.
+    /// Re-imports a wrapped answer key that a [`Self::TakeBack`] publication uses and the centre lacks.
     TakeBackKey(PaperRef, Vec<u8>) = 5,
-    /// Gives an order that decides exactly these cases, with two officers' approval.
+    /// Like [`Self::Order`], but also decides exactly these cases (events in the halls that need a ruling).
     OrderWithCases(ExamId, Order, BTreeSet<CaseId>) = 6,
     /// Annuls attempts, awards marks or revokes such an order, with two officers' approval.
     Adjust(ExamId, Adjustment) = 7,

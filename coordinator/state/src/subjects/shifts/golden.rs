@@ -29,7 +29,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
     }
 }
 
-/// Writes this subject's rows that are normally written by commands of the subject `exam`.
+/// Writes the rows of this module's tables that the exam commands normally write.
 pub(crate) fn prepare_golden(state: &mut State) {
     let changes = &mut Changes::default();
     state.begin_recording_lots(ExamId::of("e"), Instant(1), changes);

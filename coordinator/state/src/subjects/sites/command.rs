@@ -29,18 +29,17 @@ use crate::{
     tables::registry::HostsRow,
 };
 
-/// The maximum number of gates in one command, at about 130 bytes each.
+/// The maximum number of [`SittingGate`]s in one command, at about 130 bytes each.
 pub const GATES_PER_COMMAND_MAX: usize = 1000;
 
 /// The maximum number of invited or joined nodes at one venue. A pair is usual, and the rest is room for replacements
 /// and large campuses.
 const VENUE_NODES_MAX: usize = 16;
 
-/// A venue that lost a node within this time may get new nodes even during an exam. Otherwise an invitation is refused
-/// if a sitting is running or opens within this time.
+/// A venue's first nodes cannot be invited while its candidates have a released sitting that is running or opens within
+/// this time. A venue that lost a node within this time is exempt.
 const REPLACED_WITHIN_MS: i64 = 24 * 3_600_000;
 
-/// The commands by which engineers and the leader change sites.
 #[numbered]
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SiteCommand {
@@ -49,9 +48,10 @@ pub enum SiteCommand {
     /// Plans nodes for a venue. With the first invitation, the venue's candidates leave the feed of the district's
     /// nodes.
     Invite(VenueInvitation) = 1,
-    /// As [`crate::Command::TakeBack`], for a node of the venue with this name.
+    /// Re-registers a node of the named venue after a restore, like [`crate::Command::TakeBack`].
     TakeBack(NodeEntry, String) = 2,
-    /// As [`crate::Command::SetGate`], for venues.
+    /// Sets what nodes must have and support to serve a sitting, like [`crate::Command::SetGate`] but for many sites at
+    /// once, including venues.
     SetGates(Vec<(Site, SittingGate)>) = 3,
     /// Replaces the key for a site's hall and telephone codes, because a removed node knows it. It is rejected while a
     /// sitting is near.
@@ -60,7 +60,8 @@ pub enum SiteCommand {
     NoteSheets(Vec<Site>) = 5,
     /// Records in the audit log that somebody was shown this many invitations for these districts.
     NoteHandedOut(u32, BTreeSet<DistrictId>) = 6,
-    /// As [`crate::Command::NoteLostChange`], from a node of this venue.
+    /// Records a change to a sitting that a venue's node has but the restored centre lost, like
+    /// [`crate::Command::NoteLostChange`].
     NoteLostChange(Site, protocol::amendment::SittingAmendment) = 7,
 }
 
@@ -72,11 +73,9 @@ pub struct VenueInvitation {
     pub venue: String,
     /// The nodes to invite. A node that was invited before and has not joined gets the new token.
     pub nodes: Vec<InvitedNode>,
-    /// The time at which the tokens expire.
     pub expires: Instant,
 }
 
-/// One node of a [`VenueInvitation`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InvitedNode {
     /// The node's name, which is unique among all nodes that have not been removed.
@@ -127,8 +126,8 @@ impl State {
         }
     }
 
-    /// Returns a released sitting that the venue's candidates would lose if they were moved to the venue's first node.
-    /// It blocks the invitation, because one engineer must not be able to stop an exam.
+    /// Returns a released sitting that the venue's candidates would miss if they were moved to the venue's first node.
+    /// Such a sitting blocks the invitation, because one engineer must not be able to stop an exam.
     fn sitting_blocking_invitation(&self, venue: Site, at: Instant) -> Option<protocol::ids::SittingId> {
         let registry = &self.registry;
         let left_lately = |node| {
@@ -180,7 +179,7 @@ impl State {
             self.registry.hosts.put(changes, node, HostsRow { names });
         }
         self.reroute(site, changes);
-        // Advance the revision, because cached views are invalidated by it.
+        // Advance the revision, to invalidate cached views.
         self.registry.bump(changes);
         Ok(())
     }

@@ -15,8 +15,8 @@ use serde::{Deserialize, Serialize};
 /// The first half of a frame's hash. Its 128 bits are enough to distinguish histories.
 pub(crate) type Mark = [u8; 16];
 
-/// The number of newest marks that a log keeps when its marks are evicted, which happens once it has more than twice as
-/// many. A node seldom resends older frames, and their marks are then read from disk.
+/// The number of newest frame hashes that a log keeps in memory. Older ones are evicted once it has more than twice as
+/// many. A node seldom resends older frames, and their hashes are then read from disk.
 const MARKS_KEPT: usize = if cfg!(test) { 1 } else { 256 };
 
 /// A summary of the first frames of a log, whose exams are over and which are only on disk. It is derived from the
@@ -25,7 +25,6 @@ const MARKS_KEPT: usize = if cfg!(test) { 1 } else { 256 };
 pub struct EvictedPrefix {
     /// The last sequence of the prefix, and the hash of its last frame.
     pub end: Watermark,
-    /// The number of frames in the prefix.
     pub frames: u64,
     /// The number of answers in the prefix, for each sitting that has any record in it.
     pub answered: BTreeMap<SittingId, u64>,
@@ -35,9 +34,9 @@ pub struct EvictedPrefix {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Folded {
     evicted: EvictedPrefix,
-    /// The number of frames after the evicted prefix whose marks are evicted, although their attempts are in memory.
+    /// The number of frames after the evicted prefix whose hashes are evicted, although their attempts are in memory.
     unmarked: u64,
-    /// The last sequence and the mark of each remaining frame, in order.
+    /// The last sequence and the short hash of each remaining frame, in order.
     marks: Vec<(u64, Mark)>,
     /// Like [`EvictedPrefix::answered`], for all frames after the evicted prefix.
     answered: BTreeMap<SittingId, u64>,
@@ -73,8 +72,8 @@ fn visit(
 }
 
 impl EvictedPrefix {
-    /// Extends the prefix by the next frame. Returns `false` if the frame must be folded instead, because it has
-    /// unreadable records or records that may not be evicted. The prefix is extended in either case.
+    /// Extends the prefix by the next frame. Returns `false` if the frame must be merged into memory instead, because
+    /// it has unreadable records or records that may not be evicted. The prefix is extended in either case.
     pub fn add(&mut self, frame: &Frame, may_evict: impl Fn(SittingId) -> bool) -> bool {
         let mut all_may = true;
         let unreadable = visit(frame, &mut self.answered, |_, record| {
@@ -106,7 +105,7 @@ impl Folded {
         unreadable
     }
 
-    /// Returns the last sequence that has been folded or evicted.
+    /// Returns the log's last sequence, whether its frame is in memory or evicted.
     pub(crate) fn last(&self) -> Sequence {
         let last = self.marks.last().map(|(last, _)| Sequence(*last));
         last.unwrap_or(self.evicted.end.sequence)
@@ -119,8 +118,8 @@ impl Folded {
         }
     }
 
-    /// Whether the mark of a frame that ends at `sequence` is evicted. If so, [`Self::mark_at`] finds it only if it was
-    /// prefetched.
+    /// Whether the short hash of a frame that ends at `sequence` is evicted. If so, [`Self::mark_at`] finds it only if
+    /// it was prefetched.
     pub(crate) fn is_evicted_at(&self, sequence: Sequence) -> bool {
         match self.marks.first() {
             Some((first, _)) if self.unmarked > 0 => sequence.0 < *first,
@@ -140,8 +139,8 @@ impl Folded {
         }
     }
 
-    /// Returns the mark of the frame that ends at `sequence`, if there is one. `prefetched` supplies the marks of
-    /// evicted frames.
+    /// Returns the short hash of the frame that ends at `sequence`, if there is one. `prefetched` supplies the hashes
+    /// of evicted frames.
     pub(crate) fn mark_at(&self, sequence: Sequence, prefetched: &BTreeMap<Sequence, Mark>) -> Option<Mark> {
         let end = self.evicted.end;
         if self.is_evicted_at(sequence) {

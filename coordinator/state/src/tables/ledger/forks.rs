@@ -22,14 +22,12 @@ use crate::{
 /// A frame that contradicts the stored history of its log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fork {
-    /// When the frame arrived.
     pub at: Instant,
     /// Who delivered the frame.
     pub by: String,
     /// The frame's first sequence.
     pub first: Sequence,
     pub hash: Hash,
-    /// The complete encoded frame.
     pub bytes: Bytes,
 }
 

@@ -37,7 +37,6 @@ pub struct Account {
     /// The account's number, assigned in sequence from 1.
     pub number: u64,
     pub profile: Profile,
-    /// When the account was created.
     pub since: Instant,
     /// Whether the account was removed, which is permanent.
     pub is_removed: bool,
@@ -55,7 +54,7 @@ pub struct Account {
 /// An open invitation to activate an account. Its code is derived from the cluster key, and is not stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Invitation {
-    /// The two officers who approved the invitation, or empty if the cluster did not have two yet.
+    /// The two officers who approved the invitation, or empty if one person decided alone.
     pub officers: Vec<String>,
     /// When the invitation was approved.
     pub at: Instant,
@@ -153,8 +152,8 @@ impl Access {
         Ok(Outcome::Done)
     }
 
-    /// Sets an account's credentials, and ends its sessions and invitation. `generation` is the one whose invitation or
-    /// password the proposer checked, and must still be current.
+    /// Sets an account's credentials, and ends its sessions and invitation. `generation` is the account's generation
+    /// when the proposer checked the invitation or password, and must still be current.
     pub(crate) fn set_credentials(
         &mut self,
         name: &str,
@@ -193,8 +192,8 @@ impl Access {
         self.update(name, changes, |account| account.generation += 1)
     }
 
-    /// Cancels the officers' open invitations when the rule of two begins. One person knew each of them in full, and
-    /// could otherwise act as two officers.
+    /// Cancels the officers' open invitations when the two-officer rule begins. One person knew each invitation's whole
+    /// code, and could otherwise act as two officers.
     pub(crate) fn void_officers_invitations(&mut self, changes: &mut Changes) {
         let invited = self
             .accounts
@@ -209,7 +208,7 @@ impl Access {
 
     /// Removes the officer role from a dismissed officer's account, and closes the account if that was its only role.
     pub(super) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
-        // Below level 7 an officer has no account.
+        // Ignore the error: below feature level 7 an officer has no account.
         let _ = self.update(name, changes, |account| {
             account.profile.roles.remove(&Role::Officer);
             account.is_removed = account.profile.roles.is_empty();
@@ -233,7 +232,7 @@ impl Registry {
         self.level.get(&()).is_some_and(|level| *level >= 7)
     }
 
-    /// Creates an account for each officer who was added by a secret and has none. Does nothing below level 7.
+    /// Creates an account for each officer who was added by a secret and has none. Does nothing below feature level 7.
     pub(crate) fn add_officers_accounts(&mut self, changes: &mut Changes) {
         if !self.has_accounts() {
             return;
@@ -372,8 +371,8 @@ impl Registry {
                 let held = access.account(&profile.name)?.profile.clone();
                 if profile.is_officer() && !held.is_officer() {
                     consent.appoint(&held.name, NO_SECRET, at, changes);
-                    // Reset the promoted account: one officer knew its first invitation in full, and could have used
-                    // it.
+                    // Reset the promoted account: one officer knew the whole code of its first invitation, and could
+                    // have used it.
                     access.update(&held.name, changes, |account| account.reset(invitation))?;
                 } else if !profile.is_officer() {
                     consent.dismiss(&held.name, changes);

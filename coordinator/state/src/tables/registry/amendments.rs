@@ -40,7 +40,7 @@ pub(crate) struct Amendments {
     pub(crate) revisions: Table<(SittingId, Number), SittingRevision>,
     /// The reserves and resits, including lost ones, each with its link to the original sitting.
     pub(crate) replacements: Table<SittingId, Replacement>,
-    /// The amendments that nodes have beyond those in `by_district`, which the centre lost in a restore.
+    /// The changes to sittings that nodes have and `by_district` lacks, because the centre lost them in a restore.
     pub(crate) lost: Table<(SittingId, DistrictId), Amendment>,
     pub(crate) telephone_keys: Table<DistrictId, (Revision, Hash)>,
 }
@@ -50,7 +50,7 @@ pub(crate) struct Amendments {
 pub struct SittingRevision {
     /// When the change was decided. It is always later than the previous change, even if the clock went back.
     pub at: Instant,
-    /// The two approving officers, or the one person who decided it while there were no officers.
+    /// The two approving officers, or the one person who decided it while the two-officer rule was not in force.
     pub by: String,
     pub change: SittingChange,
 }
@@ -60,8 +60,8 @@ pub struct SittingRevision {
 pub struct ChangePlan {
     /// The original sitting, under which the amendments are stored. It is never a reserve.
     pub original: SittingId,
-    /// The new amendment of each district that changes, and of each changed venue that is named in the change or has
-    /// its own amendment.
+    /// The new amendment (the sum of all changes) of each district that changes. A venue that changes is included if
+    /// the change names it or it already has its own amendment.
     pub amendments: BTreeMap<Site, Amendment>,
     /// The papers whose scheduled release changes, each with its new time, or `None` if nobody will sit it any more.
     pub releases: BTreeMap<PaperRef, Option<Instant>>,
@@ -246,7 +246,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Stores amendments with new feed revisions. A venue that is not in `own` keeps its current own part.
+    /// Stores amendments with new feed revisions. `own` has the part of each venue's amendment that is not inherited
+    /// from its district. A venue that is not in `own` keeps its current part.
     pub(super) fn amend(
         &mut self,
         sitting: SittingId,
@@ -297,7 +298,7 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// Returns the amendment that the change adds to a site's own. It is empty if the site already has the change.
+    /// Returns what `asked` adds to a site's amendment. The result is empty if the site already has the change.
     fn increment(
         &self,
         asked: &SittingChange,

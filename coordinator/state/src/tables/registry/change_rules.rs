@@ -19,7 +19,7 @@ use crate::model::{
 };
 
 impl Registry {
-    /// Runs the checks of a change that do not depend on the terms at any one site.
+    /// Runs the checks of a change that do not depend on the sitting's times at any one site.
     pub(super) fn check_change(
         &self,
         asked: &SittingChange,
@@ -74,7 +74,8 @@ impl Registry {
 }
 
 impl Terms<'_> {
-    /// Whether a change of this kind is possible at the site with any values. The values in `change` are ignored.
+    /// Whether some change of this kind, such as a late start, is still possible at the site. The values in `change`
+    /// are ignored.
     pub fn allows(&self, change: &Change, now: Instant) -> bool {
         let mut longest = self.amendment.clone();
         match change {

@@ -1,5 +1,5 @@
-//! Officers, their pending first approvals, and the effects of their acts on the registry. [`crate::engine::approvals`]
-//! counts the approvals.
+//! Officers, their pending first approvals, and the effects of approved acts on the registry.
+//! [`crate::engine::approvals`] counts the approvals.
 
 use std::collections::BTreeSet;
 
@@ -32,14 +32,13 @@ const VENUES_NAMED_MAX: usize = 5;
 /// The time after which a first approval lapses if no second one has followed.
 pub const APPROVAL_LIFE_MS: i64 = 24 * 3_600_000;
 
-/// An officer: a person who may approve acts. A removed officer keeps the row.
+/// An officer: a person who may give one of the two approvals that an [`Act`] needs. A removed officer keeps the row.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OfficerRow {
     /// The officer's name, which is unique.
     pub name: String,
-    /// The BLAKE3 hash of the officer's token.
+    /// The BLAKE3 hash of the officer's token, or zero if they have only an account.
     pub token_hash: Hash,
-    /// When the officer was added.
     pub since: Instant,
     /// Whether the officer was removed. The row is kept, so that the name in the audit log never refers to anybody
     /// else.
@@ -49,11 +48,9 @@ pub struct OfficerRow {
 /// A pending request: the first of two approvals.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalRow {
-    /// The act that a second officer must approve.
     pub act: Act,
     /// The name of the officer who approved first, or of the engineer who asked for the removal of a node.
     pub officer: String,
-    /// When the first approval was given.
     pub at: Instant,
 }
 
@@ -72,16 +69,13 @@ impl ApprovalRow {
     }
 }
 
-/// The authorisation to release a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuthorisedRow {
     /// The names of the approving officers, or `ops` for the operators' token.
     pub by: String,
-    /// When the decision was made.
     pub at: Instant,
 }
 
-/// The scheduled release of a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScheduleRow {
     /// The earliest time of the release, by the leader's clock.
@@ -90,12 +84,9 @@ pub struct ScheduleRow {
     pub by: String,
 }
 
-/// The withdrawal of a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithdrawalRow {
-    /// The reason that the officers gave.
     pub reason: String,
-    /// When the withdrawal was decided.
     pub at: Instant,
     /// The feed revision of the withdrawal's document.
     pub(crate) revision: Revision,
@@ -140,8 +131,8 @@ impl Consent {
             && (approval.act.leaving_node().is_some() || self.require_active(&approval.officer).is_ok())
     }
 
-    /// Whether the rule of two applies to an act. One operator acts alone until there is an officer, and may add the
-    /// first two officers alone.
+    /// Whether an act needs two officers, ignoring the one-officer mode, which `State::takes_two` adds. One operator
+    /// acts alone until there is an officer, and may add the first two officers alone.
     pub(crate) fn has_officers_for(&self, act: &Act) -> bool {
         let officers = self.active().count();
         match act {
@@ -276,7 +267,7 @@ impl Registry {
             {
                 return Err(Rejection::TwoOfficersStay(name.clone()));
             }
-            // This rule applies only below level 10: see `State::removes_lone_officer`.
+            // This rule applies only below feature level 10: see `State::removes_lone_officer`.
             Act::DismissOfficer { name }
                 if self.consent.active().count() == 1
                     && self
@@ -292,7 +283,7 @@ impl Registry {
             Act::ChangeVenues(change, venues) => drop(self.plan_change(change, venues, at)?),
             Act::Resit(resit) => drop(self.plan_resit(resit, at)?),
             Act::Access(change) => self.check_access(change)?,
-            // A subject's rules need the whole state, so `engine::approvals` checks this act.
+            // The rules of a `SubjectCommand` need the whole state, so `engine::approvals` checks this act.
             Act::Subject(_) => return Err(Rejection::Misrouted),
             Act::CorrectKey(key) if self.known_paper(key.paper)?.key_version != key.follows => {
                 return Err(Rejection::NotPossible(
@@ -368,7 +359,7 @@ impl Registry {
             }
             Act::Unschedule(paper) => consent.schedules.remove(changes, paper),
             Act::Withdraw { paper, reason } => self.withdraw(*paper, reason, at, changes),
-            // The ops API returns the shares immediately, so only the audit entry is stored.
+            // The ops API returns the key shares immediately, so only the audit entry is stored.
             Act::Deal(_) | Act::DealShares { .. } => {}
             Act::AddOfficer { name, token_hash }
             | Act::AppointOfficer {
@@ -387,7 +378,7 @@ impl Registry {
             }
             Act::ChangeVenues(change, venues) => self.change_sitting((change, venues), &by, at, changes)?,
             Act::Resit(resit) => self.place_resit(resit, at, changes)?,
-            // A subject's rules need the whole state, so `engine::approvals` applies this act.
+            // The rules of a `SubjectCommand` need the whole state, so `engine::approvals` applies this act.
             Act::Subject(_) => return Err(Rejection::Misrouted),
             Act::Access(change) => {
                 self.change_access(change, approvers.get(..2).unwrap_or_default(), at, changes)?;

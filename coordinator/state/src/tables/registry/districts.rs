@@ -9,7 +9,6 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// The maximum number of former names of one district.
 const FORMER_NAMES_MAX: usize = 20;
 
 impl Registry {
@@ -49,7 +48,7 @@ impl Registry {
         former.retain(|former| !is_same_name(former, name));
         count_within("former names of a district", former.len(), FORMER_NAMES_MAX)?;
         self.former_district_names.put(changes, id, former);
-        // The name is part of the district's feed.
+        // Advance the revision, because the name is part of the district's feed.
         let (name, revision) = (name.to_owned(), self.bump(changes));
         self.districts.put(changes, id, DistrictRow { name, revision });
         Ok(Outcome::District(id))

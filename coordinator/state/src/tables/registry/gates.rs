@@ -1,5 +1,6 @@
-//! The gates of sittings and the check values of papers, as stored for the feed, and the rule that nobody sits two
-//! exams at once. The leader computes a gate's contents, which arrive in the command.
+//! Each sitting's gate (what a node must have in order to serve it) and each paper's key check value, as stored for the
+//! feed. Also enforces that nobody sits two exams at once. The leader computes a gate's contents, which arrive in the
+//! command.
 
 use std::collections::BTreeMap;
 
@@ -25,14 +26,12 @@ use crate::{
     tables::cohorts::Group,
 };
 
-/// A paper's check value and its feed revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct CheckRow {
     pub(crate) check: KeyCheck,
     pub(crate) revision: Revision,
 }
 
-/// A sitting's gate and its feed revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct GateRow {
     pub(crate) gate: SittingGate,
@@ -43,9 +42,8 @@ pub(crate) struct GateRow {
 pub(crate) struct Gates {
     pub(crate) checks: Table<PaperRef, CheckRow>,
     pub(crate) of_sittings: Table<(SittingId, DistrictId), GateRow>,
-    /// The allowed node versions of each sitting that was planned with a range. Such a sitting reserves five feed
-    /// revisions: the three of [`SittingRow`], plus one each for the check value and the withdrawal that a district
-    /// receives because of it.
+    /// The allowed node versions of each sitting that was planned with a version range. Such a sitting reserves five
+    /// feed revisions: the three of [`SittingRow`], plus one each for its paper's key check value and withdrawal.
     pub(crate) versions: Table<SittingId, VersionRange>,
 }
 
@@ -77,8 +75,7 @@ impl Gates {
         }
     }
 
-    /// Returns the revision reserved for the check value that a district receives because of this sitting, or zero if
-    /// the sitting reserved none.
+    /// Returns the feed revision that a sitting reserved for its paper's key check value, or zero if it reserved none.
     pub(crate) fn check_revision(&self, row: &SittingRow) -> Revision {
         self.reserved(row, 3)
     }
@@ -152,8 +149,8 @@ impl Registry {
         }
     }
 
-    /// Finds two of a candidate's sittings that overlap in time. A late start or more time does not count: the board
-    /// may have to accept such an overlap, and the roster could then never be imported again.
+    /// Finds two of a candidate's sittings that overlap in time. It ignores late starts and added time: the board may
+    /// have to accept such an overlap, which must not block all later roster imports.
     fn clash(&self, candidate: &Candidate, rule: Clashes) -> Option<(&Sitting, &Sitting)> {
         let all = self.terms_in(candidate.district);
         let mut theirs: Vec<Terms<'_>> = all
@@ -171,8 +168,8 @@ impl Registry {
         Some((pair[0].planned, pair[1].planned))
     }
 
-    /// Returns the other sittings that overlap in time with `own`, each with the candidates who are in both. `own` has
-    /// one sitting's terms in some districts.
+    /// Returns the other sittings that overlap in time with `own`, each with the candidates who are in both. `own`
+    /// describes one sitting, with an entry for each site to check.
     pub(crate) fn overlaps(&self, own: &[Terms<'_>], rule: Clashes) -> Vec<(&Sitting, Vec<CandidateId>)> {
         // Group by time window, because hundreds of venues have only a few different times.
         let mut windows = BTreeMap::<_, RoaringBitmap>::new();

@@ -33,14 +33,15 @@ pub(crate) struct HostsRow {
 }
 
 /// Whether a command lets nodes of different sites have the same private address. The rule depends on the command's
-/// variant and not on the level, so that replaying an old command produces the same rows.
+/// variant and not on the feature level, so that replaying an old command produces the same rows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum PrivateAddresses {
     Exclusive,
     Shared,
 }
 
-/// The nodes that run on a coordinator's own machine, each with that coordinator. There are none below level 10.
+/// The nodes that run on a coordinator's own machine, each with that coordinator. There are none below feature
+/// level 10.
 pub(crate) type SharedMachines = [(NodeId, CoordinatorId)];
 
 /// A host in normalised form.
@@ -194,7 +195,7 @@ impl Endpoint {
         })
     }
 
-    /// Whether this endpoint conflicts with `other`, so that two machines cannot claim one each.
+    /// Whether this endpoint and `other` cannot belong to two different machines.
     fn conflicts_with(&self, other: &Self) -> bool {
         match (&self.host, self.port) {
             (Host::Any, _) => false,
@@ -207,7 +208,6 @@ impl Endpoint {
     }
 }
 
-/// The addresses and host names by which a machine claims to be reached.
 pub(super) struct ClaimedAddresses<'a> {
     pub(super) link_address: &'a str,
     pub(super) public_url: &'a str,
@@ -235,7 +235,7 @@ impl ClaimedAddresses<'_> {
 
 impl Rejection {
     /// Whether a node was refused because another site's node has the same private address. That happens only until the
-    /// upgrade is finished.
+    /// cluster is fully upgraded to a version that allows it.
     pub fn is_for_private_address(&self) -> bool {
         let Self::HostOfNode { host, .. } = self else {
             return false;

@@ -22,7 +22,6 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// The token and the details that a joining machine presents.
 pub(crate) struct JoinDetails<'a> {
     pub(crate) newcomer: Newcomer,
     pub(crate) secret_hash: Hash,
@@ -240,7 +239,8 @@ impl Registry {
         })
     }
 
-    /// Registers a node again under its original id, and advances the counter so that no other node gets that id.
+    /// Registers a node again under its original id after a restore, and advances the counter so that no other node
+    /// gets that id.
     pub(crate) fn take_back(
         &mut self,
         entry: &NodeEntry,

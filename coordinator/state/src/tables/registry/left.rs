@@ -25,17 +25,17 @@ use crate::{
     storage::row::Number,
 };
 
-/// After a removal, old tokens stay valid until the end of every sitting that is running or opens within this time.
+/// After a node's removal, candidates' old tokens stay valid until the end of every sitting that is running or opens
+/// within this time.
 const SOON_MS: i64 = 3_600_000;
 
-/// How long a former key is kept after its tokens have ended. Nodes accept answers that a device still has for that
-/// long.
+/// How long a former token key is kept after its tokens expire. For that long, nodes accept answers that were left on a
+/// candidate's device.
 const KEPT_MS: i64 = 8 * 24 * 3_600_000;
 
-/// The maximum number of former keys that are kept. Beyond it, the oldest is dropped.
+/// The maximum number of former token keys that are kept. Beyond it, the oldest is dropped.
 const FORMER_KEYS_MAX: usize = 32;
 
-/// The record of a node's removal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LeftRow {
     pub(crate) at: Instant,
@@ -153,7 +153,7 @@ impl Registry {
     /// before `at`.
     pub(super) fn end_of_sittings_opening_by(&self, opens: Instant, at: Instant) -> Instant {
         let sittings = self.sittings.values().map(|row| &row.sitting);
-        // Below level 9 the board's changes were ignored here, and a replay must behave the same.
+        // Below feature level 9 the board's changes were ignored here, and a replay must behave the same.
         let ends = |sitting: &protocol::sitting::Sitting| {
             let changed = self
                 .all_terms(sitting)
@@ -169,7 +169,6 @@ impl Registry {
         sittings.filter_map(ends).fold(at, Instant::max)
     }
 
-    /// Changes the addresses and host names of a node.
     pub(crate) fn move_node(
         &mut self,
         id: NodeId,

@@ -1,6 +1,6 @@
 //! Sittings that nodes have but the centre has lost, because it was restored from an older backup. No other sitting may
 //! get a lost sitting's number, or the lost sitting's answers would count in it. The lost plan is kept, so that an
-//! operator can take it back. The same applies to lost changes to a sitting, which its nodes keep following meanwhile.
+//! operator can recover it. The same applies to lost changes to a sitting, which its nodes keep following meanwhile.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -123,8 +123,8 @@ impl Registry {
         }
     }
 
-    /// Returns the amendments to write when a sitting is taken back. An amendment from a venue's nodes is attributed
-    /// wholly to that venue, because they cannot tell which part came from the district.
+    /// Returns the amendments to write when a lost sitting is recovered. An amendment from a venue's nodes is
+    /// attributed wholly to that venue, because they cannot tell which part came from the district.
     fn regained(&self, planned: &Sitting, at: Instant) -> BTreeMap<Site, Amendment> {
         let (original, rows) = (planned.id, &self.amendments.venues.rows);
         let lost = self.lost_amendments(original).map(|(site, _)| site);
@@ -221,8 +221,8 @@ impl Registry {
                 self.known_sitting(*original)?;
             }
             // Skip the overlap check for a closed sitting: nobody can begin it, and its answers must count even if it
-            // was planned again since. Also skip it for a replacement or a changed sitting, whose plan does not show
-            // when it is sat or by whom.
+            // was planned again since. Also skip it for a reserve, a resit or a changed sitting, whose plan does not
+            // show when it is sat or by whom.
             if sitting.closes <= at || replacement.is_some() || !amendments.is_empty() {
                 self.check_sitting(&sitting.clone().into())?;
             } else {

@@ -11,7 +11,6 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// The district to which a candidate will move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct MoveRow {
     pub(crate) to: DistrictId,

@@ -18,7 +18,7 @@ use crate::model::{
 };
 
 impl Registry {
-    /// Replaces candidates' needs, skipping candidates who are not on the roster.
+    /// Replaces candidates' accessibility needs, skipping candidates who are not on the roster.
     pub(crate) fn set_needs(
         &mut self,
         candidates: &[(CandidateId, Needs)],

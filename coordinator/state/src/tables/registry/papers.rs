@@ -15,7 +15,6 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// A paper to publish.
 pub(crate) struct NewPaper<'a> {
     pub(crate) paper: Option<PaperId>,
     pub(crate) title: &'a str,
@@ -27,7 +26,7 @@ pub(crate) struct NewPaper<'a> {
 }
 
 impl Registry {
-    /// Returns the maximum number of items in a paper. Coordinators below level 8 refuse more than 500.
+    /// Returns the maximum number of items in a paper. Coordinators below feature level 8 refuse more than 500.
     pub(crate) fn items_max(&self) -> usize {
         if self.level.get(&()) >= Some(&8) {
             ITEMS_MAX

@@ -11,7 +11,6 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// A site's pending orders to reopen attempts, and their feed revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ReopeningsRow {
     pub(crate) revision: Revision,

@@ -114,8 +114,8 @@ impl Registry {
                 }
             }
             if from != to {
-                // Keep only the seat in the new district: one elsewhere is useless, and a new person with this number
-                // must not inherit any.
+                // Keep only the seat in the new district. A seat elsewhere is useless, and a new person with this
+                // number must not inherit any seat.
                 let kept = from.and(to);
                 with_seats.extend(
                     from.into_iter()
@@ -140,8 +140,8 @@ impl Registry {
         })
     }
 
-    /// Removes a candidate from the roster with their needs and deferred move, and resends their pages. Their seats and
-    /// choices stay stored.
+    /// Removes a candidate from the roster with their accessibility needs and deferred move, and resends their feed
+    /// pages. Their seats, medium and electives stay stored.
     pub(crate) fn remove_candidate(&mut self, id: CandidateId, changes: &mut Changes) {
         let Some(page) = self.page_of(id) else { return };
         if self.needs.contains(&id) {
@@ -216,7 +216,6 @@ impl Registry {
         }
     }
 
-    /// Adds a candidate's row to the indexes.
     pub(crate) fn index(&mut self, id: CandidateId) {
         if let Some(CandidateRow { candidate, page }) = self.candidates.get(&id) {
             self.page_index

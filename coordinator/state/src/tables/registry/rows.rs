@@ -16,7 +16,8 @@ use serde::{Deserialize, Serialize};
 /// The id of the coordinator that founds the cluster; all others get theirs with a join token.
 pub(crate) const FOUNDER: CoordinatorId = CoordinatorId(1);
 
-/// The last value that was assigned from each counter. No value is ever assigned twice.
+/// The last value that was assigned from each counter. No value is assigned twice, unless a restore from a backup puts
+/// the counters back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Counters {
     pub(crate) district: DistrictId,
@@ -26,7 +27,7 @@ pub(crate) struct Counters {
     pub(crate) sitting: SittingId,
     /// The feed's latest revision.
     pub(crate) revision: Revision,
-    /// The feed revision at which the cluster-wide directory last changed.
+    /// The feed revision at which the cluster-wide directory (the list of machines and their addresses) last changed.
     pub(crate) directory: Revision,
     pub(crate) alarm: u64,
     pub(crate) audit: u64,
@@ -48,7 +49,6 @@ impl Default for Counters {
     }
 }
 
-/// The cluster and its secrets.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cluster {
     pub name: String,
@@ -56,7 +56,7 @@ pub struct Cluster {
     pub ca_certificate: String,
     /// The CA's private key, wrapped under the cluster key.
     pub wrapped_ca_key: Vec<u8>,
-    /// The key under which candidates' tokens are sealed.
+    /// The cluster-wide key under which candidates' tokens are sealed, until each site has its own.
     pub token_key: Hash,
     /// The key under which access codes are hashed.
     pub code_key: Hash,
@@ -70,10 +70,8 @@ impl std::fmt::Debug for Cluster {
     }
 }
 
-/// A district as it is stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DistrictRow {
-    /// The name that rosters and commands use for the district.
     pub name: String,
     /// The feed revision of the district's document.
     pub revision: Revision,
@@ -82,15 +80,12 @@ pub struct DistrictRow {
 /// A node, whether planned, joined or removed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeRow {
-    /// The name that commands and the status use for the node.
     pub name: String,
-    /// The district whose candidates the node serves.
     pub district: DistrictId,
     /// The node's addresses and signing key, or `None` until it has joined.
     pub contact: Option<NodeContact>,
 }
 
-/// A node's addresses and public signing key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeContact {
     /// The QUIC address at which peers reach the node.
@@ -101,21 +96,18 @@ pub struct NodeContact {
     pub signing_key: PublicKey,
 }
 
-/// A coordinator as it is stored. A removed coordinator keeps its row.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CoordinatorRow {
-    /// The coordinator's id and link address, as the nodes' directory lists them.
+    /// The coordinator's id and link address, as they are sent to nodes.
     pub entry: CoordinatorEntry,
     /// Whether the coordinator was removed. The row is kept, so that its id is never reused.
     pub removed: bool,
 }
 
-/// The stored record of a join token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoinRow {
     /// The hash of the token's secret.
     pub secret_hash: Hash,
-    /// The time at which the token expires.
     pub expires: Instant,
     /// The signing key of the machine that used the token, or `None` while it is unused.
     pub used_by: Option<PublicKey>,
@@ -123,7 +115,7 @@ pub struct JoinRow {
     pub public_url: String,
 }
 
-/// A candidate and the number of their roster page.
+/// A candidate, and the number of the feed page that lists them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct CandidateRow {
     pub(crate) candidate: Candidate,
@@ -161,13 +153,11 @@ pub struct PaperRow {
 pub struct AnswerKeyRow {
     /// The key, wrapped under the cluster key.
     pub wrapped: Vec<u8>,
-    /// When this version was stored.
     pub since: Instant,
 }
 
-/// A sitting and its feed revision. It reserves three consecutive revisions: one each for the paper and the released
-/// key that a district receives because of it, and the last for itself. That way no two documents of a district share a
-/// revision.
+/// A sitting and its feed revision. It reserves three consecutive revisions: for its paper, for the paper's released
+/// key, and last for itself. That way no two documents of a feed share a revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SittingRow {
     pub(crate) sitting: Sitting,
@@ -199,7 +189,6 @@ impl std::fmt::Debug for ReleaseRow {
     }
 }
 
-/// An amendment and its feed revision.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct AmendmentRow {
     pub(crate) amendment: protocol::amendment::Amendment,

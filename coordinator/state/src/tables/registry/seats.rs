@@ -17,7 +17,7 @@ use crate::model::{
 };
 
 impl Registry {
-    /// Replaces candidates' seats. A seat is skipped if its candidate is neither in its district nor waiting to move
+    /// Replaces candidates' seats. A seat is skipped unless its candidate is in the seat's district or waiting to move
     /// there.
     pub(crate) fn set_seats(
         &mut self,

@@ -6,12 +6,12 @@ use protocol::{amendment::Amendment, ids::PaperRef, site::Site, sitting::Sitting
 
 use super::{ChangePlan, Registry, Terms};
 
-/// A reserve that replaces a released or withdrawn paper is released this long before the opening.
+/// A reserve paper that replaces a released or withdrawn paper is released this long before the sitting opens.
 const RESERVE_LEAD_MS: i64 = 15 * 60_000;
 
 impl Registry {
-    /// Returns the new release times that `amendments` imply. A scheduled release keeps its distance from its paper's
-    /// first opening, in any sitting and at any site. `None` means that no opening remains.
+    /// Returns the new release times that `amendments` imply. A scheduled release stays the same length of time before
+    /// its paper's first opening, in any sitting and at any site. `None` means that no opening remains.
     pub(super) fn shifted_releases(
         &self,
         original: &Sitting,
@@ -65,8 +65,8 @@ impl Registry {
         sittings.filter_map(|sitting| shifted(sitting.paper)).collect()
     }
 
-    /// Returns the release time that a reserve inherits from the paper that it replaces. Returns `None` if there is
-    /// none, or if the reserve is already released or scheduled no later.
+    /// Returns the release time that a reserve paper inherits from the paper that it replaces. Returns `None` if there
+    /// is none, or if the reserve is already released or is scheduled for that time or earlier.
     pub(super) fn reserve_release(
         &self,
         original: &Sitting,

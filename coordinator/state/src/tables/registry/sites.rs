@@ -33,7 +33,8 @@ tables! {
         pub(crate) venue_of: Table<NodeId, VenueId> = Table::new(121_u8),
         /// The sites. Rows are never removed, so that no key generation is used twice.
         pub(crate) rows: Table<Site, SiteRow> = Table::new(122_u8),
-        /// The gates at venues. The gates and reopenings of a district's own site are in the registry's older tables.
+        /// What a venue's nodes must have in order to serve each sitting. For a district's own site, this and the
+        /// reopenings are in the registry's older tables.
         pub(crate) gates: Table<(Site, SittingId), GateRow> = Table::new(123_u8),
         pub(crate) reopenings: Table<Site, ReopeningsRow> = Table::new(124_u8),
         index: NodeIndex = NodeIndex::default(),
@@ -55,11 +56,11 @@ pub(crate) struct SiteRow {
     /// The generation of the key for hall and telephone codes. It catches up with `generation` only between exams,
     /// because those codes are printed on paper.
     pub(crate) hall_generation: u32,
-    /// When `hall_generation` last caught up.
+    /// When the key for hall and telephone codes was last replaced.
     pub(crate) hall_key_since: Option<Instant>,
     /// When the site's hall sheets were last made.
     pub(crate) sheets_printed: Option<Instant>,
-    /// When each node joined. Before level 10 this was kept only for venues.
+    /// When each node joined. Before feature level 10 this was kept only for venues.
     pub(crate) joined: BTreeMap<NodeId, Instant>,
     pub(crate) former_keys: Vec<FormerTokenKey>,
     pub(crate) revisions: SiteRevisions,
@@ -94,7 +95,6 @@ impl Registry {
         })
     }
 
-    /// All nodes that a site has or had.
     pub(crate) fn nodes_ever_at(&self, site: Site) -> impl Iterator<Item = NodeId> {
         self.sites.index.0.get(&site).into_iter().flatten().copied()
     }
@@ -174,7 +174,7 @@ impl Registry {
         }
     }
 
-    /// Whether each site has its own keys and directory.
+    /// Whether each site has its own keys and its own directory of machines.
     pub(crate) fn has_site_keys(&self) -> bool {
         self.sites.secret.contains(&())
     }
@@ -196,8 +196,8 @@ impl Registry {
         self.sites.rows.put(changes, site, row);
     }
 
-    /// Gives the directory a new revision after a node has joined, moved or been removed. Once sites have their own
-    /// directories, only that node's site receives it.
+    /// Gives the directory of machines a new revision after a node has joined, moved or been removed. Once sites have
+    /// their own directories, only that node's site receives it.
     pub(super) fn bump_directory_of(&mut self, node: NodeId, changes: &mut Changes) {
         match self.site_of_node(node).filter(|_| self.has_site_keys()) {
             Some(site) => {
@@ -297,8 +297,8 @@ impl Registry {
         self.site_key("access codes", site, 0)
     }
 
-    /// Returns the secret of an exam's lock at a site. It never changes, because files that were handed out must stay
-    /// valid after a node's removal.
+    /// Returns the secret for an exam's locked computers at a site. It never changes, because configuration files that
+    /// were handed out must stay valid after a node's removal.
     pub(crate) fn lock_secret(&self, site: Site, exam: protocol::exam::ExamId) -> Option<Hash> {
         self.site_key(&format!("lock of exam {}", exam.0), site, 0)
     }

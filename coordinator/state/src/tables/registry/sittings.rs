@@ -89,7 +89,6 @@ impl Registry {
         self.all_terms(sitting).map(|terms| self.members(&terms)).union()
     }
 
-    /// Adds a stored sitting to the indexes by exam and by paper.
     pub(crate) fn index_sitting(&mut self, id: SittingId) {
         let Some(row) = self.sittings.get(&id) else { return };
         let exam = row.sitting.exam();
@@ -100,8 +99,8 @@ impl Registry {
         }
     }
 
-    /// Validates a sitting's batch. The batch that names an exam contains a control character, so it is refused below
-    /// level 9.
+    /// Validates a sitting's batch name. An exam's sitting has a batch name with a control character, which is refused
+    /// below feature level 9.
     pub(super) fn check_batch(&self, batch: &str) -> Result<(), Rejection> {
         let has_exams = self.level.get(&()).is_some_and(|level| *level >= 9);
         let shown = exam::name_in(batch).filter(|_| has_exams).unwrap_or(batch);

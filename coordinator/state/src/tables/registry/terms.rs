@@ -1,4 +1,4 @@
-//! The terms of a sitting in one district or venue: its plan with all later changes applied. To learn when a sitting is
+//! A sitting's [`Terms`] in one district or venue: its plan with all later changes applied. To learn when a sitting is
 //! open or for whom, use [`Terms`] and not the plan.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,17 +23,16 @@ pub struct Terms<'a> {
     pub planned: &'a Sitting,
     /// The district, which need not be one of the sitting's districts.
     pub district: DistrictId,
-    /// That district's own site, or a venue in it. The venue need not have nodes.
+    /// The district's own site, or a venue in the district. The venue need not have nodes.
     pub site: Site,
-    /// The board's changes at this site. At a venue, they combine its own changes with its district's.
+    /// The board's changes at this site. At a venue, they combine the venue's own changes with its district's.
     pub amendment: &'a Amendment,
     /// The original sitting if this is a reserve, or else this sitting's own number.
     pub original: SittingId,
-    /// Whether the sitting's paper was withdrawn.
     pub is_withdrawn: bool,
     /// The named candidates if this is a resit, or else `None`.
     pub named: Option<&'a BTreeSet<CandidateId>>,
-    /// The sitting's exam, or `None` for a sitting by batch.
+    /// The sitting's exam, or `None` for a sitting that admits a batch of the roster instead.
     pub exam: Option<ExamId>,
     /// The sitting that the exam's candidates at this site get if they are assigned to none.
     pub default_sitting: Option<SittingId>,
@@ -61,23 +60,22 @@ impl Terms<'_> {
         self.opens() <= at.plus_ms(ahead_ms) && at < self.ends().plus_ms(self.planned.duration_ms.into())
     }
 
-    /// Whether this sitting is the one that is sat at this site, among an original and its reserves.
+    /// Whether candidates at this site sit this sitting's paper, and not that of its original or of another reserve.
     pub fn is_selected(&self) -> bool {
         self.amendment.selects(self.original, self.planned.id)
     }
 
-    /// Whether the board has cancelled the sitting at this site.
     pub fn is_cancelled(&self) -> bool {
         self.amendment.cancelled.is_some()
     }
 
-    /// Whether candidates can begin the sitting here while it is open: it is selected, and neither cancelled nor
-    /// withdrawn.
+    /// Whether candidates can begin the sitting here while it is open: it [is selected](Self::is_selected), and neither
+    /// cancelled nor withdrawn.
     pub fn takes_place(&self) -> bool {
         self.is_selected() && !self.is_cancelled() && !self.is_withdrawn
     }
 
-    /// Whether the sitting is for this candidate of the district, regardless of which paper is selected.
+    /// Whether the sitting is for this candidate of the district, even if a reserve paper has replaced it.
     pub fn includes(&self, candidate: CandidateId, group: Group<&str>) -> bool {
         self.admits(group) && self.named.is_none_or(|named| named.contains(&candidate))
     }
@@ -131,7 +129,7 @@ impl Registry {
         }
     }
 
-    /// Returns the terms of the sitting that is selected at a site: `original` itself, or one of its reserves.
+    /// Returns the [`Terms`] of the sitting that is sat at a site: `original` itself, or one of its reserves.
     pub(crate) fn selected<'a>(&'a self, original: &'a Sitting, site: impl Into<Site>) -> Terms<'a> {
         let terms = self.terms(original, site);
         let reserve = terms.amendment.reserve.and_then(|id| self.sittings.get(&id));
@@ -181,8 +179,8 @@ impl Registry {
             .union()
     }
 
-    /// Returns the candidates to whom `terms` apply. Each candidate of a sitting belongs to one of [`Self::all_terms`],
-    /// according to the venue of their seat.
+    /// Returns the candidates who have the sitting at the site of `terms`. Each candidate of a sitting belongs to one
+    /// entry of [`Self::all_terms`], according to the venue of their seat.
     pub(crate) fn members(&self, terms: &Terms<'_>) -> RoaringBitmap {
         let seated = |venue| self.cohorts.at_venue(venue, terms.exam?);
         let all = if terms.site.venue.is_some() {
@@ -209,8 +207,8 @@ impl Registry {
         }
     }
 
-    /// Returns a sitting's terms in each of its districts, each followed by those of the district's venues that may
-    /// differ.
+    /// Returns a sitting's [`Terms`] in each of its districts. Each district is followed by its venues whose times,
+    /// paper or candidates may differ.
     pub(crate) fn all_terms<'a>(&'a self, planned: &'a Sitting) -> impl Iterator<Item = Terms<'a>> {
         let sites = planned.districts.iter().flat_map(|district| {
             std::iter::once(Site::from(*district)).chain(self.venues_apart(planned, *district))
@@ -218,14 +216,15 @@ impl Registry {
         sites.map(|site| self.terms(planned, site))
     }
 
-    /// Returns the terms at `site` of each sitting in the site's district.
+    /// Returns the [`Terms`] at `site` of each sitting in the site's district.
     pub(crate) fn terms_in(&self, site: impl Into<Site>) -> impl Iterator<Item = Terms<'_>> {
         let site = site.into();
         self.sittings_in(site.district)
             .map(move |row| self.terms(&row.sitting, site))
     }
 
-    /// Returns the selected terms at the sites that `changed` affects, as they would be after the change.
+    /// Returns the [`Terms`] that each affected site would have after the amendments in `changed`, for the original or
+    /// reserve that is sat there.
     pub(crate) fn terms_after<'a>(
         &'a self,
         original: &'a Sitting,

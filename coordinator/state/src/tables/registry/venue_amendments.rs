@@ -21,7 +21,8 @@ tables! {
         /// The venues' amendments. A venue without a row has its district's amendment. A row is kept when the venue
         /// loses its nodes.
         pub(crate) rows: Table<(SittingId, Site), VenueRow> = Table::new(130_u8),
-        /// The amendments that a venue's nodes have beyond those in `rows`, which the centre lost in a restore.
+        /// The changes to sittings that a venue's nodes have and `rows` lacks, because the centre lost them in a
+        /// restore.
         pub(crate) lost: Table<(SittingId, Site), Amendment> = Table::new(131_u8),
         /// The venues that each change in a sitting's history names.
         pub(crate) named: Table<(SittingId, Number), BTreeSet<Site>> = Table::new(132_u8),
@@ -50,7 +51,8 @@ pub(super) fn within(
     (sitting, district.into())..=(sitting, Site { district, venue })
 }
 
-/// Returns an amendment's three durations in milliseconds. Those of a district and a venue are added together.
+/// Returns an amendment's three durations in milliseconds. At a venue, each is the sum of the district's and the
+/// venue's own.
 fn lengths(amendment: &Amendment) -> [u32; 3] {
     [
         amendment.opens_late_ms,
@@ -91,8 +93,8 @@ pub(super) fn effective(
 }
 
 impl Registry {
-    /// Returns a venue's own changes. Time that was recovered from its nodes after a restore counts as its own, as far
-    /// as it exceeds the district's.
+    /// Returns a venue's own changes. A delay or added time that was recovered from its nodes after a restore counts as
+    /// the venue's own, as far as it exceeds the district's.
     pub(super) fn own_amendment(&self, original: SittingId, venue: Site) -> Amendment {
         let Some(row) = self.amendments.venues.rows.get(&(original, venue)) else {
             return Amendment::default();
@@ -122,8 +124,8 @@ impl Registry {
             .map(|(_, row)| &row.effective.amendment)
     }
 
-    /// Returns the venues whose terms may differ from their district's. A venue's change to another sitting of the exam
-    /// counts too, because cancelling that sitting can make this one the default.
+    /// Returns the venues at which a sitting may differ from the rest of their district. A venue's change to another
+    /// sitting of the exam counts too, because cancelling that sitting can make this one the default.
     pub(super) fn venues_apart(&self, planned: &Sitting, district: DistrictId) -> BTreeSet<Site> {
         let shifts = planned.exam().and_then(|exam| self.shifts.get(&exam));
         let all = shifts

@@ -14,7 +14,6 @@ use crate::model::{
     rejection::Rejection,
 };
 
-/// A node's signing request for a browser certificate, and the chain that was issued.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WebRow {
     /// The node's latest signing request, in PEM.

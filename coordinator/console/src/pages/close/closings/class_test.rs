@@ -1,4 +1,5 @@
-//! Closing an exam with slips: it leads straight to the results, and a class need not wait for its absentees.
+//! Closing a class test (an exam with sign-in slips). It leads straight to the results, and need not wait for
+//! absentees.
 
 use std::time::Duration;
 
@@ -22,7 +23,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Returns whether only its absentees keep a test from being closed.
 pub(super) fn has_finished(exam: &ExamRow, found: &ClosingPreview) -> bool {
     let is_known = awaited(found).all(|node| node.is_heard || node.is_removed);
-    // A make-up may end although nobody came.
+    // Require signs that the test was sat, except for a make-up test, which may end although nobody came.
     let may_be_sat = found.attempts > 0 || lacks_old_disk(found) || exam.can(ExamAction::Results);
     exam.can(ExamAction::EndEarly)
         && is_known
@@ -53,8 +54,9 @@ pub(super) fn lacks_old_disk(found: &ClosingPreview) -> bool {
     waiting.any(|site| site.nodes.iter().any(|node| node.is_removed))
 }
 
-/// Removes the warnings about connected nodes without a backlog from the preview of a closing that is still refused. A
-/// node confirms a sitting only once it is over, so until then such a node is healthy.
+/// Removes the warnings about connected nodes from the preview of a closing that is still refused, unless one of them
+/// has undelivered answers. A node confirms a sitting only once it is over, so until then a missing confirmation is no
+/// fault.
 pub(super) fn omit_healthy_nodes(found: &mut ClosingPreview) {
     if found.refusal.is_none()
         || found

@@ -1,5 +1,6 @@
-//! The editions of a closed exam, the stored records that do not count, and the forms with which two officers admit
-//! them. Submitting a form first returns its preview, and the button in the preview submits it again with `confirmed`.
+//! Exceptions to a closed exam: its editions, the stored records that do not count, and the forms with which two
+//! officers make them count. Submitting a form first returns its preview, and the button in the preview submits it
+//! again with `confirmed`.
 
 use std::collections::BTreeSet;
 
@@ -15,12 +16,14 @@ use protocol::{ids::CandidateId, language::Language};
 use super::{edition_name, with_editions};
 use crate::{form::unreadable, pages::access::approval_steps, prelude::*};
 
-/// The maximum number of attempts that are shown, each with its own form. The rest appear as these are admitted.
+/// The maximum number of uncounted attempts that are shown, each with its own form. The rest appear as officers admit
+/// these.
 const ATTEMPTS_SHOWN_MAX: usize = 100;
 /// The maximum number of candidates with late answers that are shown, each as a checkbox.
 const LATE_SHOWN_MAX: usize = 500;
 
-/// The field names in the form of personal details. Each is prefixed with the person, as in `first-name`.
+/// The field names in the form for personal details. The form has two people, so each name is prefixed with `first-` or
+/// `second-`.
 const DETAILS: [&str; 9] = [
     "number",
     "name",

@@ -1,4 +1,4 @@
-//! A candidate's registration in one exam, and its correction. The form shows what would change before anything does.
+//! A candidate's registration in one exam, and its correction. The form previews the changes before it makes them.
 
 use exams::Patch;
 use ops_api::{
@@ -17,10 +17,10 @@ use protocol::{
 use super::{parse_electives, permille};
 use crate::{form::unreadable, prelude::*};
 
-/// The needs that the form offers as checkboxes. Extra time has a field of its own.
+/// The accommodations that the form offers as checkboxes. Extra time has a field of its own.
 const NEEDS: [Need; 4] = [Need::Scribe, Need::Letters, Need::Contrast, Need::Reader];
 
-/// A registration with what its exam offers.
+/// A registration, with the sittings and electives that can be chosen for it.
 pub(super) struct Registration<'a> {
     pub(super) row: &'a RegistrationRow,
     pub(super) sittings: Vec<&'a SittingRow>,
@@ -67,7 +67,7 @@ impl<'a> Registration<'a> {
         district.name == self.row.district
     }
 
-    /// Returns each need's field value and label, and whether the candidate has it.
+    /// Returns `(field value, label, is ticked)` for each accommodation's checkbox.
     pub(super) fn needs(&self) -> Vec<(&'static str, Text, bool)> {
         let words = [
             t("candidates.need_scribe"),

@@ -6,7 +6,7 @@ use ops_api::prepare::exams::{ChoiceMatch, ExamProblemKind, MatchChoices, Unmatc
 use super::medium;
 use crate::{form::unreadable, prelude::*};
 
-/// One unmatched value, as the form asks about it.
+/// The form's question about one elective or medium that the exam's papers lack.
 pub(super) struct Question {
     pub(super) label: Text,
     pub(super) hint: Text,
@@ -49,7 +49,7 @@ impl Question {
     }
 }
 
-/// Returns whether the matching form already asks about problems of this `kind`.
+/// Returns whether the form for `unmatched` electives and mediums already asks about problems of this `kind`.
 pub(super) fn covers(unmatched: &[UnmatchedChoice], kind: ExamProblemKind) -> bool {
     unmatched.iter().any(|one| {
         matches!(

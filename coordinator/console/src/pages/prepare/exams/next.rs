@@ -31,7 +31,6 @@ pub(super) enum Step {
     End,
 }
 
-/// An exam's next step, with a description and a link.
 pub(super) struct Next {
     pub(super) step: Step,
     pub(super) words: Text,
@@ -57,8 +56,8 @@ impl Next {
         }
     }
 
-    /// Derives the next step from the exam's row in the list of exams alone. The exam's own page refines it with more
-    /// data.
+    /// Derives the next step from `exam` alone, so that the list of exams can show it. The exam's own page refines it
+    /// with more data.
     pub(super) fn of(exam: &ExamRow, now: i64) -> Self {
         let (name, at) = (&exam.name, |part: &str| format!("/exams/{}{part}", exam.name));
         let lacking = |count: u64| exam.registered.saturating_sub(count).grouped();
@@ -159,8 +158,8 @@ impl Next {
         }
     }
 
-    /// For a class test, replaces the next step by the state of its shown marks. A class needs neither rules nor a
-    /// final result: once closing, marking and objections are done, it only has to show its marks.
+    /// Adjusts the next step for a class test, which needs neither rules nor a final result. Once closing, marking and
+    /// objections are done, all that remains is to show the marks to the class.
     pub(super) fn for_class_test(self, exam: &ExamRow, shown: Option<&ShownMarks>) -> Self {
         let next =
             match shown.filter(|_| !matches!(self.step, Step::Closing | Step::Marking | Step::Objections)) {
@@ -172,7 +171,7 @@ impl Next {
         next.link(format!("/exams/{}/ranking", exam.name), t("slips.see_results"))
     }
 
-    /// Returns the status mark and name of each main step, for the list of exams.
+    /// Returns the status icon and name of each main step, for the list of exams.
     ///
     /// Known gap: the list of exams ticks the step for admit cards even when some cards are outdated. Only the exam's
     /// own page counts those.
@@ -208,14 +207,14 @@ pub(super) fn takes_place(row: &SittingRow) -> bool {
     row.reserve_of.is_none() && !row.cancelled
 }
 
-/// Returns the exam's earliest sitting that has not ended.
+/// Returns the exam's earliest sitting whose closing time has not passed. Reserves and cancelled sittings are ignored.
 fn coming(exam: &ExamRow, now: i64) -> Option<&SittingRow> {
     let all = exam.sittings.iter();
     all.filter(|row| takes_place(row) && now < row.closes)
         .min_by_key(|row| row.opens)
 }
 
-/// Returns the address of the hall sheets for the exam's next day.
+/// Returns the address of the invigilators' sheets for the exam's next day.
 pub(super) fn hall_sheets(exam: &ExamRow, now: i64) -> String {
     let day = coming(exam, now).map(|row| row.opens.max(now).formatted("%Y-%m-%d"));
     format!(

@@ -51,10 +51,10 @@ struct Steps<'a> {
     rules: Option<String>,
     /// The progress towards the result. `None` until the exam is closed, and while its result cannot be computed.
     progress: Option<ResultProgress>,
-    /// The marks that the class sees. `None` unless the exam has slips and is closed.
+    /// The marks that the class sees. `None` unless this is a closed class test.
     shown: Option<ShownMarks>,
     questions: Vec<Question>,
-    /// HTML that offers new slips after a change of address.
+    /// HTML with notes on this PC's network address, such as an offer to reprint slips after it changed.
     address_notes: String,
 }
 
@@ -155,7 +155,8 @@ impl Steps<'_> {
         })
     }
 
-    /// Returns the status mark of `step`. Steps can be done out of order, so each is judged by its own facts.
+    /// Returns the status icon of `step`. Steps can be done out of order, so a step is not done merely because a later
+    /// one is.
     fn mark(&self, step: impl Borrow<Step>) -> &'static str {
         let (step, exam, newest) = (*step.borrow(), self.exam, self.publications().last());
         let has_all = |count: u64| exam.step >= ExamStep::Over || (count > 0 && count >= exam.registered);
@@ -181,7 +182,6 @@ impl Steps<'_> {
         }
     }
 
-    /// Returns the number of printed cards that must be printed again.
     fn outdated_cards(&self) -> usize {
         let mut all = self.detail.problems.iter();
         all.find(|one| one.kind == ExamProblemKind::Card && self.exam.can(ExamAction::Cards))
@@ -255,7 +255,7 @@ impl Steps<'_> {
         unused(&self.papers, &self.all_sittings).count()
     }
 
-    /// Returns whether the stage that ends with the step `last` is finished. That is never so before the last sitting
+    /// Returns whether the group of steps that ends with `last` is finished. That is never so before the last sitting
     /// is over, because any preparation may be needed again until then.
     fn is_past(&self, last: impl Borrow<Step>) -> bool {
         self.exam.step >= ExamStep::Over && *last.borrow() < self.next.step
@@ -273,7 +273,7 @@ impl Steps<'_> {
         self.progress.as_ref().is_some_and(|one| !one.has_portal)
     }
 
-    /// Returns the problems that the matching form does not already show.
+    /// Returns the exam's problems, except those that the form for unmatched electives and mediums already shows.
     fn problems(&self) -> Vec<&ExamProblem> {
         let is_asked =
             |kind| self.offers(ExamAction::Import) && matching::covers(&self.detail.unmatched, kind);
@@ -281,7 +281,7 @@ impl Steps<'_> {
         all.filter(|one| !is_asked(one.kind)).collect()
     }
 
-    /// Returns the finished sittings by batch that the exam could adopt, the newest first.
+    /// Returns the finished sittings that belong to no exam and could be attached to this one, the newest first.
     fn adoptable(&self) -> Vec<&SittingRow> {
         let by_batch = self.all_sittings.iter().rev().filter(|row| row.exam.is_none());
         by_batch

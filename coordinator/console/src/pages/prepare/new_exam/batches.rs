@@ -1,4 +1,4 @@
-//! Divides a class into the sittings that the form asks for. By default, each begins when the one before has ended.
+//! Divides a class into batches, each with its own sitting. By default, each begins when the one before has ended.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use protocol::ids::SittingId;
 use crate::{pages::prepare::class_tests::start_time, prelude::*};
 
 const BATCHES_MAX: usize = 26;
-/// The maximum length of a batch's name, which fits into a sitting's title in any script.
+/// The maximum length of a batch's name. It is short enough to fit into a sitting's title in any writing system.
 const NAME_CHARS_MAX: usize = 30;
 
 pub(super) struct Batch {
@@ -64,7 +64,7 @@ pub(super) fn divide(
     batches.collect()
 }
 
-/// Splits the indices of `people` into at most `count` consecutive batches, named A, B and so on, whose sizes differ by
+/// Splits the indices `0..people` into at most `count` consecutive batches, named A, B and so on, whose sizes differ by
 /// at most one.
 fn split(people: usize, count: usize) -> Vec<(String, Vec<usize>)> {
     let count = count.min(people).clamp(1, BATCHES_MAX);

@@ -1,4 +1,4 @@
-//! The people of a new test: a list of names, or the people of an earlier exam with slips.
+//! The candidates of a new class test: a list of names, or the candidates of an earlier class test.
 
 use bytes::Bytes;
 use exams::Patch;
@@ -18,7 +18,7 @@ use protocol::{
 
 use crate::prelude::*;
 
-/// Where the form takes its people from.
+/// Where a new class test's candidates come from: a list of names with their district, or an earlier exam.
 pub(super) enum Source {
     Names(Bytes, DistrictRow),
     Earlier(Box<ExamRow>),
@@ -57,7 +57,6 @@ impl Source {
         ))
     }
 
-    /// Returns the names of the districts in which these people sit.
     pub(super) fn districts(&self) -> Vec<String> {
         match self {
             Self::Names(_, district) => vec![district.name.clone()],
@@ -68,7 +67,8 @@ impl Source {
         }
     }
 
-    /// Reads the people. `offered` are the paper's electives. The inner `Err` has the list's faulty lines.
+    /// Reads the candidates from this source. `offered` are the paper's electives. The inner `Err` has the list's
+    /// faulty lines.
     pub(super) async fn read(
         self,
         cx: &Context,

@@ -134,7 +134,7 @@ async fn make(
     let mut all = cx.call(ListExams { recent: true }).await?.into_iter();
     let begun =
         all.find(|one| one.name == name && one.title == title && (one.has_slips() || one.registered == 0));
-    // The papers come first, so that a draw which lacks questions leaves no exam behind.
+    // Create the papers first, so that no exam is left behind if the bank has too few questions.
     let papers = match begun.as_ref().and_then(|one| one.sittings.first()) {
         Some(first) => draws::draw_of(cx, &first.paper)
             .await?
@@ -166,7 +166,8 @@ async fn make(
             own[*person] = Some(SittingId(planned[place].id));
         }
     }
-    // The names come before the release, so that a test which starts at once does not list them as changes during the exam.
+    // Register the names before the release. Otherwise a test that starts at once would list them as changes during the
+    // exam.
     if exam.registered == 0 {
         class.register(cx, exam.name, own).await?;
     }

@@ -10,8 +10,8 @@ use crate::{
     prelude::*,
 };
 
-/// The maximum length of a bank's title, which is taken from its file's name. It fits into a paper's title in any
-/// script.
+/// The maximum length of a question bank's title, which is taken from its file's name. It is short enough to fit into a
+/// paper's title in any writing system.
 const NAME_CHARS_MAX: usize = 80;
 
 pub(super) enum Questions {

@@ -13,7 +13,7 @@ use protocol::paper::Paper;
 
 use crate::{form::unreadable, prelude::*};
 
-/// The decisions that are offered for a line, the most common first.
+/// The decisions that the setter can choose for an unclear line, the most common first.
 const CHOICES: [Decision; 10] = [
     Decision::Option,
     Decision::Key,
@@ -33,10 +33,10 @@ pub(super) struct Settle {
     cards: Vec<Card>,
     more: usize,
     stale: Vec<String>,
-    /// The number of errors that no card shows.
+    /// The number of errors that are not shown in `cards`.
     pub(super) other_errors: usize,
     decided: usize,
-    /// The decisions' file, as Base64.
+    /// The setter's decisions as a Base64-encoded file, for download.
     pub(super) file: String,
     pub(super) file_name: String,
 }
@@ -90,8 +90,8 @@ pub(super) fn decisions(form: &Form) -> Result<Decisions, ServiceError> {
 }
 
 impl Settle {
-    /// Builds the cards for `review`. Returns `None` if there is nothing to settle and nothing to undo. `name` is the
-    /// name of the paper's file.
+    /// Builds one card for each doubtful place in `review`. Returns `None` if there is nothing to decide and nothing to
+    /// undo. `name` is the name of the paper's file.
     pub(super) fn of(
         review: Review,
         paper: Option<&Paper>,
@@ -119,7 +119,6 @@ impl Settle {
         })
     }
 
-    /// Returns whether a card already shows `finding`.
     pub(super) fn shows(&self, finding: &RowError) -> bool {
         self.cards
             .iter()
@@ -161,8 +160,8 @@ impl Card {
         }
     }
 
-    /// Returns the card's id. It stays the same while the question is being settled, so that the page can find the card
-    /// again.
+    /// Returns the card's id. It stays the same while the setter makes decisions about the question, so that the page
+    /// can find the card again.
     fn id(&self) -> LineId {
         let first = self.doubt.lines.first().map(|line| line.id);
         self.doubt.line.or(first).unwrap_or_default()

@@ -31,7 +31,6 @@ use crate::{
     reply::render,
 };
 
-/// A paper's file, with the form's options for reading it.
 #[derive(Clone)]
 pub(crate) struct Upload {
     format: Format,
@@ -48,7 +47,7 @@ pub(crate) struct Findings {
     pub(crate) html: String,
     /// Whether the paper can be sealed.
     pub(crate) is_whole: bool,
-    /// Whether the file has too many questions for one paper, and so is a bank.
+    /// Whether the file has too many questions for one paper, and so becomes a question bank.
     pub(crate) is_bank: bool,
     pub(crate) units: Vec<BlueprintRow>,
     pub(crate) electives: Electives,
@@ -62,16 +61,17 @@ struct Checked {
     settle: Option<Settle>,
     /// The paper's summary, or `None` if it cannot be sealed.
     summary: Option<Summary>,
-    /// The number of all questions, if `summary` is only of the first part.
+    /// The total number of questions, if the file is split into several papers. `summary` then covers only the first.
     bank_size: Option<usize>,
     /// The errors that `settle` does not already show. `warnings` is filtered likewise.
     errors: Vec<InputError>,
     warnings: Vec<InputError>,
-    /// The questions without their key, as Base64 of JSON.
+    /// The questions without their answer key, as Base64-encoded JSON.
     paper: Option<String>,
-    /// The decisions as text, to be sent again with the next decision or the seal; empty if there are none.
+    /// The setter's decisions as text, which the browser sends back with the next decision or when sealing. Empty if
+    /// there are none.
     decisions: String,
-    /// The user's column mapping, to be sent again with the seal.
+    /// The user's column mapping, which the browser sends back when sealing.
     columns: String,
 }
 
@@ -132,7 +132,6 @@ impl Upload {
         .await?
     }
 
-    /// Builds the request that imports and seals the paper.
     pub(crate) fn request(self, form: &Form) -> Result<ImportPaper, ServiceError> {
         let (format, body) = paper_file::joined(self.format.id(), self.bytes, &self.decisions);
         Ok(ImportPaper {

@@ -59,9 +59,8 @@ pub(crate) async fn new(cx: Context) -> PageResult {
         let shifts = exam.sittings.iter().filter(|row| row.reserve_of.is_none());
         t("steps.shift_number").with("number", shifts.count() + 1).into()
     });
-    // Exams that are over come last.
     exams.sort_by_key(|exam| exam.step >= ExamStep::Over);
-    // A board that plans batch by batch most likely means the first batch that has no sitting yet.
+    // A board that plans batch by batch most likely wants the first batch that has no sitting yet.
     let planned = overview.sittings.iter().map(|row| &row.batch);
     let planned: Vec<_> = planned.filter(|batch| !batch.is_empty()).collect();
     let next_batch = overview
@@ -177,8 +176,8 @@ pub(crate) fn in_words(warnings: &[PlanWarning]) -> Vec<Text> {
     warnings.iter().filter_map(words).collect()
 }
 
-/// Returns the warnings' texts for a sitting of an exam. Missing electives and mediums only point to the exam's page,
-/// which offers to match them.
+/// Returns the warnings' texts for a sitting of an exam. Warnings about missing electives and mediums refer the user to
+/// the exam's page, which offers to replace them.
 pub(super) fn in_exams_words(warnings: &[PlanWarning]) -> Vec<Text> {
     let (mut lacking, mut others) = (Vec::new(), Vec::new());
     for warning in warnings {

@@ -104,7 +104,7 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
             .call(PreviewSitting { body: one.clone() })
             .await
             .map_err(|error| at_row(&one.title, error))?;
-        // Drop this warning: several shifts always need a draw, and the exam's page offers it next.
+        // Drop this warning: with several shifts, seats must always be drawn, and the exam's page offers that next.
         found.retain(|warning| !matches!(warning, PlanWarning::NeedsAllotment { .. }));
         for text in in_exams_words(&found)
             .into_iter()

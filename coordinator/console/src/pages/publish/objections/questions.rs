@@ -1,5 +1,5 @@
-//! Objections to the questions of a provisional key. An expert answers each question once, and an officer turns the
-//! accepted answers into a key correction.
+//! Objections to the questions of a provisional key. An expert gives one answer to all objections to a question, and an
+//! officer turns the accepted objections into a key correction.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -33,7 +33,6 @@ use crate::{
 
 /// The number of mediums that the list shows in detail for each question. For the other mediums it shows only counts.
 const MEDIUMS_SHOWN: usize = 3;
-/// The number of characters of each question's text that the list shows.
 const STEM_CHARS_SHOWN: usize = 140;
 
 #[derive(Template)]
@@ -48,7 +47,7 @@ struct Frame<'a> {
 #[template(path = "publish/objections/questions.html")]
 struct List<'a> {
     cx: &'a Context,
-    /// The common prefix of the addresses of this round's pages.
+    /// The common prefix of the addresses of the pages for this publication's objections.
     base: String,
     questions: Vec<ObjectedQuestion>,
 }
@@ -72,7 +71,8 @@ struct OneQuestion<'a> {
 struct Correction {
     /// The HTML of the preview and its button.
     offer: String,
-    /// The hash of the correction that the preview shows. It detects answers that change before the confirmation.
+    /// The hash of the correction that the preview shows. It detects whether an expert changes an answer before the
+    /// officer confirms.
     digest: String,
 }
 
@@ -85,7 +85,8 @@ impl List<'_> {
         self.questions.iter().map(|one| one.objections).sum()
     }
 
-    /// Returns each paper whose key lacks accepted answers, with the number of those answers.
+    /// Returns each paper with accepted objections that are not applied to its key yet, and the number of affected
+    /// questions.
     fn uncorrected(&self) -> Vec<(&str, usize)> {
         let awaits =
             |one: &&ObjectedQuestion| one.answer.as_ref().is_some_and(|given| given.awaits_correction);
@@ -114,8 +115,8 @@ impl OneQuestion<'_> {
         self.question.answer.as_ref().map(|given| &given.answer)
     }
 
-    /// Returns the form values that [`read_answer`] would parse: the chosen remedy, and the correct answer that it
-    /// names.
+    /// Returns the form values for the existing answer to the objections, as `(remedy, correct answer)`. It is the
+    /// inverse of [`read_answer`].
     fn remedy(&self) -> (&str, &str) {
         match self.given().map(|answer| &answer.remedy) {
             None => ("", ""),
@@ -133,7 +134,7 @@ impl OneQuestion<'_> {
         self.given().is_some_and(|answer| !answer.mediums.is_empty())
     }
 
-    /// Returns the mediums to choose from, each with whether the answer is limited to it.
+    /// Returns the mediums to which the answer to the objections can be limited, each with whether it is ticked.
     fn mediums(&self) -> Vec<(&str, bool)> {
         let chosen = self.given().map_or(&[][..], |answer| &answer.mediums);
         let written = self.question.texts.iter().map(|text| &text.language);
@@ -325,8 +326,8 @@ pub(crate) async fn answer(cx: Context) -> PageResult {
     Ok(Reply::done(to, done.with("item", question.item)))
 }
 
-/// Turns the accepted answers into a key correction. Submitting the form first returns its preview, and the button in
-/// the preview submits it again with `confirmed`.
+/// Turns the accepted objections into a key correction. Submitting the form first returns its preview, and the button
+/// in the preview submits it again with `confirmed`.
 pub(crate) async fn correct(cx: Context) -> PageResult {
     let (form, paper) = (&cx.form, cx.form.text("paper"));
     let request = ExportCorrection {

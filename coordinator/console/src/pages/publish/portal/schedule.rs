@@ -32,7 +32,7 @@ struct Timing<'a> {
     cx: &'a Context,
     exam: ExamRow,
     round: ScheduledPublication,
-    /// A text that names the board's missing details, if any are missing.
+    /// A message that names the details which the board has yet to enter about itself, if any.
     board_lacks: Option<String>,
 }
 
@@ -52,7 +52,7 @@ struct Waiting<'a> {
 }
 
 impl Schedule {
-    /// Loads the schedule of the exam that the address names.
+    /// Loads the schedule of the exam named in the request's URL.
     pub(crate) async fn named(cx: &Context) -> Result<Self, ServiceError> {
         Self::of(cx, exams::named(cx).await?).await
     }
@@ -105,7 +105,7 @@ impl Schedule {
     }
 }
 
-/// Returns the exam and the publication that the address names.
+/// Returns the exam and the publication named in the request's URL.
 pub(crate) async fn round(cx: &Context) -> Result<(ExamRow, ScheduledPublication), ServiceError> {
     let (number, schedule) = (cx.form.get::<u32>("number")?, Schedule::named(cx).await?);
     let round = schedule.round(number).cloned();
@@ -117,7 +117,7 @@ pub(crate) fn is_live(round: &ScheduledPublication, now: i64) -> bool {
     round.live_at.is_some_and(|at| at <= now)
 }
 
-/// Describes until when a publication accepts objections, or accepted them.
+/// Describes a publication's deadline for objections, and whether it has passed.
 pub(crate) fn closing(round: &ScheduledPublication, now: i64) -> Text {
     match round.objections_until {
         None => t("portal.takes_no_objections"),
@@ -135,8 +135,8 @@ pub(crate) async fn portals(cx: &Context, schedule: &Schedule) -> Result<Vec<Por
     cx.call(ListPortals {}).await
 }
 
-/// Returns a status mark and text for whether `portal` has the publication. The portal also needs the exam's files of
-/// codes and times, so the worst state of these files counts.
+/// Returns the icon name and the text that show whether `portal` has the publication. The portal also needs the files
+/// common to the whole exam, so the worst state among all these files is shown.
 pub(crate) fn delivery(portal: &PortalRow, exam: &str, round: &ScheduledPublication) -> (&'static str, Text) {
     if portal.is_offline || portal.version.is_none() {
         return super::status(portal);
@@ -201,8 +201,8 @@ pub(crate) async fn set(cx: Context) -> PageResult {
     })
 }
 
-/// Lists the publications that wait to be scheduled. It reads every exam, so it is loaded once, separately from the
-/// polled page.
+/// Lists the publications that are not scheduled yet. This fragment reads every exam, so it is loaded once, separately
+/// from the polled page.
 pub(crate) async fn waiting(cx: Context) -> PageResult {
     let schedules = Schedule::all(&cx).await?;
     Reply::fragment(&Waiting { cx: &cx, schedules })

@@ -32,14 +32,13 @@ struct AdjustmentPage<'a> {
     choices: Choices,
 }
 
-/// What a form lets the officer choose from.
 #[derive(Default)]
 struct Choices {
     sittings: Vec<SittingRow>,
-    /// The venue names to suggest. The officer may type another, because a venue from which everybody has been moved is
-    /// not among them.
+    /// The venue names to suggest. The officer may type another, because the list omits venues whose candidates have
+    /// all been moved.
     venues: BTreeSet<String>,
-    /// The annulments and awards that are in force, with their numbers.
+    /// The orders in force that annul attempts or award marks, with their numbers.
     orders: Vec<(u32, OrderRow)>,
 }
 

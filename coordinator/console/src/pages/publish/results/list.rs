@@ -25,7 +25,6 @@ struct Ranking<'a> {
     cx: &'a Context,
     chosen: &'a Chosen,
     rows: Vec<ExamResult>,
-    /// The address of the previous page, if there is one.
     previous: Option<String>,
     next: Option<String>,
 }

@@ -1,5 +1,5 @@
-//! Orders that withhold, disqualify or reinstate. Submitting the form first returns its preview, and the button in the
-//! preview submits it again with `confirmed`.
+//! Orders that withhold a candidate's result, disqualify a candidate, or reinstate one. Submitting the form first
+//! returns its preview, and the button in the preview submits it again with `confirmed`.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +22,7 @@ use crate::{
     prelude::*,
 };
 
-/// The maximum number of candidate numbers that the list shows for each order.
+/// The list shows at most this many candidate numbers for each order.
 const NUMBERS_SHOWN_MAX: usize = 30;
 
 #[derive(Template)]
@@ -92,7 +92,6 @@ pub(crate) async fn give(cx: Context) -> PageResult {
     }
 }
 
-/// Parses the candidate numbers that were typed into the form of any order.
 pub(super) fn typed_numbers(form: &Form) -> Result<BTreeSet<CandidateId>, ServiceError> {
     let typed = form.text("candidates").replace([',', ';'], " ");
     let candidates = typed.split_whitespace().map(|word| {

@@ -1,5 +1,5 @@
-//! The board's rules as a form. Submitting it first returns its preview, and the button in the preview submits it again
-//! with `confirmed`.
+//! The form for an exam's result rules, such as pass marks and tie-breaks. Submitting it first returns its preview, and
+//! the button in the preview submits it again with `confirmed`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,11 +38,11 @@ struct RulesForm<'a> {
     /// The kind of each tie-break, with its section's name if it has one.
     tie_breaks: Vec<(String, String)>,
     sections: Vec<String>,
-    /// Each paper's treatment, which is empty if the rules name none.
+    /// Each paper's treatment in normalisation, such as being equated. Empty if the rules name none.
     papers: BTreeMap<String, String>,
-    /// The number of the publication that has fixed the scale, if any has.
+    /// The number of the publication that fixed the normalisation scale, if any has.
     fixed_by: Option<u32>,
-    /// The current rules' `normalise_anew_after`, if they already order a new normalisation.
+    /// The current rules' `normalise_anew_after`: the publication after which the marks are normalised afresh.
     anew_after: Option<u32>,
     /// The number of the latest final or revised result, or 0 if there is none.
     latest: u32,
@@ -50,7 +50,7 @@ struct RulesForm<'a> {
     differing_keys: Vec<(String, String, bool)>,
 }
 
-/// The fields of one pass mark.
+/// The form fields for one pass mark and the candidates to whom it applies.
 struct Group {
     /// The percentage without the `%` sign; empty in a blank row.
     pass: String,
@@ -126,7 +126,7 @@ impl<'a> RulesForm<'a> {
         }
     }
 
-    /// Returns the papers in the order of their sittings, each with its label and its treatment.
+    /// Returns each paper's name, label and normalisation treatment, in the order of their sittings.
     fn paper_choices(&self) -> Vec<(&str, String, &str)> {
         let each = self
             .papers
@@ -138,8 +138,8 @@ impl<'a> RulesForm<'a> {
     }
 }
 
-/// Merges the differing keys in `found` with the rules' `keep_keys`, so that confirmed keys stay in the form even if
-/// the summary could not be read.
+/// Returns the questions whose answer key differs between papers: those in `found`, and those that the rules confirm in
+/// `keep_keys`. Confirmed keys thus stay in the form even if the summary could not be read.
 fn differing_keys(rules: &Rules, mut found: BTreeMap<String, String>) -> Vec<(String, String, bool)> {
     for question in &rules.keep_keys {
         found.entry(question.clone()).or_insert_with(|| question.clone());

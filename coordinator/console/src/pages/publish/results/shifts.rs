@@ -110,7 +110,7 @@ impl ByShift<'_> {
         self.summary.equating.iter().any(|one| one.paper == row.paper)
     }
 
-    /// Returns the address of a paper's conversion table, or of all tables if `paper` is empty.
+    /// Returns the URL of a paper's conversion table, or of all tables if `paper` is empty.
     fn conversion(&self, paper: &str) -> String {
         format!(
             "/exams/{}/result/conversion?paper={paper}{}",

@@ -6,7 +6,8 @@ use export::cards::{LeftOut, ReadyCard};
 
 use crate::failure::Failure;
 
-/// The extensions of photos. Such a file is preferred to another with the same stem, such as the application's PDF.
+/// The file extensions of photos. A photo is preferred to any other file with the same stem, such as the application's
+/// PDF.
 const ENDINGS: [&str; 4] = ["jpg", "jpeg", "png", "webp"];
 
 /// The files of one folder, and the people for whom none was found.
@@ -17,7 +18,7 @@ pub(super) struct Photos {
 }
 
 impl Photos {
-    /// Indexes the files in `folder`. Subfolders are skipped, as they are by a node.
+    /// Indexes the files in `folder`. Subfolders are skipped, as in a node's import of photos.
     pub(super) fn list(folder: &Path) -> Result<Self, Failure> {
         let refusal = |why: String| {
             Failure::Usage(format!(

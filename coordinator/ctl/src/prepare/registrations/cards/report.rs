@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::{CardsOptions, photos::Photos, typesetter::Typeset};
 use crate::{failure::Failure, output::Output};
 
-/// The maximum number of people named in one warning. `--json` prints all their numbers.
+/// At most this many people are named in one warning. `--json` prints all their numbers.
 const NAMES_SHOWN_MAX: usize = 20;
 
 const NO_CODE: &str =
@@ -25,7 +25,7 @@ struct CardsMade<'a> {
     cards: u64,
     /// The PDFs that were written. Empty with `--each`, which writes one for each person.
     files: &'a [PathBuf],
-    /// The number of candidates in the codes files who are outside the selection.
+    /// The number of candidates who are in the access code files, but not among those selected for cards.
     not_of_this_sitting: u64,
     without_seat: u64,
     without_sitting: &'a [CandidateId],

@@ -14,16 +14,15 @@ use serde::Deserialize;
 use super::CardsOptions;
 use crate::failure::Failure;
 
-/// The name of the typesetting program, which is installed beside this one.
 const PROGRAM: &str = "pariksha-cards";
 
-/// The result that the program prints on its stdout.
+/// The result that `pariksha-cards` prints on its stdout.
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct Typeset {
     pub(super) files: Vec<PathBuf>,
     /// The candidates whose cards could not be typeset, with the reasons.
     pub(super) refused: Vec<(CandidateId, String)>,
-    /// The candidates whose photos could not be used, with the reasons. `None` from the program's version 0.5.0.
+    /// The candidates whose photos could not be used, with the reasons. `None` if `pariksha-cards` is of version 0.5.0.
     pub(super) unusable_photos: Option<Vec<(CandidateId, String)>>,
 }
 
@@ -73,7 +72,7 @@ impl Typesetter {
     }
 
     pub(super) fn finish(mut self) -> Result<Typeset, Failure> {
-        // Ignore a failure here: without the last line the program fails, and `answer` reports that.
+        // Ignore a write failure here: without the stream's closing line the program fails, and `answer` reports that.
         let _ = self.writer.take().map(CardWriter::finish);
         self.answer()
     }

@@ -17,7 +17,7 @@ use crate::{Service, ServiceError, lookup::unknown_sitting, query::CANDIDATES_AT
 
 pub(super) fn reconcile(service: &Service, sitting: SittingId) -> Result<Reconciliation, ServiceError> {
     let centre = &service.centre;
-    // This also keeps attempts that are in memory from being evicted.
+    // The guard keeps the scores loaded, and also keeps attempts that are in memory from being evicted.
     let _pinned = centre.load_scores(sitting)?;
     let mut draft = if let Some(draft) = centre.read(|state| state.begin_reconciliation(sitting)) {
         draft

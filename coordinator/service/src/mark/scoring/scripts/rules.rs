@@ -11,12 +11,12 @@ use papers::{
 use protocol::ids::{ItemNo, KeyVersion, PaperRef, SittingId};
 use state::{AnswerKeyRow, GivenMark, ScriptMarks, State};
 
-/// The rules of one item under one version of the key.
+/// The marking rules of one hand-marked item, under one version of the answer key.
 #[derive(Debug, Clone)]
 pub(crate) struct ByHand {
     /// The item's maximum marks.
     pub(crate) max: Marks,
-    /// How far two markers may differ, with the worth that the item had when this was set.
+    /// How far two markers' marks may differ, out of the item's maximum at the time when this was set.
     pub(crate) tolerance: Mark,
     pub(crate) worths: WorthHistory,
     /// Whether a single marker's mark is final.
@@ -51,9 +51,9 @@ impl ByHand {
         rules
     }
 
-    /// Returns what the item was worth when its marking began. A tolerance stored below command level 5 records neither
-    /// a worth nor a time. It is taken to be out of this worth, so that markers who agreed before a key correction
-    /// still agree.
+    /// Returns the item's maximum marks when its marking began. A tolerance stored below command level 5 records
+    /// neither its maximum nor a time. It is taken to be out of this maximum, so that markers who agreed before a key
+    /// correction still agree.
     pub(crate) fn first_worth(&self, state: &State, sitting: SittingId, item: ItemNo) -> Marks {
         if !self.worths.has_changed() {
             return self.max;
@@ -68,12 +68,13 @@ impl ByHand {
             .map_or(self.max, |mark| mark.out_of)
     }
 
-    /// Parses a stored mark, together with the worth that it was given out of.
+    /// Parses a stored mark, together with the maximum that it was given out of.
     pub(crate) fn mark(&self, given: &GivenMark) -> Option<Mark> {
         self.worths.mark(&given.marks, given.at)
     }
 
-    /// Formats a mark for display, scaled to the item's current worth. Returns an empty string if it cannot be scaled.
+    /// Formats a mark for display, scaled to the item's current maximum. Returns an empty string if `mark` is `None` or
+    /// cannot be scaled.
     pub(crate) fn shown(&self, mark: Option<Mark>) -> String {
         let shown = mark.and_then(|mark| mark.shown(self.max));
         shown.map(|marks| marks.to_string()).unwrap_or_default()
@@ -113,8 +114,8 @@ impl KeyVersions {
         Self((1..=u16::MAX).map_while(version).collect())
     }
 
-    /// Returns the history of each item's worth. The result is empty if any version cannot be decrypted, so that no
-    /// mark is scaled by guesswork.
+    /// Returns each item's maximum marks across the key's versions. The result is empty if any version cannot be
+    /// decrypted, so that no mark is scaled by guesswork.
     pub(crate) fn worths(&self, cluster_key: &ClusterKey) -> BTreeMap<ItemNo, WorthHistory> {
         let mut worths: BTreeMap<ItemNo, WorthHistory> = BTreeMap::new();
         for (paper, row) in &self.0 {

@@ -4,7 +4,6 @@ use std::fmt;
 
 use protocol::ids::CandidateId;
 
-/// The maximum number of candidates that a warning names.
 const NAMED_MAX: usize = 5;
 
 /// A count of candidates with the first few numbers, displayed as `2 candidates (201, 202)`.

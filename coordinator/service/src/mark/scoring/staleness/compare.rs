@@ -88,7 +88,8 @@ fn differing(state: &State, set: ScoreSetKey, fresh: &ScoreRow) -> Option<(Optio
 }
 
 impl Diagnosis<'_> {
-    /// Returns why the rows differ. The set is empty if they differ only in their stored precision.
+    /// Returns why the stored and the fresh row differ. The result is empty if they differ only in their stored
+    /// precision.
     fn causes(&self, stored: Option<&ScoreRow>, fresh: &ScoreRow, has_decisions: bool) -> BTreeSet<Cause> {
         let Some(stored) = stored else {
             return [Cause::Answers].into();

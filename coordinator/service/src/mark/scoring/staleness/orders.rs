@@ -1,5 +1,5 @@
-//! Counts the scored candidates whom their exam's results treat differently. The warning names nobody, because more
-//! people may read it than may read the orders.
+//! Warns that a sitting's stored scores ignore the officers' orders and the removals that its exam's results apply. The
+//! warning gives counts and names nobody, because more people may read it than may read the orders.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ pub(super) struct Orders {
     withheld: u32,
     disqualified: u32,
     removed: u32,
-    /// Everybody whom an annulment or an award of the exam names.
+    /// The candidates named by an order that annuls attempts or awards marks.
     named: BTreeSet<CandidateId>,
     adjusted: u32,
 }
@@ -43,7 +43,6 @@ impl Orders {
         })
     }
 
-    /// Counts a candidate who has a score.
     pub(super) fn add(&mut self, scored: &Entrant<'_>) {
         self.adjusted += u32::from(self.named.contains(&scored.id));
         match self.standing.kind(scored.id) {

@@ -10,8 +10,8 @@ const LEAVES_SITTING: &str = "had not begun this sitting, which is open, and can
 const LEAVES_SITE: &str = "had not begun this sitting as far as the main server has heard; if the exam centre that they leave has no line, they can still begin there too";
 
 impl Checker<'_> {
-    /// Returns whether the change moves the candidate to other nodes. Those nodes would not know of an existing
-    /// attempt, so the move is refused while that attempt could continue or be begun again.
+    /// Returns whether the change moves the candidate to another site. Its nodes would not know of an existing attempt,
+    /// so the move is refused while that attempt could continue or be begun again.
     fn check_change_of_site(
         &self,
         id: CandidateId,
@@ -83,7 +83,7 @@ impl Checker<'_> {
         let is_moved =
             state.sitting_of(self.exam, new).zip(new.district) != Some((shift.sitting, shift.district));
         let has_begun = state.begun_on_any_paper(shift.sitting, id).is_some();
-        // If the sitting's attempts are evicted, assume that the candidate has begun.
+        // If the sitting's attempts were evicted from memory, assume that the candidate has begun.
         if is_moved && (has_begun || state.attempts_of(shift.sitting).is_none()) {
             return Err((
                 "",

@@ -65,8 +65,8 @@ pub(super) fn resolved(
     })
 }
 
-/// Returns the sitting, or its original if it is a reserve. Fails if it has not opened, because until then it is not
-/// certain who will sit where.
+/// Returns the sitting or, if it is a reserve sitting, the one that it replaces. Fails if it has not opened, because
+/// until then it is not certain who will sit where.
 fn opened_sitting(service: &Service, exam: ExamId, id: SittingId) -> Result<Sitting, ServiceError> {
     let now = service.now();
     service.centre.read(|state| {

@@ -1,4 +1,5 @@
-//! Previews an annulment, an award or a revocation. While the exam is open, nothing here reads an answer or a key.
+//! Previews an order that annuls attempts, awards marks or revokes an earlier order. Until the exam is closed, nothing
+//! here reads an answer or a key.
 
 use std::collections::BTreeSet;
 
@@ -147,7 +148,8 @@ fn while_running(service: &Service, id: SittingId) -> Option<String> {
     })
 }
 
-/// Warns about candidates who would receive fewer marks than the awards grant.
+/// Warns about candidates who would gain fewer marks than the orders award them, because they have no counting attempt
+/// or reach the maximum.
 fn shortfalls(after: &View, named: &BTreeSet<CandidateId>) -> impl Iterator<Item = String> + use<> {
     let added = |id: CandidateId| after.results.rows[after.sheets.table.place_of(id)?].awarded;
     let ordered = |id: CandidateId| after.inputs.decisions.adjustments.marks_for(id);

@@ -56,7 +56,8 @@ impl Handler for Publish {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?.id();
         let (stage, note) = (self.body.stage, note_of(&self.body)?);
-        // Refuse now, or the operators' token could replace a draft that an officer has requested.
+        // Refuse a non-officer before the draft is written, or the operators' token could replace a draft that an
+        // officer has requested.
         if caller.officer().is_none() && service.centre.read(State::has_officers) {
             return Err(state::Rejection::OfficerNeeded.into());
         }
@@ -65,7 +66,8 @@ impl Handler for Publish {
             ask(service, exam, stage, note)
         })
         .await?;
-        // Writing a draft replaces any pending one, so the authenticator code is checked here, before the act exists.
+        // Writing a draft replaces any pending one, so the authenticator code is checked first, rather than when the
+        // request is submitted.
         let code = self.body.code.as_ref().map(|code| code.0.as_str());
         service.require_fresh_code(&caller, code).await?;
         let new = match asked {
@@ -293,7 +295,7 @@ pub(in crate::publish::results) fn is_unchanged(last: &Publication, view: &View)
         one.was = None;
         one.ruling != results::Ruling::default()
     });
-    // Carrying over the scale that the last result fixed does not count as a change.
+    // Carrying over the normalisation scale that the last result fixed does not count as a change.
     as_continued
         .inputs
         .decisions

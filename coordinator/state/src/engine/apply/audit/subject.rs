@@ -88,7 +88,6 @@ pub(super) fn of(state: &State, command: &Command, outcome: &Outcome) -> String 
 }
 
 impl Command {
-    /// Returns the reason that the command's author gave, if the command carries one.
     pub(crate) fn reason(&self) -> Option<&str> {
         match self {
             Command::RejectRequest { reason, .. }

@@ -421,8 +421,8 @@ pub enum Refusal {
     NotFound,
     /// 429: the request must be sent again with a proof-of-work stamp.
     Work {
-        /// The text that the stamp must be computed for. It stays the same for at least an hour, so the page can reuse
-        /// its stamp.
+        /// The text that the stamp must be computed for. It depends on the candidate's number and code, so the page can
+        /// reuse its stamp for those.
         challenge: String,
         /// How many zero bits the hash must begin with.
         bits: u8,

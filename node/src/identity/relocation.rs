@@ -45,7 +45,7 @@ pub struct Relocator {
     files: CertificateFiles,
 }
 
-// === impl Mover ===
+// === impl Relocator ===
 
 impl Relocator {
     pub fn new(uplink: Uplink, files: CertificateFiles) -> Self {

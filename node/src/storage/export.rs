@@ -48,7 +48,7 @@ struct ExportInProgress {
     until: Sequence,
 }
 
-// === impl Maker ===
+// === impl ExportSigner ===
 
 impl ExportSigner {
     /// Loads the signer from the identity directory. Returns `None` if this node has no endorsement, which is the

@@ -1,6 +1,6 @@
 //! Sets up logging: tracing events on stderr, as JSON for machines or as text for people.
 //!
-//! Each `main` calls it once, after loading the settings. stdout is reserved for a command's output and is never
+//! A server calls [`init`] once, after loading its settings. stdout is reserved for a command's output and is never
 //! written here. Logging never blocks on the reader and never fails: see [`lines`].
 
 mod journal;

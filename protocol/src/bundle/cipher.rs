@@ -1,4 +1,4 @@
-//! A bundle's encryption key, and how it is wrapped for each node. This is the only file that names a bundle's ciphers.
+//! A bundle's encryption key, and how it is wrapped for each node.
 //!
 //! The centre knows one key of each node: the Ed25519 key that signs its receipts. The file's key is wrapped for the
 //! X25519 form of that key (RFC 7748, section 4.1), by ephemeral-static Diffie-Hellman and HKDF. `docs/decisions/0030`

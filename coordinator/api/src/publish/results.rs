@@ -402,7 +402,7 @@ pub struct ExamResult {
     pub venue: String,
     /// The language code of the candidate's medium.
     pub medium: String,
-    /// The candidate's status, which is declared for every candidate, with or without marks.
+    /// Every candidate has a status, even without marks.
     pub status: Status,
     /// The marks that decide passing and rank. They are the equated marks if the candidate's paper was equated, and
     /// include any award.

@@ -48,7 +48,7 @@ enum Piece {
 pub struct Restored {
     /// The coordinator that made the backup or, if that one has been removed, another member.
     pub by: CoordinatorId,
-    /// When the backup was made, or the time of the last change that followed it.
+    /// The time of the last change that was replayed onto the backup, or of the backup itself if none followed it.
     pub made: Instant,
     pub cluster: state::Cluster,
     /// The link addresses of the coordinators in the backup.

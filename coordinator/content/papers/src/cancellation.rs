@@ -109,7 +109,8 @@ impl<'a> KeyRules<'a> {
 }
 
 impl ItemRule<'_> {
-    /// Scores the question like [`score_answers`]. Spreading changes a section's sum, and is left to the caller.
+    /// Like [`score_answers`], but a blank answer gets zero under [`Cancellation::Attempted`]. The caller applies
+    /// [`Cancellation::Spread`], because that changes a section's sum.
     pub fn score(self, answers: &[Option<Response>], manual: Option<Decimal>) -> ItemScore {
         if self.cancellation == Some(Cancellation::Attempted) && answers.iter().flatten().all(is_blank) {
             return ItemScore {

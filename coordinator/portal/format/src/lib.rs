@@ -2,12 +2,12 @@
 //!
 //! The centre sends a portal [signed files](signed_file), over the network or on a USB drive. Each is self-contained:
 //!
-//! | [`FileName`] | contains | changes |
+//! | [`FileName`] | contains | is rewritten |
 //! |---|---|---|
-//! | [`board`] | notices, and which portal accepts objections | with either |
+//! | [`board`] | notices, and which portal accepts objections | when either changes |
 //! | [`publication`] | papers, keys, the Merkle tree, and each candidate's encrypted record and certificate | never |
-//! | [`codes`] | each candidate's [`RecordKey`], wrapped under their access code | with a new code |
-//! | [`schedule`] | when publications go live, and the board's answers to objections | with either |
+//! | [`codes`] | each candidate's [`RecordKey`], wrapped under their access code | when a code is replaced |
+//! | [`schedule`] | when publications go live, and the board's answers to objections | when either changes |
 //!
 //! The portal returns each candidate's encrypted [`objections`]. [`wire`] has the HTTP routes for both directions.
 //!

@@ -8,7 +8,7 @@ use crate::{model::command::Command, state::State};
 
 /// The highest level that this build supports. A cluster that never finished an upgrade may be at level 0.
 ///
-/// Level 10 was released with 0.6.0. Level 11 is not yet released, so new commands are added to it.
+/// Level 11 was released with 0.7.0, and takes no more commands. The next new command raises this to 12.
 pub const LEVEL: u16 = 11;
 
 impl State {

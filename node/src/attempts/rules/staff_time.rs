@@ -36,7 +36,8 @@ pub struct TimeRequest<'a> {
 
 #[derive(Debug, Clone, Copy)]
 pub enum Amount {
-    /// The total milliseconds of this kind of time. A total entitlement includes the time that the roster gives.
+    /// The new total in milliseconds, for the request's kind of extra time. For an entitlement, it includes the extra
+    /// time that the roster gives.
     Total(u32),
     /// An addition to what the candidate already has.
     Added {

@@ -13,7 +13,7 @@ pub struct MarkingRow {
     pub max: String,
     /// By how many marks two markers may differ.
     pub tolerance: String,
-    /// Whether one marker's mark is enough, as in an exam that began while one officer approved alone. A marked
+    /// Whether one marker's mark is enough, as in an exam that was created while a sole officer could approve. A marked
     /// response then counts under `agreed`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub one_marker: bool,

@@ -1,4 +1,4 @@
-//! The five steps that lead from the last answer of a sitting by batch to its merit list. A step reads every attempt,
+//! The five steps that lead to the merit list of a sitting that belongs to no exam. A step reads every attempt,
 //! so its content is loaded after its page. An exam's own pages are in `exam_marking`, and reuse the reviews, the
 //! analysis and the key correction form from here.
 

@@ -211,7 +211,8 @@ pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Re
     read_workbook(open(bytes, rows_max)?, rows_max, is_header)
 }
 
-/// Like [`read`], but returns every sheet that has the header, and the names of the other non-empty sheets.
+/// Like [`read`], but returns every sheet that has the header, and the names of the other non-empty sheets. If none
+/// has the header, one sheet is chosen. A sheet with only a one-row note counts as empty.
 pub(crate) fn read_sheets(
     bytes: &[u8],
     rows_max: usize,

@@ -100,8 +100,7 @@ fn of_percent(item: &ItemKey, percent: Decimal) -> ItemScore {
     }
 }
 
-/// Scores the sum of the chosen options' percentages. The sum is never below zero, but the item's penalty may still
-/// apply.
+/// Adds up the chosen options' percentages. A sum of zero or less is scored as a wrong answer.
 fn sum(
     item: &ItemKey,
     shares: &BTreeMap<OptionId, Share>,

@@ -74,9 +74,9 @@ impl<'a> Comparison<'a> {
         }
     }
 
-    /// Returns why the candidate crossed the pass mark or a section's minimum. Three parts can move them across the
-    /// pass mark: earned marks, marks awarded by orders, and the pass mark itself. It reports the causes of each part
-    /// that would have sufficed alone, or else of all parts that moved in that direction.
+    /// Returns why the candidate crossed the pass mark or a section's minimum. The earned marks, the marks awarded by
+    /// orders and the pass mark can each change. This reports the causes of every change that alone would have flipped
+    /// the result. If none would have, it reports those of all changes that contributed.
     pub(super) fn status_causes(&self) -> Vec<Cause> {
         let (old, new) = (self.old, self.new);
         let (Some(Points(before)), Some(Points(between)), Some(Points(after))) =

@@ -35,7 +35,7 @@ use crate::{
 
 pub use cipher::FileKey;
 pub use reader::{BundleReader, Head, Piece};
-pub use writer::{Secrets, Snapshot, write};
+pub use writer::{Secrets, Snapshot, write, write_with};
 
 /// The first bytes of every bundle, in every format version.
 pub const MAGIC: &str = "PKB";

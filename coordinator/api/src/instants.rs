@@ -10,7 +10,7 @@ use crate::{
     BadRequest, CreateSitting, ScheduleRequest,
     exam_day::amendments::{Change, ChangeRequest, ResitRequest},
     machines::one_pc::NewTime,
-    prepare::{class_tests::NewMakeUp, sittings::Replan},
+    prepare::{class_tests::NewMakeUp, shifts::ReleaseWay, sittings::Replan},
     publish::portal::NewTiming,
 };
 
@@ -53,6 +53,12 @@ impl NewMakeUp {
 }
 
 impl ScheduleRequest {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        check("at", self.at)
+    }
+}
+
+impl ReleaseWay {
     pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
         check("at", self.at)
     }

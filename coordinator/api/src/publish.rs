@@ -5,3 +5,4 @@ pub mod objections;
 pub mod portal;
 pub mod publications;
 pub mod results;
+pub mod scale;

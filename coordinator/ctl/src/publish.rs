@@ -5,3 +5,4 @@ pub(crate) mod objections;
 pub(crate) mod portal;
 pub(crate) mod publications;
 pub(crate) mod results;
+pub(crate) mod scale;

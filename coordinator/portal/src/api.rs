@@ -104,7 +104,8 @@ pub struct Heading {
 /// The public data of a publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct PublicationView {
-    /// The results by sitting, without small sittings. Empty for an exam with one sitting.
+    /// The results by sitting, without small sittings and those that would reveal their candidates' results. Empty for
+    /// an exam with one sitting.
     #[serde(default)]
     pub shifts: Vec<results::summary::SittingResult>,
     pub title: String,
@@ -115,7 +116,7 @@ pub struct PublicationView {
     pub candidates: u32,
     /// The number of candidates with each status. Empty for a provisional key, as are `districts` and `pass_marks`.
     pub counts: Counts,
-    /// The counts of each district, keyed by its name.
+    /// The counts of each district, keyed by its name, without those that would reveal their candidates' results.
     pub districts: BTreeMap<String, Counts>,
     pub pass_marks: Vec<PassMark>,
     /// The number of candidates who qualify only because of marks awarded by an order. Null if no declared result

@@ -4,6 +4,7 @@
 mod certificate;
 mod changes;
 mod exam;
+mod groups;
 mod objections;
 mod particulars;
 mod public;

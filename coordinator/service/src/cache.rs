@@ -52,7 +52,6 @@ pub(crate) enum PortalTask {
     Refill,
 }
 
-type PaperFingerprints = Arc<[Vec<u64>]>;
 type WebCheck = (bool, Option<(Instant, Instant)>);
 
 #[derive(Default)]
@@ -69,8 +68,7 @@ pub(crate) struct Caches {
     pub(crate) progress: Cache<SittingId, Progress>,
     pub(crate) maxima: Cache<SittingId, Option<ops_api::OtherMaximum>>,
     pub(crate) languages: Cache<PaperRef, Vec<String>>,
-    /// The fingerprints of each paper's questions, at 8 bytes for each question and language. The state bounds the number of papers.
-    pub(crate) fingerprints: Mutex<BTreeMap<PaperRef, PaperFingerprints>>,
+    pub(crate) questions: crate::prepare::questions::Index,
     pub(crate) exams: Cache<ExamId, ExamDetail>,
     /// Used only for sittings by batch. For an exam, the state has an index of the halls.
     pub(crate) hall_rolls: Cache<SittingId, Vec<HallRoll>>,

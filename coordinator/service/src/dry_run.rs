@@ -4,7 +4,11 @@
 use std::sync::{Arc, OnceLock};
 
 use cluster::raft::ProposeError;
-use ops_api::dry_run::{Effect, Forecast};
+use ops_api::{
+    ActKind,
+    access::approvals::ActPreview,
+    dry_run::{Effect, Forecast},
+};
 use state::{Command, Stamped, State};
 
 use crate::{
@@ -60,6 +64,16 @@ impl Service {
             .centre
             .read(|state| (state.describe(&act), act.declare(state, self, caller)));
         forecast.what = Some(what);
+        // Other acts' previews can take minutes, and have an operation of their own.
+        let is_release = matches!(
+            declared.facts.kind,
+            ActKind::Release | ActKind::Schedule | ActKind::Shares
+        );
+        if let Some(preview) = declared.preview.filter(|_| is_release)
+            && let ActPreview::Releases(preview) = preview.await?
+        {
+            forecast.warnings.extend(preview.warnings);
+        }
         forecast.warnings.extend(declared.facts.warning);
         for warning in declared.warnings {
             forecast.warnings.extend(warning.await?);

@@ -12,6 +12,8 @@ pub(crate) mod debarments;
 pub(crate) mod exams;
 pub(crate) mod namesakes;
 pub(crate) mod papers;
+pub(crate) mod questions;
+pub(crate) mod releases;
 pub(crate) mod shifts;
 pub(crate) mod sittings;
 pub(crate) mod venues;

@@ -6,3 +6,4 @@ pub(crate) mod portal;
 pub(crate) mod portal_client;
 pub(crate) mod portal_versions;
 pub(crate) mod results;
+pub(crate) mod scale;

@@ -56,6 +56,23 @@ pub fn write(
     cluster: &ClusterKeys,
     secrets: Secrets,
 ) -> Result<impl Iterator<Item = Vec<u8>> + Send + use<>, BundleError> {
+    write_with(snapshot, cluster, secrets, codec::encode::<FeedEntry>)
+}
+
+/// Like [`write()`], with the caller's encoding of each document, which [`codec::decode`] must read. The length of each
+/// piece is public, so the centre pads the documents whose length would reveal something.
+pub fn write_with(
+    snapshot: Snapshot,
+    cluster: &ClusterKeys,
+    secrets: Secrets,
+    encoder: fn(&FeedEntry) -> Result<Vec<u8>, codec::CodecError>,
+) -> Result<impl Iterator<Item = Vec<u8>> + Send + use<>, BundleError> {
+    let encode = |entry: &FeedEntry| -> Result<Bytes, BundleError> {
+        let encoded = encoder(entry).map_err(|_| BundleError::TooLarge)?;
+        Ok([&entry.document.since().to_be_bytes()[..], &encoded]
+            .concat()
+            .into())
+    };
     let documents = snapshot.entries.iter().map(encode);
     let mut pieces = documents.collect::<Result<Vec<Bytes>, _>>()?;
     pieces.extend(snapshot.papers.iter().cloned());
@@ -90,13 +107,6 @@ pub fn write(
         .concat()
     });
     Ok(iter::once(head).chain(pieces))
-}
-
-fn encode(entry: &FeedEntry) -> Result<Bytes, BundleError> {
-    let encoded = codec::encode(entry).map_err(|_| BundleError::TooLarge)?;
-    Ok([&entry.document.since().to_be_bytes()[..], &encoded]
-        .concat()
-        .into())
 }
 
 fn head(header: &BundleHeader, signing: &SigningKey) -> Result<Vec<u8>, BundleError> {

@@ -193,7 +193,11 @@ inStep("final", "anybody reads the summary and the key, and a candidate's medium
   await phone.taps("public");
   await page.locator("[data-do=publication]").nth(2).waitFor();
   await phone.looks("public");
-  await amends(page, "**/exams/tet/3", ({ pass_marks: all }) => all.push({ ...all[0], max: "9" }));
+  await amends(page, "**/exams/tet/3", ({ pass_marks: all, districts, counts }) => {
+    all.push({ ...all[0], max: "9" });
+    // The story's own districts are so small that the portal may leave them all out.
+    districts.Latur = counts;
+  });
   await phone.taps("publication");
   await phone.shows("public.maxima");
   await phone.shows("public.everybody");

@@ -238,8 +238,9 @@ impl Board {
         let manifest = edition::Manifest {
             undelivered: Vec::new(),
             outside_scope: Vec::new(),
+            scale: None,
             differences: None,
-            format: edition::FORMAT,
+            format: 2,
             exam: exam.name.into(),
             title: format!("Teacher Eligibility Test, {}", exam.name),
             board: BOARD.into(),

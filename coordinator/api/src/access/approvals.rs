@@ -28,11 +28,19 @@ operations! {
     /// Approves another officer's request, and carries it out. `shares` is empty unless the request splits a key into
     /// shares.
     Post "/api/v1/approvals/{request}/approve", Officers,
-    ApproveRequest { request: String } => SharesMade;
+    ApproveRequest {
+        request: String,
+        /// For a release, `changes` in the preview that the officer has read. Refused if there were more since.
+        changes_seen: Option<u32>,
+    } => SharesMade;
 
     /// Approves a request that needs a fresh code from the officer's app.
     Post "/api/v1/approvals/{request}/confirm", Officers,
-    ConfirmRequest { request: String } with Confirmation => SharesMade;
+    ConfirmRequest {
+        request: String,
+        /// The same as in `ApproveRequest`.
+        changes_seen: Option<u32>,
+    } with Confirmation => SharesMade;
 
     /// Rejects a request, which any one officer may do.
     Post "/api/v1/approvals/{request}/reject", Officers,
@@ -94,7 +102,7 @@ pub struct PendingRequest {
     /// For a corrected key, the whole preview. `key_changes` and `key_effects` repeat two of its fields.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<Box<KeyPreview>>,
-    /// For the releases of a whole exam, each paper with its time.
+    /// For a release, a schedule or a dealing of shares, each paper with its time and its sittings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub releases: Option<Box<crate::prepare::shifts::ReleasesPreview>>,
     /// For a request to stop waiting for a site's answers, the site and the candidates who could be affected.

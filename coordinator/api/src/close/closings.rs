@@ -105,6 +105,10 @@ pub struct ClosingPreview {
     pub attempts: u64,
     /// The candidates who have begun and not handed in. Their answers so far count.
     pub open: NamedCandidates,
+    /// The candidates who began a sitting that was cancelled or annulled for them. Those answers do not count, so `open`,
+    /// `disputed` and `late` leave them out.
+    #[serde(default)]
+    pub cancelled: NamedCandidates,
     /// The candidates with an answer on which two devices disagree. The sheet keeps both answers, and two officers
     /// decide later.
     pub disputed: NamedCandidates,
@@ -132,6 +136,10 @@ pub struct ClosingPreview {
     /// The candidates who match a debarred or disqualified person, or who seem to have applied twice.
     #[serde(default)]
     pub people: crate::prepare::namesakes::PeopleToCheck,
+    /// The scale of the normalisation, which a first closing signs. Null for a later closing, and if the exam has no
+    /// scale to choose.
+    #[serde(default)]
+    pub scale: Option<crate::publish::scale::ScaleView>,
 }
 
 /// A node that is not connected, or has not delivered all its records.

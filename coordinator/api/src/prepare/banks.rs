@@ -49,7 +49,7 @@ pub struct NewDraw {
     pub blueprint: Blueprint,
 }
 
-/// The numbers of questions in a bank, not counting duplicates and questions that were found faulty.
+/// The numbers of questions in a bank, not counting duplicates and questions that were found faulty or are disputed.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct BankCounts {
@@ -75,10 +75,33 @@ pub struct DrawPreview {
     /// The number of questions that are left out because a key correction has cancelled them, or has found a faulty
     /// translation. Questions that share their passage count too.
     pub faulty: usize,
+    /// The number of questions that are left out because their key corrections conflict, or do not fit the bank's copy.
+    /// Questions that share their passage count too. Corrections of keys that are still sealed are applied, but not
+    /// counted.
+    #[serde(default)]
+    pub disputed: usize,
+    /// The minimums that the sources set for their sections.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub minimums: Vec<SourceMinimum>,
     /// The codes of the papers' languages.
     pub languages: Vec<String>,
     /// The supply for each row of the blueprint, in the blueprint's order.
     pub rows: Vec<RowSupply>,
+}
+
+/// The minimum marks of a section in a draw's source.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct SourceMinimum {
+    /// The section's name.
+    pub section: String,
+    /// The marks that a candidate needs in the section.
+    pub minimum: String,
+    /// The marks of the whole section in the source.
+    pub total: String,
+    /// Whether the drawn papers have this minimum. They do if their section has the same name and total, and no other
+    /// source gives it another minimum or total.
+    pub is_kept: bool,
 }
 
 /// The questions that a bank has for one row of a blueprint.
@@ -149,12 +172,15 @@ impl DrawPreview {
             .iter()
             .any(|one| one.lacking > 0 && one.tied_to_passages > 0)
             .then_some(" A passage is drawn only with all its questions.");
+        let disputed =
+            (self.disputed > 0).then_some(" Questions whose key corrections conflict are left out.");
         let reuse = (self.used > 0).then_some(", allow used questions");
         (!each.is_empty()).then(|| {
             format!(
-                "there are too few questions: {}.{} Ask for fewer{}, or add questions",
+                "there are too few questions: {}.{}{} Ask for fewer{}, or add questions",
                 each.join("; "),
                 tied.unwrap_or_default(),
+                disputed.unwrap_or_default(),
                 reuse.unwrap_or_default()
             )
         })
@@ -168,12 +194,34 @@ impl fmt::Display for DrawPreview {
             duplicates,
             used,
             faulty,
+            disputed,
             ..
         } = self;
         write!(
             f,
-            "questions in the bank: {questions}; duplicates: {duplicates}; used before: {used}; found faulty: {faulty}; languages: {}",
+            "questions in the bank: {questions}; duplicates: {duplicates}; used before: {used}; found faulty: {faulty}; disputed: {disputed}; languages: {}",
             self.languages.join(", ")
+        )?;
+        self.minimums.iter().try_for_each(|one| write!(f, ". {one}"))
+    }
+}
+
+impl fmt::Display for SourceMinimum {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self {
+            section,
+            minimum,
+            total,
+            is_kept,
+        } = self;
+        let fate = if *is_kept {
+            "and so do the drawn papers"
+        } else {
+            "but the drawn papers do not, because their section or another source differs"
+        };
+        write!(
+            f,
+            "A source has a minimum of {minimum} of {total} marks in section {section}, {fate}"
         )
     }
 }

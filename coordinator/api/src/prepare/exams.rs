@@ -285,6 +285,9 @@ pub struct ExamDetail {
     /// The candidates who match a debarred or disqualified person, or who seem to have applied twice.
     #[serde(default)]
     pub people: crate::prepare::namesakes::PeopleToCheck,
+    /// The scale of the normalisation. Null if the exam has none to choose, as with one shift or with slips.
+    #[serde(default)]
+    pub scale: Option<crate::publish::scale::ScaleView>,
 }
 
 /// An elective or a medium that the list of applicants has and the exam's papers lack.

@@ -364,6 +364,10 @@ pub struct RepeatedQuestions {
     /// Whether the key of any paper in `sources` is still sealed, because its exam is open.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_key_sealed: bool,
+    /// Whether `repeated` is only the most that the paper can repeat. For a sealed paper that was drawn from a bank,
+    /// the whole bank is compared, so that nobody learns which questions the paper has.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_upper_bound: bool,
 }
 
 impl std::fmt::Display for RepeatedQuestions {
@@ -374,9 +378,14 @@ impl std::fmt::Display for RepeatedQuestions {
             questions,
             sources,
             is_key_sealed,
+            is_upper_bound,
         } = self;
         match repeated {
             0 => write!(f, "paper {paper} is a version of ")?,
+            _ if *is_upper_bound => write!(
+                f,
+                "paper {paper} was drawn from a bank that repeats known questions: up to {repeated} of its {questions} may be from "
+            )?,
             _ => write!(
                 f,
                 "paper {paper} repeats {repeated} of its {questions} questions from "

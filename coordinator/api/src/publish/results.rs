@@ -197,6 +197,9 @@ pub struct RulesPreview {
     pub summary: Summary,
     /// How the result under the new rules differs from the result under the current rules.
     pub difference: ResultDifference,
+    /// The scale under the new rules. Null if the exam has none to choose, or is closed, so that `summary` has it.
+    #[serde(default)]
+    pub scale: Option<crate::publish::scale::ScaleView>,
 }
 
 /// How one result differs from another.

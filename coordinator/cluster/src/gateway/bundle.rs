@@ -2,13 +2,16 @@
 //! bundle without the papers. The new node passes that bundle to a peer that cannot reach the centre, and so does not
 //! know the new node yet (`docs/decisions/0052`). Bundles that are carried by hand are made by the ops API.
 
+mod padding;
+
 use std::time::Duration;
 
 use bytes::Bytes;
 use daemon::Clock;
 use link::FramedStream;
 use protocol::{
-    bundle::{self, Secrets, Snapshot},
+    bundle::{self, BundleError, Secrets, Snapshot},
+    cluster::ClusterKeys,
     ids::{NodeId, Revision},
     site::Site,
     time::Instant,
@@ -80,12 +83,21 @@ impl Gateway {
         let now = self.now();
         let made = daemon::blocking::spawn(move || {
             let snapshot = centre.read(|state| settled_feed(state, audience, now))?;
-            let pieces = bundle::write(snapshot, &keys.public, secrets)
+            let pieces = write(snapshot, &keys.public, secrets)
                 .inspect_err(|error| tracing::warn!(%node, %error, "a bundle cannot be made"));
             Some(pieces.ok()?.flatten().collect())
         });
         made.await.ok()?
     }
+}
+
+/// Builds a bundle whose lengths say nothing about the kinds of question in its papers.
+pub fn write(
+    snapshot: Snapshot,
+    cluster: &ClusterKeys,
+    secrets: Secrets,
+) -> Result<impl Iterator<Item = Vec<u8>> + Send + use<>, BundleError> {
+    bundle::write_with(snapshot, cluster, secrets, padding::encode)
 }
 
 /// Returns a snapshot of a site's feed at one revision, without its papers. Returns `None` until the leader has added

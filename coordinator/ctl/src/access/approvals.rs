@@ -105,7 +105,10 @@ pub(crate) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
             let request = request.to_lowercase();
             let consequence = format!("`parikshactl approval show {request}` has all that it would do.");
             dry_run::show(
-                ApproveRequest { request },
+                ApproveRequest {
+                    request,
+                    changes_seen: None,
+                },
                 &consequence,
                 &officer.on(client)?,
                 output,
@@ -145,16 +148,24 @@ async fn approve(
     let pending = approver.fetch(GetRequest { request }).await?;
     let (exam, preview) = (pending.exam.as_deref().unwrap_or_default(), pending.act_preview());
     let review = || review(&approver, &pending, preview.as_ref(), output);
+    let changes_seen = preview.as_ref().and_then(ActPreview::changes_since_request);
     let send = async || {
         let request = || pending.id.clone();
         if pending.needs_code {
             let confirm = |body| ConfirmRequest {
                 request: request(),
+                changes_seen,
                 body,
             };
             approver.approve_with_code(confirm, code.clone()).await
         } else {
-            approver.approve(ApproveRequest { request: request() }).await
+            let request = request();
+            approver
+                .approve(ApproveRequest {
+                    request,
+                    changes_seen,
+                })
+                .await
         }
     };
     let made = match (&preview, pending.paper.as_ref().zip(pending.shares_needed)) {

@@ -1,7 +1,7 @@
 //! `parikshactl exam`: create an exam, show its progress, allot its seats and export its lists.
 
 mod arguments;
-pub(crate) mod releases;
+mod releases;
 mod resit_seats;
 mod view;
 

@@ -1,9 +1,10 @@
 //! `parikshactl paper release|schedule|unschedule|withdraw|deal|fetch-share|holders|shares` and `parikshactl officer`:
 //! the commands for releasing papers, and for the officers who approve that.
 
+pub(crate) mod preview;
 pub(crate) mod share_files;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use ops_api::{
@@ -11,17 +12,18 @@ use ops_api::{
     access::approvals::ListRequests,
     prepare::{
         papers::{
-            AppointOfficer, DealShares, GetRepeats, ListOfficers, ReleasePaper, RemoveOfficer,
-            ScheduleRelease, UnscheduleRelease, WithdrawPaper,
+            AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
+            UnscheduleRelease, WithdrawPaper,
         },
         shares::{DealToAccounts, DealingRow, FetchShare, HolderRow, ListDealings, NewDealing},
+        shifts::ReleaseWay,
         sittings::ListSittings,
     },
 };
 use papers::plural::counted;
 
 use crate::{
-    access::approver::Approver,
+    access::approver::Approved,
     client::Client,
     dry_run,
     failure::Failure,
@@ -32,6 +34,10 @@ use crate::{
 
 const RELEASED: &str = "The exam servers would get the paper's key, and it could not be sealed again.";
 const DEALT: &str = "Enough holders could release the paper together. A fetched share cannot be taken back.";
+const BY_SHARES: ReleaseWay = ReleaseWay {
+    at: None,
+    by_shares: true,
+};
 
 /// An officer's token for one command.
 #[derive(Debug, Clone, clap::Args)]
@@ -193,43 +199,16 @@ impl OfficerToken {
     }
 }
 
-/// Warns if the paper repeats questions whose answer key has already been readable, and asks for confirmation. It does
-/// so only for commands that can lead to the paper's release.
-async fn confirm_repeats(command: &ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (ReleaseCommand::Release {
-        paper,
-        dry_run: false,
-        ..
-    }
-    | ReleaseCommand::Schedule { paper, .. }
-    | ReleaseCommand::Deal {
-        paper,
-        dry_run: false,
-        ..
-    }
-    | ReleaseCommand::Shares { paper, .. }) = command
-    else {
-        return Ok(());
-    };
-    match client.call(GetRepeats { paper: paper.clone() }).await {
-        Ok(Some(repeated)) => output.warn(&repeated.to_string()),
-        // An older centre lacks this operation. Any other refusal will be repeated by the approval itself.
-        Ok(None) | Err(Failure::Refused(_)) => return Ok(()),
-        Err(failure) => return Err(failure),
-    }
-    Approver::new(client, output).confirm("Use this paper anyway?")
-}
-
 pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    confirm_repeats(&command, client, output).await?;
     match command {
         ReleaseCommand::Release {
             paper,
             officer,
             dry_run,
         } => {
-            let request = ReleasePaper { paper };
-            decide(request, dry_run.then_some(RELEASED), &officer.on(client)?, output).await
+            let (request, dry_run) = (ReleasePaper { paper: paper.clone() }, dry_run.then_some(RELEASED));
+            let way = (paper.as_str(), ReleaseWay::default());
+            review_and_decide(request, way, dry_run, &officer.on(client)?, output).await
         }
         ReleaseCommand::Schedule { paper, at, officer } => {
             let at = at.resolve_ms(times::now_ms());
@@ -253,8 +232,19 @@ pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             dry_run,
         } => {
             let body = NewDealing { holders: to, need };
-            let request = DealToAccounts { paper, body };
-            decide(request, dry_run.then_some(DEALT), &officer.on(client)?, output).await
+            let request = DealToAccounts {
+                paper: paper.clone(),
+                body,
+            };
+            let way = (paper.as_str(), BY_SHARES);
+            review_and_decide(
+                request,
+                way,
+                dry_run.then_some(DEALT),
+                &officer.on(client)?,
+                output,
+            )
+            .await
         }
         ReleaseCommand::FetchShare { paper, out } => {
             share_files::write_own(&out, &client.call(FetchShare { paper }).await?, output)
@@ -267,16 +257,56 @@ pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             out,
             officer,
         } => {
-            share_files::prepare(&out, &paper)?;
-            let request = DealShares {
-                paper: paper.clone(),
-                body: MakeShares { officers, need },
-            };
-            let made = officer.on(client)?.call(request).await?;
-            share_files::write(&out, &paper, need, &made.shares, output)?;
-            output.show(&made.decided, summary)
+            deal_openly(
+                paper,
+                MakeShares { officers, need },
+                &out,
+                &officer.on(client)?,
+                output,
+            )
+            .await
         }
     }
+}
+
+async fn deal_openly(
+    paper: String,
+    body: MakeShares,
+    out: &Path,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let (preview, need) = (
+        preview::review(&paper, BY_SHARES, client, output).await?,
+        body.need,
+    );
+    share_files::prepare(out, &paper)?;
+    let made = client
+        .call(DealShares {
+            paper: paper.clone(),
+            body,
+        })
+        .await?;
+    share_files::write(out, &paper, need, &made.shares, output)?;
+    let decided = made.decided;
+    output.show(&Approved { decided, preview }, |one| summary(&one.decided))
+}
+
+/// Like [`decide`], after the preview of the paper's sittings.
+async fn review_and_decide(
+    request: impl Operation<Output = Decided>,
+    (paper, way): (&str, ReleaseWay),
+    dry_run: Option<&str>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    if let Some(consequence) = dry_run {
+        preview::show(paper, way, client, output).await?;
+        return dry_run::show(request, consequence, client, output).await;
+    }
+    let preview = preview::review(paper, way, client, output).await?;
+    let decided = output.spin("approving", client.call(request)).await?;
+    output.show(&Approved { decided, preview }, |one| summary(&one.decided))
 }
 
 /// Sends an approval and prints the outcome. If `dry_run` is `Some`, it only checks `request`, and prints that text as
@@ -346,9 +376,15 @@ fn holders(dealings: &[DealingRow]) -> String {
 }
 
 async fn schedule(paper: String, at: i64, client: &Client, output: &Output) -> Result<(), Failure> {
+    let way = ReleaseWay {
+        at: Some(at),
+        by_shares: false,
+    };
+    let preview = preview::review(&paper, way, client, output).await?;
     let body = ScheduleRequest { at };
     let decided = client.call(ScheduleRelease { paper, body }).await?;
-    output.show(&decided, |decided| {
+    let approved = Approved { decided, preview };
+    output.show(&approved, |Approved { decided, .. }| {
         let what = format!("{} ({})", decided.what, times::shown(at));
         summary(&Decided {
             also: Vec::new(),
@@ -361,7 +397,7 @@ async fn schedule(paper: String, at: i64, client: &Client, output: &Output) -> R
     for other in client.call(ListRequests {}).await.unwrap_or_default() {
         if let Some(theirs) = other
             .release_at
-            .filter(|theirs| other.paper == decided.paper && *theirs != at)
+            .filter(|theirs| other.paper == approved.decided.paper && *theirs != at)
         {
             output.warn(&format!(
                 "{} has asked for another instant, {}. To agree to that one: parikshactl approval approve {}",

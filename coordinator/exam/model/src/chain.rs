@@ -103,6 +103,7 @@ mod tests {
             key: "key".into(),
             undelivered: Vec::new(),
             outside_scope: Vec::new(),
+            scale: None,
             differences: None,
         };
         Proof {

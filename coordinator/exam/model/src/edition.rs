@@ -16,8 +16,8 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 
 /// The latest format version of the manifest and its sheets. Format 2 adds [`Manifest::undelivered`] and where each
-/// attempt was sat.
-pub const FORMAT: u16 = 2;
+/// attempt was sat. Format 3 adds [`Manifest::scale`], and only an edition with a scale has it.
+pub const FORMAT: u16 = 3;
 
 /// One signed version of an exam's answer sheets, approved by two officers: a closing, or a later exception that amends
 /// it.
@@ -106,6 +106,19 @@ pub struct Manifest {
     /// if nothing changed, and in format 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub differences: Option<crate::difference::Summary>,
+    /// The scale of the normalisation. Only the first edition can have one, and only in format 3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scale: Option<SignedScale>,
+}
+
+/// The papers to whose mean an exam's marks are normalised, as its first closing signs them. Nobody knows a mark then.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SignedScale {
+    /// The papers of the scale, such as `1v1`. Empty if the officers closed the exam without one.
+    pub papers: BTreeSet<String>,
+    /// The papers of all shifts if one draw placed their candidates, and otherwise none.
+    pub by_lot: BTreeSet<String>,
 }
 
 /// A site whose answers in a sitting may be missing from the sheets.

@@ -156,6 +156,7 @@ mod tests {
             key: key.public(),
             undelivered: Vec::new(),
             outside_scope: Vec::new(),
+            scale: None,
             differences: None,
         };
         sign(&manifest, lines(sheets), &key).unwrap()

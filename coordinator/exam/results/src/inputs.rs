@@ -52,7 +52,8 @@ pub struct Decisions {
     pub sittings: BTreeMap<SittingId, SittingFacts>,
     /// The orders that withhold, disqualify or reinstate, the oldest first.
     pub orders: Vec<Order>,
-    /// When the exam was first closed, if any of `orders` is older than that. Format 1 has no such orders.
+    /// When the exam was first closed, if any of `orders` is older than that, or if the closing signed a scale. Format
+    /// 1 has neither.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closed_at: Option<Instant>,
     /// The annulments of attempts, the awards of extra marks, and their revocations. Format 1 has none.
@@ -68,8 +69,8 @@ pub struct Decisions {
     /// The candidates who have a counting attempt, but whose last answers or resit may still be at a site in `undelivered`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub incomplete: BTreeSet<CandidateId>,
-    /// The normalisation method of an exam with several papers. This field, `fixed` and `fixed_by` exist only in
-    /// format 3.
+    /// The normalisation method of an exam with several papers. This field, `fixed` and `fixed_by` exist only from
+    /// format 3 on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub normalisation: Option<Normalisation>,
     /// The scale that makes different papers' marks comparable, as the earlier results in `fixed_by` have fixed it.
@@ -224,19 +225,40 @@ impl Inputs {
             .filter(|one| one.publication > self.normalised_anew_after())
     }
 
-    /// Returns whether the inputs contain anything that version 0.6 cannot read. If not, the publication stays in
-    /// format 2, which older portals can show.
-    pub fn needs_format_3(&self) -> bool {
+    /// Returns the format that the normalisation or the rules need, if that is newer than format 2. A publication gets
+    /// the oldest format that will do, so that older portals and verifiers can read it.
+    pub fn needed_format(&self) -> Option<u16> {
         let Decisions {
             normalisation,
             fixed,
             fixed_by,
             ..
         } = &self.decisions;
-        normalisation.is_some()
-            || fixed.is_some()
-            || !fixed_by.is_empty()
-            || self.rules.iter().any(|one| one.rules.needs_format_3())
+        let mut rules = self.rules.iter().map(|one| &one.rules);
+        if self.signed_scale().is_some() || rules.clone().any(|one| !one.scale.is_empty()) {
+            return Some(4);
+        }
+        let is_normalised = normalisation.is_some() || fixed.is_some() || !fixed_by.is_empty();
+        (is_normalised || rules.any(Rules::needs_format_3)).then_some(3)
+    }
+
+    /// Returns the papers that the first closing signed as the scale, or `None` if it had no scale to sign.
+    pub fn signed_scale(&self) -> Option<&BTreeSet<String>> {
+        self.decisions.normalisation.as_ref()?.scale.as_ref()
+    }
+
+    /// Returns the papers that officers have declared as the scale, or `None` if the exam has an older method.
+    ///
+    /// Rules from before the closing cannot change what it signed. So neither a restore to older rules nor a backdated
+    /// version moves the scale.
+    pub fn declared_scale(&self) -> Option<BTreeSet<String>> {
+        let is_later = |one: &&RulesVersion| {
+            self.signed_scale().is_none() || self.decisions.closed_at.is_none_or(|closed| closed < one.at)
+        };
+        match self.rules.last().filter(is_later) {
+            Some(later) => later.rules.scale_after(self.signed_scale()),
+            None => self.signed_scale().cloned(),
+        }
     }
 
     /// Returns whether `keys` covers more than one paper, so that there may be something to normalise.

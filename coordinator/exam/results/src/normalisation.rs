@@ -34,7 +34,7 @@ pub struct PaperGroup {
 
 /// An exam's normalisation method, and how its candidates were assigned to sittings. An exam from before scoring
 /// version 3 has none, and uses its largest paper as the base.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Normalisation {
     /// The method that applies unless the rules name a base paper.
@@ -43,13 +43,17 @@ pub struct Normalisation {
     pub by_lot: BTreeSet<String>,
     /// The number of registrations whose sitting was not assigned by a random draw.
     pub placed_by_hand: u32,
+    /// The papers that the first closing signed as the scale. Only format 4 has them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scale: Option<BTreeSet<String>>,
 }
 
 /// How the equating scale is built.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Method {
-    /// A total is converted to the mean of the totals that have the same percentile on each regular paper.
+    /// A total is converted to the mean of the totals that have the same percentile on each paper of the scale.
+    #[default]
     Mean,
     /// Like `Mean`, but a paper that the rules do not name keeps its raw marks. It is meant for a single class, which
     /// is too small to equate.
@@ -78,6 +82,17 @@ pub struct FixedPaper {
     pub totals: Totals,
 }
 
+/// Describes a scale in English, such as `the mean of papers 9v1, 10v1`. It never leaves a paper out.
+pub fn scale_in_words<'a>(papers: impl IntoIterator<Item = &'a String>) -> String {
+    let mut all: Vec<_> = papers.into_iter().map(String::as_str).collect();
+    all.sort_by_key(|paper| (paper.len(), *paper));
+    match all.as_slice() {
+        [] => "none".into(),
+        [base] => format!("paper {base} alone"),
+        all => format!("the mean of papers {}", all.join(", ")),
+    }
+}
+
 impl PaperGroup {
     /// Returns the paper's name for display, such as `Evening (paper 2v1)`.
     pub fn name(&self) -> String {
@@ -91,19 +106,53 @@ impl PaperGroup {
 impl FixedScale {
     /// Gives each paper its fixed treatment, unless the rules set one. A paper that the rules newly make the base would
     /// change the scale, so it stays undecided until officers order a new normalisation.
-    pub(crate) fn decide(&self, papers: &mut [PaperGroup]) {
+    ///
+    /// A `declared` paper that was first sat after the scale was fixed is equated to that scale, and does not join it.
+    pub(crate) fn decide(&self, papers: &mut [PaperGroup], declared: Option<&BTreeSet<String>>) {
         for one in papers {
             let fixed = self.papers.get(&one.paper).map(|fixed| fixed.treatment);
+            let is_declared = declared.is_some_and(|all| all.contains(&one.paper));
             one.treatment = one
                 .treatment
                 .or(fixed)
+                .or(is_declared.then_some(Treatment::Equate))
                 .filter(|how| *how != Treatment::Base || fixed == Some(Treatment::Base));
         }
     }
 }
 
 impl Normalisation {
-    /// Decides the treatments that the rules leave open, and returns the papers that form the scale. `shifts` are the
+    /// Decides the treatments as scoring version 4 does, and returns the papers of `declared` on which somebody is
+    /// ranked. No count and no placement can change which papers those are.
+    pub(crate) fn decide_declared(
+        &self,
+        papers: &mut [PaperGroup],
+        declared: &BTreeSet<String>,
+        base: Option<&String>,
+    ) -> Vec<String> {
+        let is_only_paper = matches!(&*papers, [only] if only.treatment.is_none());
+        let in_scale = papers
+            .iter()
+            .filter(|one| is_only_paper || declared.contains(&one.paper));
+        let scale: Vec<_> = in_scale.map(|one| one.paper.clone()).collect();
+        let is_regular =
+            |one: &PaperGroup| self.by_lot.contains(&one.paper) && one.candidates >= CANDIDATES_MIN;
+        let has_regular_base = papers
+            .iter()
+            .any(|one| Some(&one.paper) == base && is_regular(one));
+        for one in papers {
+            if scale == [one.paper.as_str()] {
+                one.treatment = Some(Treatment::Base);
+            } else if scale.contains(&one.paper) {
+                one.treatment = Some(Treatment::Equate);
+            } else if has_regular_base && is_regular(one) {
+                one.treatment.get_or_insert(Treatment::Equate);
+            }
+        }
+        scale
+    }
+
+    /// Decides the treatments as scoring version 3 does, and returns the papers that form the scale. `shifts` are the
     /// papers of the sittings that are neither reserves nor resits.
     pub(crate) fn decide(
         &self,

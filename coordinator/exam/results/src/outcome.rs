@@ -3,7 +3,7 @@
 
 use std::{
     cmp::Reverse,
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     fmt,
 };
 
@@ -60,6 +60,9 @@ pub struct Results {
     pub ranked: u32,
     /// The scale to which equated papers are converted.
     pub scale: Scale,
+    /// The papers that officers have declared as the scale, even if nobody is ranked on them. `None` if the exam has an
+    /// older method.
+    pub declared: Option<BTreeSet<String>>,
     /// The number of the earlier publication that froze the equating scale, if any did.
     pub fixed_by: Option<u32>,
     /// The distribution of totals on each paper, from which its percentile ranks for equating are computed.
@@ -106,6 +109,7 @@ pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
         papers: Vec::new(),
         ranked: 0,
         scale: Scale::new(),
+        declared: inputs.declared_scale(),
         fixed_by: None,
         totals: BTreeMap::new(),
         paper_of: sittings.map(|(id, one)| (*id, one.paper.clone())).collect(),
@@ -248,7 +252,7 @@ impl Results {
 
     fn choose_scale(&mut self, inputs: &Inputs, rules: &Rules) {
         if let Some(fixed) = inputs.fixed_scale() {
-            fixed.decide(&mut self.papers);
+            fixed.decide(&mut self.papers, self.declared.as_ref());
             self.totals.extend(
                 fixed
                     .papers
@@ -263,9 +267,14 @@ impl Results {
                 .values()
                 .filter(|one| one.is_shift())
                 .map(|one| &one.paper);
-            let names = match &inputs.decisions.normalisation {
-                Some(method) => method.decide(&mut self.papers, rules.base(), &shifts.collect()),
-                None => decide_by_size(&mut self.papers, rules.base()),
+            let names = match (&self.declared, inputs.decisions.normalisation.clone()) {
+                (Some(declared), method) => {
+                    method
+                        .unwrap_or_default()
+                        .decide_declared(&mut self.papers, declared, rules.base())
+                }
+                (None, Some(method)) => method.decide(&mut self.papers, rules.base(), &shifts.collect()),
+                (None, None) => decide_by_size(&mut self.papers, rules.base()),
             };
             self.scale = self.totals.clone();
             self.scale.retain(|paper, _| names.contains(paper));

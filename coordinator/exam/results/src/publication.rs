@@ -96,7 +96,7 @@ impl Publication {
             .sittings
             .values()
             .filter(|one| inputs.key(&one.paper).is_some());
-        let format = if inputs.needs_format_3() { FORMAT } else { format };
+        let format = inputs.needed_format().unwrap_or(format);
         let manifest = Manifest {
             format,
             scoring: format,
@@ -178,10 +178,10 @@ impl Publication {
                 "the publication has a tie-break or a cancelled question that format 1 cannot have".into(),
             ));
         }
-        if manifest.format < 3 && inputs.needs_format_3() {
-            return Err(Error(
-                "the publication has a normalisation or a rule that only format 3 can have".into(),
-            ));
+        if let Some(needed) = inputs.needed_format().filter(|needed| manifest.format < *needed) {
+            return Err(Error(format!(
+                "the publication has a normalisation or a rule that only format {needed} can have"
+            )));
         }
         inputs.current_rules().check()?;
         Ok(Self {

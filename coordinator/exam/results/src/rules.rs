@@ -13,7 +13,7 @@ use rust_decimal::Decimal;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use crate::{Error, Points};
+use crate::{Error, Points, normalisation::scale_in_words};
 
 /// The maximum size of the rules when they are serialised as JSON.
 pub const RULES_BYTES_MAX: usize = 16 * 1024;
@@ -54,6 +54,10 @@ pub struct Rules {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub tie_breaks: Vec<TieBreak>,
+    /// The papers to whose mean the marks are normalised, such as `1v1`. Without it, the scale is the one that the
+    /// first closing signs.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub scale: BTreeSet<String>,
     /// Orders a new normalisation, which ignores any scale fixed by the publications up to this number. Anybody's marks
     /// may change.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -66,7 +70,7 @@ pub struct Rules {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub relaxed: Vec<Relaxed>,
     /// How each paper's marks are compared with the others, keyed by the paper's name, such as `2v1`. A paper needs no
-    /// entry if it has many candidates and they were drawn by lot.
+    /// entry if it is in the scale.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub papers: BTreeMap<String, Treatment>,
 }
@@ -179,10 +183,17 @@ impl Rules {
             )
         } else if let Some(both) = self.categories.iter().find(|name| relaxed.contains(&fold(name))) {
             format!("the category {both} is both general and relaxed; take it out of one list")
-        } else if let Some(name) = self.papers.keys().find(is_no_paper) {
+        } else if let Some(name) = self.named_papers().find(is_no_paper) {
             format!("`{name}` does not name a paper's version; write for example 1v1")
         } else if bases.count() > 1 {
             "two papers are the base; choose one".into()
+        } else if let Some(base) = self
+            .base()
+            .filter(|base| self.scale.iter().any(|paper| paper != *base))
+        {
+            format!("paper {base} is the base, and the scale has other papers; choose the base or the scale")
+        } else if let Some(paper) = self.scale.iter().find(|paper| self.is_as_scored(paper)) {
+            format!("paper {paper} is in the scale and counts as scored; choose one of the two")
         } else if self.tie_breaks.len() > TIE_BREAKS_MAX {
             format!("at most {TIE_BREAKS_MAX} tie-breaks are possible")
         } else if !serde_json::to_vec(self).is_ok_and(|json| json.len() <= RULES_BYTES_MAX) {
@@ -191,6 +202,38 @@ impl Rules {
             return Ok(());
         };
         Err(Error(why))
+    }
+
+    /// Returns the papers that `scale` or `papers` name, each once.
+    pub fn named_papers(&self) -> impl Iterator<Item = &String> {
+        let others = self
+            .scale
+            .iter()
+            .filter(|paper| !self.papers.contains_key(*paper));
+        self.papers.keys().chain(others)
+    }
+
+    pub fn is_as_scored(&self, paper: &str) -> bool {
+        self.papers.get(paper) == Some(&Treatment::AsScored)
+    }
+
+    /// Returns the scale that these rules name, as `scale` or as a base paper.
+    pub fn named_scale(&self) -> Option<BTreeSet<String>> {
+        let named: BTreeSet<_> = self.scale.iter().chain(self.base()).cloned().collect();
+        (!named.is_empty()).then_some(named)
+    }
+
+    /// Returns the scale if these rules follow a closing that signed the papers `signed`. Returns `None` if the closing
+    /// had no scale to sign and the rules have no `scale`, so that the exam keeps an older method.
+    pub fn scale_after(&self, signed: Option<&BTreeSet<String>>) -> Option<BTreeSet<String>> {
+        if signed.is_none() && self.scale.is_empty() {
+            return None;
+        }
+        let kept = signed
+            .into_iter()
+            .flatten()
+            .filter(|paper| !self.is_as_scored(paper));
+        Some(self.named_scale().unwrap_or_else(|| kept.cloned().collect()))
     }
 
     /// Returns whether the rules have a tie-break that version 0.5 and format 1 do not support.
@@ -324,6 +367,9 @@ impl fmt::Display for InWords<'_> {
         for (place, step) in rules.tie_breaks.iter().enumerate() {
             let lead = if place == 0 { "; ties by" } else { ", then" };
             write!(f, "{lead} {}", String::from(step.clone()))?;
+        }
+        if !rules.scale.is_empty() {
+            write!(f, "; the scale is {}", scale_in_words(&rules.scale))?;
         }
         for words in [Treatment::Base, Treatment::Equate, Treatment::AsScored]
             .into_iter()

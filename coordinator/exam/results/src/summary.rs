@@ -46,7 +46,7 @@ pub struct Summary {
     /// One row for each sitting that anybody was allotted to or sat.
     #[serde(default)]
     pub sittings: Vec<SittingResult>,
-    /// The papers whose totals form the scale: either the regular papers, or the base paper.
+    /// The papers whose totals form the scale: several papers, or the base paper.
     #[serde(default)]
     pub scale: Vec<String>,
     /// The number of the earlier publication that froze the equating scale. Null if none did.
@@ -126,6 +126,7 @@ impl Summary {
         let mut warnings = category_warnings(rules, &sizes.collect());
         warnings.extend(other_warnings(table, results, rules));
         let equating = equating::effects(table, results, inputs);
+        warnings.extend(equating::scale_warnings(results));
         warnings.extend(equating::warning(&equating, results));
         let awarded = results.rows.iter().filter(|row| row.awarded.is_some());
         Self {

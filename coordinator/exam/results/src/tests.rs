@@ -5,6 +5,7 @@ mod agreement;
 mod assertions;
 mod cancellations;
 mod candidate_file;
+mod declared;
 mod draft;
 mod exam;
 mod examples;

@@ -88,6 +88,7 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
     history::check_keys(&mut report, &publication, &editions);
     history::check_sittings(&mut report, inputs, &editions);
     history::check_deliveries(&mut report, &publication, &editions);
+    scale::check_signed(&mut report, inputs, &editions);
     scale::check(&mut report, &publication, &editions)?;
     leaves::check(&mut report, &publication, &table, &set.results)?;
     if let Some((previous, root)) = &previous {

@@ -75,7 +75,7 @@ function summaryOf({ say }, { candidates, counts, districts, qualified_by_award:
       ...statuses.map((status) => /** @type {[string, string]} */ ([say(`status.${status}`), countOf(counts[status] ?? 0)])),
       [say("public.byAward"), byAward !== null && h("span", { "data-by-award": true }, countOf(byAward))],
     ]),
-    lines.length > 0 && folded("districts", say("public.districts"),
+    lines.length > 0 && folded("districts", say("public.districts"), h("p", { class: "hint" }, say("public.districtsLead")),
       h("div", { class: "wide-table", tabindex: 0, role: "group", "aria-label": say("public.districts") },
         h("table", {}, h("thead", {}, h("tr", {}, names.map((name) => h("th", { scope: "col" }, name)))), h("tbody", {}, lines)))),
   ];

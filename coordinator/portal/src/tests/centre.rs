@@ -362,9 +362,10 @@ impl Centre {
             attempts: 2,
         };
         let manifest = edition::Manifest {
-            format: edition::FORMAT,
+            format: 2,
             undelivered: Vec::new(),
             outside_scope: Vec::new(),
+            scale: None,
             differences: None,
             exam: self.exam.into(),
             title: "शिक्षक पात्रता परीक्षा".into(),

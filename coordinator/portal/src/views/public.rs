@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::{Snapshot, heading, key_of, key_view};
+use super::{Snapshot, groups, heading, key_of, key_view};
 use crate::{
     api::{BoardView, ExamView, KeyView, PublicationView, Refusal},
     error::Error,
@@ -55,8 +55,8 @@ impl Snapshot {
             root: live.file.root,
             candidates: manifest.candidates,
             counts: manifest.counts.clone(),
-            districts: head.districts.clone(),
-            shifts: head.shifts.clone(),
+            districts: groups::districts(&head.districts, &manifest.counts),
+            shifts: groups::shifts(&head.shifts, &manifest.counts),
             pass_marks: head.pass_marks.clone(),
             qualified_by_award: head.qualified_by_award,
             papers: manifest.papers.keys().cloned().collect(),

@@ -27,24 +27,23 @@ use crate::{
     close::closings::{self, conditions},
     exam_day::{amendments::preview, deliveries},
     mark::keys,
-    prepare::papers::repeats,
+    prepare::{
+        papers::repeats,
+        releases::{self, Way},
+    },
     publish::results,
 };
 
 impl Declare for Act {
     fn declare<'a>(&'a self, state: &State, service: &'a Service, caller: &'a Caller) -> Declaration<'a> {
         match self {
-            Self::Release(paper) => {
-                about_paper(ActKind::Release, state, *paper).warns(repeats::warning(service, *paper))
-            }
-            Self::Schedule { paper, at } => about_paper(ActKind::Schedule, state, *paper)
-                .warns(repeats::warning(service, *paper))
+            Self::Release(paper) => about_release(state, service, *paper, Way::Now),
+            Self::Schedule { paper, at } => about_release(state, service, *paper, Way::At(*at))
                 .with(|request| request.release_at = Some(at.0)),
             Self::Unschedule(paper) => about_paper(ActKind::Unschedule, state, *paper),
             Self::Withdraw { paper, .. } => about_paper(ActKind::Withdrawal, state, *paper),
             Self::Deal(paper) => about_paper(ActKind::Shares, state, *paper),
-            Self::DealShares { paper, need, .. } => about_paper(ActKind::Shares, state, *paper)
-                .warns(repeats::warning(service, *paper))
+            Self::DealShares { paper, need, .. } => about_release(state, service, *paper, Way::Shares)
                 .with(|request| request.shares_needed = Some(*need)),
             Self::AddOfficer { .. } | Self::AppointOfficer { .. } => Declaration::new(ActKind::Access, None)
                 .with(|request| request.what = format!("adding {self}")),
@@ -74,7 +73,9 @@ impl Declare for Act {
 
 fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectCommand) -> Declaration<'a> {
     match command {
-        SubjectCommand::Closing(ClosingCommand::Close(exam, sittings)) => {
+        SubjectCommand::Closing(
+            close @ (ClosingCommand::Close(exam, sittings) | ClosingCommand::CloseWithScale(exam, sittings, _)),
+        ) => {
             about_exam(ActKind::Closing, state, *exam)
                 .preview(closings::preview(service, *exam))
                 .needs(conditions::require_over(service, *exam, sittings.clone()))
@@ -82,6 +83,7 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
                     deliveries::await_confirmations(service, |id, _| sittings.contains(&id)).await;
                     conditions::require_nodes_after_restore(service).await
                 })
+                .needs(crate::publish::scale::require_current(service, *exam, close.scale()))
                 .needs_code()
         }
         SubjectCommand::Closing(ClosingCommand::Except(exam, new)) => {
@@ -98,8 +100,7 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
                 .preview(deliveries::preview_write_off(service, *sitting, *site))
         }
         SubjectCommand::Shares(ShareCommand::Deal(dealing)) => {
-            about_paper(ActKind::Shares, state, dealing.paper)
-                .warns(repeats::warning(service, dealing.paper))
+            about_release(state, service, dealing.paper, Way::Shares)
                 .with(|request| request.warning = risks::of_dealing(state, &dealing.holders))
         }
         SubjectCommand::Departures(DepartureCommand::Remove(departure)) => {
@@ -144,7 +145,7 @@ fn of_results<'a>(state: &State, service: &'a Service, command: &'a ResultComman
                 results::preview_rules(service, exam, rules)
             }))
             .needs(compute(service, json, move |service, json| {
-                results::check_anew(
+                results::check_scale(
                     service,
                     exam,
                     &serde_json::from_str(&json).map_err(ServiceError::fault)?,
@@ -189,6 +190,9 @@ fn of_countersigned<'a>(state: &State, service: &'a Service, command: &'a Comman
         | Command::PlanPastWithdrawn { sitting, .. }
         | Command::PlanWithReserve { sitting, .. } => {
             Declaration::new(ActKind::Plan, protocol::exam::name_in(&sitting.batch))
+                .with(|request| {
+                    request.warning = releases::warnings::of_opening(state, sitting.paper, sitting.opens);
+                })
                 .warns(repeats::warning(service, sitting.paper))
         }
         Command::AssignMarks { sitting, .. } => {
@@ -237,6 +241,17 @@ fn about_paper<'a>(kind: ActKind, state: &State, paper: PaperRef) -> Declaration
         request.paper = Some(paper.to_string());
         request.title = state.paper(paper).map(|row| row.title.clone());
     })
+}
+
+fn about_release<'a>(state: &State, service: &'a Service, paper: PaperRef, way: Way) -> Declaration<'a> {
+    let kind = match way {
+        Way::Now => ActKind::Release,
+        Way::At(_) => ActKind::Schedule,
+        Way::Shares => ActKind::Shares,
+    };
+    about_paper(kind, state, paper)
+        .preview(releases::preview(service, [(paper, way)].into()))
+        .warns(repeats::warning(service, paper))
 }
 
 /// Runs `work`, such as a preview or a check, on a thread that may block. `input` is copied only when the future is

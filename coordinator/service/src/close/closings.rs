@@ -4,6 +4,7 @@
 //! Known gap: a closing's preview does not say that nobody sat a whole shift. The preview of a resit's closing counts
 //! no certificates; only the next publication's preview does.
 
+mod cancellations;
 pub(crate) mod conditions;
 mod differences;
 pub(crate) mod exceptions;
@@ -77,25 +78,28 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
         Some(_) => Vec::new(),
     };
     // This cache version ignores approvals, so that the second officer reuses the findings that were cached for the
-    // first.
+    // first. An annulment changes the findings, but not the feed.
+    let orders = service.centre.read(|state| state.adjustments_of(exam).count());
     let version = (
-        service.feed_version().0,
+        service.feed_version().0 + orders as u64,
         service.report_version(sittings.iter().copied()).1,
     );
     let found = service
         .caches
         .closings
-        .get(exam, version, findings(service, &sittings))
+        .get(exam, version, findings(service, exam, &sittings))
         .await?;
     let repeats = crate::prepare::papers::repeats::of_sittings(service, &sittings).await?;
     let differences = differences::preview(service, exam, &sittings).await?;
     let people = crate::prepare::namesakes::to_check(service, exam).await?;
+    let (scale, _) = crate::publish::scale::at_closing(service, exam).await?;
     Ok(service.centre.read(|state| {
         let own = state
             .irregularities()
             .filter(|one| sittings.contains(&one.sitting));
         ClosingPreview {
             people,
+            scale,
             differences,
             refusal,
             is_closed: state.is_closing_complete(exam),
@@ -116,16 +120,26 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
 }
 
 /// Computes the parts of a closing's preview that require a scan of all attempts.
-async fn findings(service: &Service, sittings: &BTreeSet<SittingId>) -> Result<ClosingPreview, ServiceError> {
-    let (mut attempts, [mut open, mut disputed, mut late, mut reopened]) =
-        (0, <[Vec<CandidateId>; 4]>::default());
+async fn findings(
+    service: &Service,
+    exam: ExamId,
+    sittings: &BTreeSet<SittingId>,
+) -> Result<ClosingPreview, ServiceError> {
+    let (mut attempts, [mut open, mut disputed, mut late, mut reopened, mut cancelled]) =
+        (0, <[Vec<CandidateId>; 5]>::default());
     for sitting in sittings {
-        for (id, attempt) in service.sheets().attempts_now(*sitting).await? {
+        let all = service.sheets().attempts_now(*sitting).await?;
+        let void = cancellations::among(service, (exam, *sitting), all.keys().copied().collect()).await?;
+        for (id, attempt) in all {
             let Some(attempt) = attempt else { continue };
             attempts += 1;
+            reopened.extend(attempt.reopened.then_some(id));
+            if void.contains(&id) {
+                cancelled.push(id);
+                continue;
+            }
             open.extend(attempt.receipt.is_none().then_some(id));
             disputed.extend(attempt.is_disputed().then_some(id));
-            reopened.extend(attempt.reopened.then_some(id));
             late.extend((attempt.late_items > 0).then_some(id));
         }
     }
@@ -141,6 +155,7 @@ async fn findings(service: &Service, sittings: &BTreeSet<SittingId>) -> Result<C
         irregularities: reopened.into_iter().collect(),
         attempts,
         open: open.into(),
+        cancelled: cancelled.into(),
         disputed: disputed.into(),
         late: late.into(),
         ..ClosingPreview::default()
@@ -152,7 +167,11 @@ impl Handler for CloseExam {
         let exam = lookup::exam(&service, &self.exam)?.id();
         service.has_room()?;
         reconciliation::arrived(&service).await;
-        let act = act(ClosingCommand::Close(exam, unclosed(&service, exam)));
+        let sittings = unclosed(&service, exam);
+        let act = act(match crate::publish::scale::at_closing(&service, exam).await?.1 {
+            Some(scale) => ClosingCommand::CloseWithScale(exam, sittings, scale),
+            None => ClosingCommand::Close(exam, sittings),
+        });
         approvals::check_needs(&service, &caller, &act, self.body).await?;
         differences::require_seen(&service, exam, self.differences).await?;
         Ok(approvals::submit_checked(&service, &caller, act).await?.decided)

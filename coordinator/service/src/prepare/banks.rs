@@ -1,12 +1,14 @@
 //! Draws papers from a question bank. A *hand* is one paper's questions, and a *deal* is all the hands of one draw.
 //!
-//! `bank` opens the source papers, `deals` reads what earlier draws have used, and `plan` finds a deal. `assemble`
-//! turns a hand into a paper, and the leader's `dealer` seals the papers. Only the dealer ever has the random seed.
+//! `bank` opens the source papers, [`super::questions`] knows the past of their questions, and `plan` finds a deal.
+//! `assemble` turns a hand into a paper, and the leader's `dealer` seals the papers. Only the dealer ever has the
+//! random seed.
 
 mod assemble;
 mod bank;
 pub(crate) mod dealer;
-mod deals;
+pub(super) mod deals;
+mod minimums;
 mod plan;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,10 +27,8 @@ use state::{
     banks::{BankCommand, Draw},
 };
 
-use self::{
-    bank::Bank,
-    deals::{Deal, History},
-};
+use self::{bank::Bank, deals::Deal};
+use super::questions::History;
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, blocking, lookup};
 
 impl Handler for CountBank {
@@ -37,14 +37,13 @@ impl Handler for CountBank {
         service.centre.read(|state| state.check_sources(&sources))?;
         blocking::run(move || {
             let bank = Bank::open(&service, &sources)?;
-            let history = History::read(&service, &bank)?;
-            let is_out =
-                |print| history.faulty.contains(print) || (!self.reuse && history.seems_used.contains(print));
-            let all = bank
-                .groups
-                .iter()
-                .flatten()
-                .filter(|one| !one.prints.iter().any(is_out));
+            let history = History::visible(&service, &bank.prints)?;
+            let mut all: Vec<_> = bank.groups.iter().flatten().collect();
+            all.retain(|one| {
+                let ruling = bank.ruling(&history, one);
+                !ruling.is_faulty && !ruling.is_disputed && (self.reuse || !history.is_used(&one.prints))
+            });
+            let all = all.into_iter();
             let mut tags = BTreeMap::new();
             for (kind, value) in all.clone().flat_map(|one| &one.tags) {
                 tags.entry((kind, exams::fold(value)))
@@ -205,7 +204,8 @@ async fn preview(
     let (service, sources, blueprint) = (service.clone(), sources.clone(), blueprint.clone());
     blocking::run(move || {
         let bank = Bank::open(&service, &sources)?;
-        Ok(plan::rehearse(&bank, &History::read(&service, &bank)?, &blueprint)?.0)
+        let history = History::visible(&service, &bank.prints)?;
+        Ok(plan::rehearse(&bank, &history, &blueprint)?.0)
     })
     .await?
 }

@@ -131,6 +131,9 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
     let mut detail = ExamDetail::clone(&*walked.await?);
     detail.exam = service.centre.read(|state| row(state, &exam, service.now()));
     detail.people = crate::prepare::namesakes::to_check(service, exam.id()).await?;
+    detail.scale = service
+        .centre
+        .read(|state| crate::publish::scale::view(state, exam.id()));
     if detail.exam.step >= ExamStep::Over {
         detail.problems.clear();
     }

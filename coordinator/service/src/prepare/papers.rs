@@ -3,7 +3,6 @@
 
 pub(crate) mod answer_key;
 pub(crate) mod electives;
-pub(crate) mod fingerprints;
 pub(crate) mod publish;
 mod release;
 pub(crate) mod repeats;

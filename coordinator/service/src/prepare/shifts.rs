@@ -2,13 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::prepare::shifts::{
-    PlannedRelease, PreviewReleases, ReleaseLead, ReleasesPreview, ScheduleReleases,
-};
+use ops_api::prepare::shifts::{PreviewReleases, ReleaseLead, ReleasesPreview, ScheduleReleases};
 use protocol::{exam::ExamId, ids::PaperRef, time::Instant};
 use state::{Act, State, SubjectCommand, shifts::ShiftCommand};
 
-use super::papers::repeats;
+use super::{papers::repeats, releases};
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
 
 const LEAD_MINUTES_MAX: u16 = 24 * 60;
@@ -30,42 +28,24 @@ impl Handler for ScheduleReleases {
     }
 }
 
-/// Previews the release times next to the sittings as they are planned now, because one officer may have changed them
-/// since the request.
+/// Adds to the papers' preview what only a request for a whole exam can get wrong: a paper that has lost its sitting
+/// since, and one that is left out.
 pub(crate) async fn preview(
     service: &Service,
     exam: ExamId,
     times: &Times,
 ) -> Result<ReleasesPreview, ServiceError> {
-    let (mut coming, mut found) = (
-        service
-            .centre
-            .read(|state| first_openings(state, exam, service.now())),
-        ReleasesPreview::default(),
-    );
-    for (paper, at) in times {
-        let (opens, title) = coming.remove(paper).ok_or_else(|| {
+    let mut coming = service
+        .centre
+        .read(|state| first_openings(state, exam, service.now()));
+    let mut found = releases::preview(service, releases::scheduled(times)).await?;
+    for paper in times.keys() {
+        coming.remove(paper).ok_or_else(|| {
             ServiceError::conflict(format!(
                 "paper {paper} has no coming sitting any more; reject this request, and ask again"
             ))
         })?;
-        found.releases.push(PlannedRelease {
-            paper: paper.to_string(),
-            title,
-            opens: opens.0,
-            at: at.0,
-        });
         found.warnings.extend(repeats::warning(service, *paper).await?);
-    }
-    found.releases.sort_by_key(|one| one.at);
-    if !found
-        .releases
-        .windows(2)
-        .all(|pair| pair[0].opens - pair[0].at == pair[1].opens - pair[1].at)
-    {
-        found.warnings.push(
-            "a sitting was moved after the request, so not every paper is released equally early".into(),
-        );
     }
     coming.retain(|paper, _| service.centre.read(|state| state.schedule(*paper).is_none()));
     found.warnings.extend(coming.iter().map(|(paper, (_, title))| {

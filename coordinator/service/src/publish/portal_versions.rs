@@ -3,7 +3,7 @@
 
 use std::sync::PoisonError;
 
-use state::portal::Portal;
+use state::{portal::Portal, shifts::ScaleMethod};
 
 use crate::Service;
 
@@ -19,12 +19,20 @@ pub(crate) fn warnings(service: &Service, format: Option<u16>) -> Vec<String> {
     service.centre.read(|state| {
         // Only an installation that has signed an edition in format 1 can still have a portal of version 0.5.
         let is_upgraded = state.all_editions().any(|(exam, row)| state.edition_format(exam, row.edition.number).0 == 1);
+        // The first version that reads the format, the versions from 0.6 on that do not, and the method of the exams
+        // that were created since. An installation without an older exam has had no older portal.
+        let (needed, too_old, since): (_, &[_], _) = match format {
+            Some(4..) => ("0.8", &["0.6", "0.7"], ScaleMethod::Declared),
+            Some(3) => ("0.7", &["0.6"], ScaleMethod::Inferred),
+            _ => ("0.6", &[], ScaleMethod::LargestPaper),
+        };
+        let has_older_exam = state.unsorted_exams().any(|exam| state.scale_method(exam.id()) < since);
         let warning = |Portal { url, is_offline, .. }| match versions.get(&url).filter(|_| !is_offline) {
-            Some(version) if format >= Some(3) && version.starts_with("0.6.") => {
-                Some(format!("the portal {url} has version 0.6, which cannot show this publication; upgrade it first"))
+            Some(version) if too_old.iter().any(|old| version.starts_with(&format!("{old}."))) => {
+                Some(format!("the portal {url} has version {version}, which cannot show this publication; upgrade it first"))
             }
-            None if format >= Some(3) && state.exams().iter().any(|exam| !state.records_lots(exam.id())) => {
-                Some(format!("the portal {url} cannot be asked for its version, and this publication needs 0.7; make sure that it is upgraded"))
+            None if has_older_exam => {
+                Some(format!("the portal {url} cannot be asked for its version, and this publication needs {needed}; make sure that it is upgraded"))
             }
             Some(version) => version.starts_with("0.5.").then(|| {
                 format!("the portal {url} has version 0.5, which cannot show new publications; upgrade it first")

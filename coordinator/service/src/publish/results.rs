@@ -35,7 +35,7 @@ pub(crate) use self::{
         portal_file::write_portal_file,
         publish::{preview_of_draft, require_current},
     },
-    rules::{check_anew, preview as preview_rules},
+    rules::{check_scale, preview as preview_rules},
     sheets::ResultCaches,
     stored::{asked_at, format_of},
     trials::{analysis, key_effects, sheet_effects, with_status},

@@ -31,7 +31,7 @@ impl State {
             .filter(move |one| one.paper == paper)
     }
 
-    pub(crate) fn sittings_on_any_version(&self, paper: PaperId) -> impl Iterator<Item = &Sitting> {
+    pub fn sittings_on_any_version(&self, paper: PaperId) -> impl Iterator<Item = &Sitting> {
         let own = self
             .registry
             .sittings_by_paper

@@ -212,7 +212,7 @@ impl State {
     }
 
     /// Returns an edition's format (1 or 2), and the sites that it lists as undelivered. Both were fixed when it was
-    /// approved.
+    /// approved. An edition in format 2 that signs a scale is written as format 3.
     pub fn edition_format(&self, exam: ExamId, number: u32) -> (u16, &[UndeliveredSite]) {
         let undelivered = self.subjects.closings.undelivered.get(&(exam, Offset(number)));
         undelivered.map_or((1, &[]), |sites| (2, sites))
@@ -241,8 +241,8 @@ impl State {
         closed.flat_map(|one| self.undelivered_sites(one)).collect()
     }
 
-    /// Returns the format that an edition or publication gets if it is approved now. A publication whose inputs need
-    /// format 3 gets that instead.
+    /// Returns the format that an edition or publication gets if it is approved now. One that needs a newer format
+    /// gets that instead.
     pub fn current_format(&self) -> u16 {
         if self.tracks_deliveries() { 2 } else { 1 }
     }

@@ -22,7 +22,7 @@ use crate::{
     },
     rules::{Rules, Values},
     state::State,
-    subjects::locks::LockCommand,
+    subjects::{locks::LockCommand, shifts::LEAD_USUAL_MS},
 };
 
 /// A command that one person may normally issue, wrapped so that two officers approve it.
@@ -141,6 +141,15 @@ impl State {
             } else if is_planned && has_left {
                 why = Some(format!(
                     "the release of paper {paper} is approved, so a further sitting takes two officers"
+                ));
+            } else if self.guards_early_releases()
+                && !self.approves_alone()
+                && self
+                    .approved_release(paper)
+                    .is_some_and(|at| new.opens.since_ms(at) > LEAD_USUAL_MS)
+            {
+                why = Some(format!(
+                    "paper {paper} is released long before this sitting, so planning it takes two officers"
                 ));
             }
         }

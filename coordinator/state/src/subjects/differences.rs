@@ -316,7 +316,9 @@ impl State {
         let all = self.registry.consent.approvals.iter();
         all.filter_map(|(key, row)| match row.act {
             Act::Subject(SubjectCommand::Closing(
-                ClosingCommand::Close(exam, _) | ClosingCommand::Except(exam, _),
+                ClosingCommand::Close(exam, _)
+                | ClosingCommand::CloseWithScale(exam, ..)
+                | ClosingCommand::Except(exam, _),
             )) => Some((*key, exam)),
             _ => None,
         })

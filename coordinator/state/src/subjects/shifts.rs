@@ -1,15 +1,17 @@
-//! Support for an exam in many shifts: its own choice of venues, one approval for all its papers' releases, and a
-//! record of who got their shift by lot.
+//! Support for an exam in many shifts: its own choice of venues, one approval for all its papers' releases, a record
+//! of who got their shift by lot, and the scale that its first closing signs.
 
 #[cfg(test)]
 mod golden;
+mod lots;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use exams::edition::SignedScale;
 use numbered::numbered;
 use protocol::{
     exam::ExamId,
-    ids::{CandidateId, PaperRef, SittingId},
+    ids::{PaperRef, SittingId},
     site::Site,
     time::Instant,
 };
@@ -18,6 +20,7 @@ use serde::{Deserialize, Serialize};
 
 #[cfg(test)]
 pub(crate) use self::golden::{golden, prepare_golden};
+pub use self::lots::{Placement, ScaleMethod};
 use crate::{
     model::{
         act::Act,
@@ -34,18 +37,26 @@ use crate::{
 
 /// The maximum number of papers whose release one request schedules.
 const RELEASES_MAX: usize = 200;
-/// The number of consecutive candidate numbers that one row of `drawn` covers. Each command of a seat draw rewrites
-/// whole rows, so they must be small.
-const NUMBERS_PER_ROW: u32 = 8192;
+
+/// The longest usual time between a paper's release and a sitting on it. Staff can read a released paper, so a longer
+/// time is warned of.
+pub const LEAD_USUAL_MS: i64 = 2 * 3_600_000;
 
 tables! {
     pub(crate) struct Shifts {
         /// When each exam was created, recorded from feature level 11 on. An earlier exam has no row and no record of
         /// who got their shift by lot, so it keeps the older method of normalising marks.
         created: Table<ExamId, Instant> = Table::new(181_u8),
-        /// For each sitting, the candidates whom a seat draw assigned to it.
+        /// For each sitting of an exam with [`ScaleMethod::Inferred`], the candidates whom any seat draw assigned to it.
         drawn: Table<(SittingId, Offset), RoaringBitmap> = Table::new(182_u8),
         venues: Table<ExamId, BTreeSet<Site>> = Table::new(183_u8),
+        /// The exams that were created at feature level 12 or later.
+        declaring: Table<ExamId, ()> = Table::new(190_u8),
+        /// For each sitting of such an exam, the candidates whom a draw assigned to it and who have stayed there, by
+        /// the draw's number.
+        lots: Table<(SittingId, Offset), BTreeMap<u32, RoaringBitmap>> = Table::new(191_u8),
+        /// The scale that two officers approved with an exam's first closing, for the leader to sign.
+        approved_scales: Table<ExamId, SignedScale> = Table::new(192_u8),
     }
 }
 
@@ -65,19 +76,19 @@ impl State {
         self.level() >= 11
     }
 
-    /// Whether [`Self::drawn_into`] is complete for the sittings of this exam.
-    pub fn records_lots(&self, exam: ExamId) -> bool {
-        self.subjects.shifts.created.contains(&exam)
+    /// Whether the cluster's level makes two officers plan an exam's first sitting on a paper that is released long
+    /// before it.
+    pub(crate) fn guards_early_releases(&self) -> bool {
+        self.level() >= 12
     }
 
-    /// Returns the candidates whom a draw assigned to this sitting. They may have been moved since.
-    pub fn drawn_into(&self, sitting: SittingId) -> RoaringBitmap {
-        let rows = self
-            .subjects
-            .shifts
-            .drawn
-            .range((sitting, Offset(0))..=(sitting, Offset(u32::MAX)));
-        rows.fold(RoaringBitmap::new(), |all, (_, some)| all | some)
+    /// Returns the earliest time for which a paper's release is approved, which may be past.
+    pub fn approved_release(&self, paper: PaperRef) -> Option<Instant> {
+        let at_once = self.authorised(paper).map(|row| row.at);
+        at_once
+            .into_iter()
+            .chain(self.schedule(paper).map(|row| row.at))
+            .min()
     }
 
     /// Returns the venues to which an exam's draws are restricted. An empty set means all venues.
@@ -90,36 +101,14 @@ impl State {
             .unwrap_or_default()
     }
 
-    pub(crate) fn begin_recording_lots(&mut self, exam: ExamId, at: Instant, changes: &mut Changes) {
-        if self.has_shifts() && self.exam(exam).is_none() {
-            self.subjects.shifts.created.put(changes, exam, at);
-        }
+    /// Returns the scale that two officers approved with the exam's first closing. A closing that was taken back after
+    /// a restore has it only in its signed manifest.
+    pub fn approved_scale(&self, exam: ExamId) -> Option<&SignedScale> {
+        self.subjects.shifts.approved_scales.get(&exam)
     }
 
-    /// Records the candidates whose sitting a draw has chosen. Call it before the draw's seats are stored. A candidate
-    /// who already had that sitting got only a seat by lot, and is not recorded.
-    pub(crate) fn record_lots(
-        &mut self,
-        exam: ExamId,
-        seats: impl Iterator<Item = (CandidateId, SittingId)>,
-        changes: &mut Changes,
-    ) {
-        let mut rows = BTreeMap::new();
-        for (id, sitting) in seats.filter(|_| self.records_lots(exam)) {
-            if self
-                .registered(exam, id)
-                .is_some_and(|row| row.registration.sitting != Some(sitting))
-            {
-                let row = rows.entry((sitting, Offset(id.0 / NUMBERS_PER_ROW)));
-                row.or_insert_with_key(|key| {
-                    self.subjects.shifts.drawn.get(key).cloned().unwrap_or_default()
-                })
-                .insert(id.0);
-            }
-        }
-        for (key, row) in rows {
-            self.subjects.shifts.drawn.put(changes, key, row);
-        }
+    pub(crate) fn approve_scale(&mut self, exam: ExamId, scale: SignedScale, changes: &mut Changes) {
+        self.subjects.shifts.approved_scales.put(changes, exam, scale);
     }
 }
 

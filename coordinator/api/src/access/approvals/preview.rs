@@ -80,7 +80,7 @@ previews! {
     WriteOff(OutstandingSite) in write_off,
     /// The people whom the request debars, or whose debarment it lifts.
     Debarment(DebarmentPreview) in debarment,
-    /// When each paper of an exam would be released.
+    /// When each paper would be released, and all its sittings.
     Releases(ReleasesPreview) in releases,
 }
 
@@ -91,6 +91,15 @@ impl ActPreview {
             Self::Order(order) => &order.other_exams,
             Self::Exception(exception) => &exception.other_exams,
             _ => &[],
+        }
+    }
+
+    /// Returns the number of changes since the request that the preview names, if it counts them. The second officer's
+    /// approval sends it back as `changes_seen`.
+    pub fn changes_since_request(&self) -> Option<u32> {
+        match self {
+            Self::Releases(releases) => releases.changes,
+            _ => None,
         }
     }
 

@@ -1,12 +1,11 @@
 //! The pages on which the second officer reads a request, and approves or rejects it.
 
 use ops_api::{
-    ActKind, SharesMade, SittingRow,
+    ActKind, SharesMade,
     access::{
         approvals::{ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest},
         audit::ListAudit,
     },
-    prepare::sittings::ListSittings,
 };
 use protocol::audit::{AuditEntry, AuditOutcome};
 
@@ -26,8 +25,8 @@ struct Decision<'a> {
     cx: &'a Context,
     request: PendingRequest,
     shown: Option<Shown>,
-    /// The sittings of the paper that would be released.
-    sittings: Vec<SittingRow>,
+    /// The number of changes since the request that the preview names, if it counts them.
+    changes_seen: Option<u32>,
     /// Why the request can no longer be carried out, or `None` if it can.
     obstacle: Option<String>,
 }
@@ -76,22 +75,14 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         None => None,
     };
     let obstacle = failure.or_else(|| Some(shown.as_ref()?.preview.obstacle()?.sentence()));
-    let mut sittings = Vec::new();
-    if matches!(request.kind, ActKind::Release | ActKind::Schedule) {
-        sittings = cx
-            .call_if_allowed(ListSittings { recent: true })
-            .await
-            .unwrap_or_default();
-        sittings.retain(|row| !row.cancelled && request.paper.as_ref() == Some(&row.paper));
-        sittings.sort_by_key(|row| row.opens);
-    }
+    let changes_seen = shown.as_ref().and_then(|one| one.preview.changes_since_request());
     Reply::page(
         request.what.capitalised(),
         &Decision {
             cx: &cx,
             request,
             shown,
-            sittings,
+            changes_seen,
             obstacle,
         },
     )
@@ -103,8 +94,12 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
             request: cx.form.text("request"),
         })
         .await?;
-    let (request, body) = (asked.id.clone(), approval_steps::confirmation(&cx.form));
-    let made = cx.call(ConfirmRequest { request, body }).await?;
+    let confirm = ConfirmRequest {
+        request: asked.id.clone(),
+        changes_seen: cx.form.get("changes_seen")?,
+        body: approval_steps::confirmation(&cx.form),
+    };
+    let made = cx.call(confirm).await?;
     if !made.shares.is_empty() {
         return Reply::fragment(&Shares { made });
     }

@@ -18,6 +18,7 @@ use ops_api::{
             WithdrawPaper,
         },
         shares::{DealToAccounts, DealingRow, FetchShare, ListDealings, NewDealing, OwnShare},
+        shifts::{PreviewRelease, ReleaseWay},
         sittings::ListSittings,
     },
 };
@@ -30,7 +31,10 @@ pub(crate) use self::upload::{Findings, Upload};
 
 use crate::{
     form::unreadable,
-    pages::exam_day::sitting_summary::{self, Gate},
+    pages::{
+        access::approval_steps,
+        exam_day::sitting_summary::{self, Gate},
+    },
     prelude::*,
 };
 
@@ -72,6 +76,14 @@ struct Paper<'a> {
 #[template(path = "prepare/papers/share.html")]
 struct Share {
     own: OwnShare,
+}
+
+/// The preview of a release, with the button that asks for it.
+#[derive(Template)]
+#[template(path = "prepare/papers/ask.html")]
+struct Ask {
+    html: String,
+    button: Text,
 }
 
 async fn with_gates(cx: &Context, request: ListPapers) -> Result<Vec<(Gate, PaperRow)>, ServiceError> {
@@ -212,7 +224,28 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     )
 }
 
+/// Returns the preview that comes before a release, a schedule or a dealing, or `None` for any other form.
+async fn preview(cx: &Context) -> Result<Option<Ask>, ServiceError> {
+    let (at, by_shares, button) = match cx.form.text("do").as_str() {
+        "schedule" => (Some(cx.form.time("at")?), false, t("papers.ask_to_open_it")),
+        "release" => (None, false, t("papers.ask_to_open_it_now")),
+        "deal" | "shares" => (None, true, t("papers.ask_to_deal_them")),
+        _ => return Ok(None),
+    };
+    let (paper, body) = (cx.form.text("paper"), ReleaseWay { at, by_shares });
+    let preview = cx.call(PreviewRelease { paper, body }).await?;
+    let html = approval_steps::show(cx, &cx.form.text("back"), preview)
+        .await?
+        .html;
+    Ok(Some(Ask { html, button }))
+}
+
 pub(crate) async fn decide(cx: Context) -> PageResult {
+    if !cx.form.has("confirmed")
+        && let Some(ask) = preview(&cx).await?
+    {
+        return Reply::fragment(&ask);
+    }
     let (form, paper) = (&cx.form, cx.form.text("paper"));
     let few = |name| {
         form.get::<u16>(name)

@@ -8,7 +8,7 @@ use crate::{
     close::closings,
     mark::keys,
     output::{Output, printable},
-    prepare::sittings,
+    prepare::{release, sittings},
     publish::{publications, results},
 };
 
@@ -16,7 +16,7 @@ impl View for ActPreview {
     fn text(&self) -> String {
         let own = match self {
             Self::Debarment(preview) => crate::prepare::debarments::preview(preview),
-            Self::Releases(preview) => crate::prepare::exams::releases::preview(preview),
+            Self::Releases(preview) => release::preview::text(preview),
             Self::Change(preview) => sittings::view::preview(preview),
             Self::Key(preview) => keys::key_preview(preview),
             Self::Closing(preview) => closings::view::closing(preview),
@@ -37,6 +37,11 @@ impl View for ActPreview {
             Self::Change(preview) if output.is_json() => {
                 for warning in &preview.warnings {
                     output.warn(&warning.text);
+                }
+            }
+            Self::Releases(preview) if output.is_json() => {
+                for warning in release::preview::warnings(preview) {
+                    output.warn(&printable(warning));
                 }
             }
             Self::Key(preview) => output.list("look at these:", &preview.warnings),

@@ -74,6 +74,8 @@ pub(super) struct VerifiedEdition {
     pub(super) undelivered: Vec<exams::edition::UndeliveredSite>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) differences: Option<Summary>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) scale: Option<exams::edition::SignedScale>,
     /// How this edition's manifest differs from the previous edition's.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) changes: Vec<String>,
@@ -110,6 +112,7 @@ impl VerifiedEdition {
             names_checked: false,
             undelivered: manifest.undelivered.clone(),
             differences: manifest.differences.clone(),
+            scale: manifest.scale.clone(),
             changes: Vec::new(),
             districts: manifest.districts.clone(),
         }

@@ -28,8 +28,13 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
             counted(preview.attempts, "attempt", "attempts")
         )
     }));
-    let findings: [(&str, &NamedCandidates, &str); 3] = [
+    let findings: [(&str, &NamedCandidates, &str); 4] = [
         ("not handed in", &preview.open, "Their answers so far count"),
+        (
+            "began a sitting that was cancelled or annulled",
+            &preview.cancelled,
+            "Those answers do not count",
+        ),
         (
             "two devices disagree",
             &preview.disputed,
@@ -69,6 +74,7 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
     if lines.len() == 1 {
         lines.push("everybody who began has handed in, and every exam server has delivered".to_owned());
     }
+    lines.extend(preview.scale.iter().flat_map(crate::publish::scale::lines));
     lines.extend(crate::prepare::namesakes::to_check(&preview.people));
     lines.extend(super::differences::lines(&preview.differences));
     lines.extend(signs_differently(&preview.signs_differently));
@@ -259,13 +265,17 @@ pub(super) fn verified(verified: &Verified) -> String {
             .as_ref()
             .map(|summary| printable(&summary.to_string()));
         let changes = changes.map_or_else(String::new, |text| format!("\n  changes during the exam: {text}"));
+        let scale = one.scale.as_ref().map_or_else(String::new, |signed| {
+            let papers = results::normalisation::scale_in_words(&signed.papers);
+            format!("\n  the scale that it signs: {}", printable(&papers))
+        });
         let checked = match (one.sheets_checked, one.names_checked) {
             (true, true) => "the signature, the sheets and the names hold",
             (true, false) => "the signature and the sheets hold",
             (false, _) => "the signature holds",
         };
         format!(
-            "edition {}: {what}, by {} on {}\n  {}, root {}\n  {checked}{changes}{undelivered}{in_manifest}",
+            "edition {}: {what}, by {} on {}\n  {}, root {}\n  {checked}{scale}{changes}{undelivered}{in_manifest}",
             one.number,
             printable(&one.by),
             times::shown(one.at),

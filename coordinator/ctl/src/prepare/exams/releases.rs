@@ -1,17 +1,14 @@
 //! `parikshactl exam schedule` schedules the release of every shift's paper with a single request.
 
-use ops_api::prepare::shifts::{
-    PlannedRelease, PreviewReleases, ReleaseLead, ReleasesPreview, ScheduleReleases,
-};
+use ops_api::prepare::shifts::{PreviewReleases, ReleaseLead, ScheduleReleases};
 
 use super::arguments::ScheduleOptions;
 use crate::{
     access::approver::{Approved, Approver},
     client::Client,
     failure::Failure,
-    output::{Output, printable, table},
+    output::Output,
     prepare::release::summary,
-    times,
 };
 
 pub(super) async fn run(options: ScheduleOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -35,26 +32,4 @@ pub(super) async fn run(options: ScheduleOptions, client: &Client, output: &Outp
         Some(preview),
     );
     output.show(&Approved { decided, preview }, |one| summary(&one.decided))
-}
-
-pub(crate) fn preview(preview: &ReleasesPreview) -> String {
-    let cells = |one: &PlannedRelease| {
-        vec![
-            printable(&one.title),
-            one.paper.clone(),
-            times::shown(one.at),
-            times::shown(one.opens),
-        ]
-    };
-    let mut lines = vec![table(
-        &["sitting", "paper", "released", "opens"],
-        preview.releases.iter().map(cells),
-    )];
-    lines.extend(
-        preview
-            .warnings
-            .iter()
-            .map(|text| format!("WARNING: {}", printable(text))),
-    );
-    lines.join("\n")
 }

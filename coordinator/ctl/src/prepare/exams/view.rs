@@ -125,6 +125,7 @@ pub(super) fn detail(detail: &ExamDetail, blockers: &[String]) -> String {
     lines.extend((!exam.sittings.is_empty()).then(|| sittings::view::list(&exam.sittings)));
     lines.extend((!detail.venues.is_empty()).then(|| venues(&detail.venues)));
     lines.extend(draws(detail));
+    lines.extend(detail.scale.iter().flat_map(crate::publish::scale::lines));
     lines.extend(
         detail
             .problems

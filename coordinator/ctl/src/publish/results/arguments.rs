@@ -11,7 +11,7 @@ use crate::prepare::release::OfficerToken;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ExamResultCommand {
-    /// Shows an exam's pass marks and tie-breaks, or replaces them by a file's; that takes two officers
+    /// Shows an exam's pass marks, tie-breaks and scale, or replaces them by a file's; that takes two officers
     Rules(RulesOptions),
     /// Keeps results back until they are reinstated; takes two officers
     Withhold(OrderOptions),

@@ -37,6 +37,10 @@ pub(super) fn lines(summary: &Summary) -> Vec<String> {
         lines.extend(summary.papers.iter().map(|one| paper(summary, one)));
     }
     if let Some(one) = summary.papers.iter().find(|one| one.treatment.is_none()) {
+        if summary.scale.is_empty() {
+            let papers = summary.papers.iter().map(|one| &one.paper);
+            lines.push(crate::publish::scale::declaration(papers));
+        }
         lines.push(format!(
             "to decide, write under [papers] in the rules: {} = \"equate\", or \"as-scored\"",
             one.paper

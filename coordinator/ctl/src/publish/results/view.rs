@@ -45,6 +45,7 @@ pub(crate) fn rules_preview(preview: &RulesPreview) -> String {
         lines.extend([summary(&preview.summary), difference(&preview.difference)]);
     } else {
         lines.push("the exam is open, so there are no marks to count yet".to_owned());
+        lines.extend(preview.scale.iter().flat_map(crate::publish::scale::lines));
     }
     lines.extend(findings(&preview.summary));
     lines.join("\n")

@@ -7,7 +7,11 @@ use exams::edition::Manifest;
 use protocol::wording::first_few;
 
 use super::day;
-use crate::{Inputs, Rules, normalisation::Method};
+use crate::{
+    Inputs, Rules,
+    normalisation::{Method, scale_in_words},
+    publication,
+};
 
 pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]) -> Vec<String> {
     let (mut lines, none) = (Vec::new(), Rules::default());
@@ -20,6 +24,9 @@ pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]
         lines.push(match method.method {
             Method::AsScored => {
                 "the marks on each paper count as they are, unless the rules say otherwise".into()
+            }
+            Method::Mean if method.by_lot.is_empty() && method.placed_by_hand == 0 => {
+                "papers whose shifts were drawn by lot: none".into()
             }
             Method::Mean => format!(
                 "papers whose shifts were drawn by lot: {by_lot}; candidates whose sitting was not drawn: {}",
@@ -35,7 +42,11 @@ pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]
     let earlier = [&none]
         .into_iter()
         .chain(inputs.rules.iter().map(|one| &one.rules));
-    for (before, one) in earlier.zip(&inputs.rules).skip(previous.rules.len()) {
+    // The versions after these could not change the scale, because a result had fixed it.
+    let fixing = inputs.fixed_scale().and(inputs.decisions.fixed_by.first());
+    let fixing = fixing.and_then(|one| publication::Manifest::parse(one.manifest.as_bytes()).ok());
+    let effective = fixing.map_or(usize::MAX, |manifest| manifest.rules.len());
+    for (place, (before, one)) in earlier.zip(&inputs.rules).enumerate().skip(previous.rules.len()) {
         let named: BTreeSet<_> = before.papers.keys().chain(one.rules.papers.keys()).collect();
         let changed = named
             .into_iter()
@@ -53,6 +64,16 @@ pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]
                 )
             })
             .collect();
+        let is_late = editions
+            .first()
+            .is_some_and(|closing| closing.edition.at < one.at);
+        let [old, new] = [before, &one.rules].map(|rules| rules.scale_after(inputs.signed_scale()));
+        if is_late && old != new && place < effective {
+            each.push(new.map_or_else(
+                || "the scale follows the exam's older method".into(),
+                |papers| format!("the scale is {}", scale_in_words(&papers)),
+            ));
+        }
         if one.rules.normalise_anew_after > before.normalise_anew_after {
             each.push("all papers are normalised anew".into());
         }

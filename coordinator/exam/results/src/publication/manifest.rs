@@ -19,8 +19,8 @@ use crate::{
 
 /// The newest version of the manifest and of all files under it. Format 2 adds the undelivered sites and their
 /// candidates' status, and may be based on editions in format 2. Format 3 adds the method of normalisation, and the
-/// scale that earlier results have fixed.
-pub const FORMAT: u16 = 3;
+/// scale that earlier results have fixed. Format 4 adds the scale that officers have declared.
+pub const FORMAT: u16 = 4;
 
 /// Leaf 0 of a publication. Every candidate gets a copy, so it names no candidate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,17 +114,9 @@ impl Manifest {
         }
         match parse("the manifest of a publication", line)? {
             Versions {
-                format: 1,
-                scoring: 1,
-            }
-            | Versions {
-                format: 2,
-                scoring: 2,
-            }
-            | Versions {
-                format: FORMAT,
-                scoring: SCORING,
-            } => parse("the manifest", line),
+                format: format @ 1..=FORMAT,
+                scoring: scoring @ 1..=SCORING,
+            } if format == scoring => parse("the manifest", line),
             Versions { format, scoring } => Err(Error(format!(
                 "the publication has format {format} and scoring rules {scoring}, which this version does not know; use a newer one"
             ))),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use papers::plural;
 use protocol::ids::CandidateId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -9,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     Inputs, OutOf, PaperGroup, Points, Results, Row, Rules, Table,
     equating::{CANDIDATES_MIN, Totals},
+    normalisation::scale_in_words,
 };
 
 /// The maximum number of rows in a conversion table. A paper with more marks than this gets a table in larger steps.
@@ -87,15 +89,70 @@ pub(super) fn effects(table: &Table, results: &Results, inputs: &Inputs) -> Vec<
     all
 }
 
-/// Returns a message for each paper whose treatment is undecided, which gives the cause and the change that the rules
+/// Returns messages about the papers whose treatment is undecided, which give the cause and the change that the rules
 /// need.
-pub(super) fn blockers(results: &Results, rules: &Rules) -> impl Iterator<Item = String> {
-    results.papers.iter().filter(|one| one.treatment.is_none()).map(|one| {
-let (name, count) = (one.name(), one.candidates);
-match (rules.papers.get(&one.paper), results.fixed_by) {
-(Some(_), Some(number)) => format!("the rules for {name} need another scale than publication {number} has fixed; take that back, or order a new normalisation in the rules"),
-(Some(_), None) => format!("{name} has no scale to be normalised to; in the rules, make a paper that was sat the base"),
-(None, _) => format!("{count} sat {name}, and only shifts of {CANDIDATES_MIN} that were drawn by lot are normalised without asking; say in the rules whether it is normalised"), } })
+pub(super) fn blockers(results: &Results, rules: &Rules) -> Vec<String> {
+    let undecided: Vec<_> = results
+        .papers
+        .iter()
+        .filter(|one| one.treatment.is_none())
+        .collect();
+    let lacks_scale = results.declared.is_some() && results.scale.is_empty() && results.fixed_by.is_none();
+    if lacks_scale && !undecided.is_empty() {
+        return vec![format!(
+            "candidates sat {}, and the exam has no scale; declare in the rules which papers form the scale, or that each counts as scored",
+            plural::counted(results.papers.len(), "paper", "different papers")
+        )];
+    }
+    let blocker = |one: &PaperGroup| {
+        let (name, count) = (one.name(), one.candidates);
+        let why = match (rules.papers.get(&one.paper), results.fixed_by) {
+            (Some(_), Some(number)) => {
+                return format!(
+                    "the rules for {name} need another scale than publication {number} has fixed; take that back, or order a new normalisation in the rules"
+                );
+            }
+            (Some(_), None) => {
+                return format!(
+                    "{name} has no scale to be normalised to; in the rules, make a paper that was sat the base"
+                );
+            }
+            (None, _) if results.declared.is_some() => "which is not in the scale".to_owned(),
+            (None, _) => {
+                format!(
+                    "and only shifts of {CANDIDATES_MIN} that were drawn by lot are normalised without asking"
+                )
+            }
+        };
+        format!("{count} sat {name}, {why}; say in the rules whether it is normalised")
+    };
+    undecided.into_iter().map(blocker).collect()
+}
+
+/// Warns of each declared paper that is missing from the scale, or that is too small to be a steady part of it.
+pub(super) fn scale_warnings(results: &Results) -> Vec<String> {
+    let declared = results
+        .declared
+        .iter()
+        .flatten()
+        .filter(|_| results.fixed_by.is_none());
+    let is_large = |one: &PaperGroup| one.candidates >= CANDIDATES_MIN;
+    // If all papers are small, [`warning`] says so in one line.
+    let has_large = results.papers.iter().any(is_large);
+    let each = declared.filter_map(|paper| match results.papers.iter().find(|one| one.paper == *paper) {
+        None => Some(format!(
+            "paper {paper} is declared as part of the scale, but it was cancelled or nobody sat it; the scale is {}",
+            scale_in_words(results.scale.keys())
+        )),
+        Some(one) => (has_large && !is_large(one)).then(|| {
+            format!(
+                "{} is part of the scale, but only {} count on it, so chance moves everybody's marks; the rules can take it out",
+                one.name(),
+                one.candidates
+            )
+        }),
+    });
+    each.collect()
 }
 
 pub(super) fn passes_as_scored(row: &Row, ordered: Option<Points>, rules: &Rules) -> Option<bool> {

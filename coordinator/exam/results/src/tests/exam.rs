@@ -165,6 +165,7 @@ impl Exam {
             format: self.format.min(2),
             undelivered: Vec::new(),
             outside_scope: Vec::new(),
+            scale: None,
             differences: None,
             exam: "tet-1".into(),
             title: "शिक्षक पात्रता परीक्षा".into(),

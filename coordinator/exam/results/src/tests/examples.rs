@@ -180,6 +180,7 @@ fn an_independent_program_computes_the_same_results() {
         ("format-1", Exam::small()),
         ("format-2", Exam::in_both_formats()),
         ("format-3", Exam::small_revised()),
+        ("format-4", Exam::small_declared()),
     ];
     for (name, exam) in examples().chain(golden) {
         let (code, printed) = recompute(exam.publish());

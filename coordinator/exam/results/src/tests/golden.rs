@@ -27,6 +27,7 @@ fn the_golden_publications_stand() {
     assert_golden_stands(1, 3, [5, 2, 0, 1, 1, 1, 1, 0, 0]);
     assert_golden_stands(2, 4, [6, 2, 0, 0, 0, 1, 1, 0, 1]);
     assert_golden_stands(3, 3, [4, 2, 0, 1, 1, 1, 2, 0, 0]);
+    assert_golden_stands(4, 3, [4, 2, 0, 1, 1, 1, 2, 0, 0]);
 }
 
 fn assert_golden_stands(format: u16, editions: u32, expected: [u32; 9]) {
@@ -69,6 +70,7 @@ fn building_them_anew_gives_the_same_bytes() {
     assert_same_bytes(&after_an_interim_result(Exam::small()));
     assert_same_bytes(&after_an_interim_result(Exam::in_both_formats()));
     assert_same_bytes(&Exam::small_revised());
+    assert_same_bytes(&Exam::small_declared());
 }
 
 /// The name and text of each file in the auditor's folder.

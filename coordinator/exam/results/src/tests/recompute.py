@@ -150,7 +150,7 @@ def load(folder: Path) -> Publication:
 def parse(folder: Path, files: Json) -> Publication:
     manifest, decisions = json.loads(files["manifest"]), json.loads(files["decisions"])
     version = manifest["format"], manifest["scoring"]
-    require_known("version", version, (1, 1), (2, 2), (3, 3))
+    require_known("version", version, (1, 1), (2, 2), (3, 3), (4, 4))
     key_lines = lines(folder / "keys.jsonl")[: len(manifest["keys"])]
     keys = [json.loads(line)["key"] for line in key_lines]
     marks = [json.loads(line) for line in files["marks"].splitlines()]
@@ -450,6 +450,20 @@ def choose_scale(
     return named or list(regular) or (unnamed if len(unnamed) == 1 else forced), regular
 
 
+def declared_scale(publication: Publication) -> set[str] | None:
+    """Returns the papers that officers declared, or None for an older method."""
+    rules, decisions = publication.rules, publication.decisions
+    signed = decisions.get("normalisation", {}).get("scale")
+    if signed is None and "scale" not in rules:
+        return None
+    versions = publication.manifest["rules"]
+    if signed is not None and (not versions or versions[-1]["at"] <= decisions["closed_at"]):
+        return set(signed)
+    said = rules.get("papers", {})
+    named = {*rules.get("scale", []), *(paper for paper in said if said[paper] == "base")}
+    return named or {paper for paper in signed if said.get(paper) != "as-scored"}
+
+
 def distributions(ranked: list[Score]) -> dict[str, Distribution]:
     papers = {score.paper for score in ranked}
     return {p: Distribution([s for s in ranked if s.paper == p]) for p in papers}
@@ -458,9 +472,18 @@ def distributions(ranked: list[Score]) -> dict[str, Distribution]:
 def fresh_normalisation(publication: Publication, ranked: list[Score]) -> Normalisation:
     said, own = publication.rules.get("papers", {}), distributions(ranked)
     sizes = {paper: len(each.wholes) for paper, each in own.items()}
-    scale, regular = choose_scale(publication.decisions, said, sizes)
-    treatments = dict.fromkeys(regular if regular >= set(scale) else (), "equate")
-    treatments |= said | ({scale[0]: "base"} if len(scale) == 1 else {})
+    if (declared := declared_scale(publication)) is None:
+        scale, regular = choose_scale(publication.decisions, said, sizes)
+        treatments = dict.fromkeys(regular if regular >= set(scale) else (), "equate") | said
+    else:
+        is_only_paper = len(sizes) == 1 and not said.keys() & sizes.keys()
+        scale = [paper for paper in sizes if is_only_paper or paper in declared]
+        by_lot = publication.decisions.get("normalisation", {}).get("by_lot", [])
+        regular = {paper for paper in by_lot if sizes.get(paper, 0) >= LEAST_TO_EQUATE}
+        has_regular_base = any(said.get(paper) == "base" for paper in regular)
+        treatments = dict.fromkeys(regular if has_regular_base else (), "equate")
+        treatments |= said | dict.fromkeys(scale, "equate")
+    treatments |= {scale[0]: "base"} if len(scale) == 1 else {}
     return Normalisation([own[p] for p in scale if p in own], treatments, own)
 
 
@@ -468,10 +491,12 @@ def fixed_normalisation(publication: Publication, ranked: list[Score]) -> Normal
     """It works from the carried results, and does not trust the numbers in `fixed`."""
     first = publication.fixed_by[0]
     declared = fresh_normalisation(first, score_ranked(first))
-    found = Normalisation(declared.scale, {}, distributions(ranked))
+    later = dict.fromkeys(declared_scale(publication) or (), "equate")
+    found = Normalisation(declared.scale, later, distributions(ranked))
     for result in reversed(publication.fixed_by):
         totals = distributions(score_ranked(with_keys(result, publication.keys)))
-        said = declared.treatments if result is first else result.rules.get("papers", {})
+        said = dict.fromkeys(declared_scale(result) or (), "equate")
+        said = declared.treatments if result is first else said | result.rules.get("papers", {})
         found.percentiles |= totals
         found.treatments |= {paper: said[paper] for paper in totals if paper in said}
     found.treatments |= publication.rules.get("papers", {})

@@ -38,7 +38,7 @@ impl Exam {
         self.inputs.decisions.normalisation = Some(Normalisation {
             method: Method::Mean,
             by_lot,
-            placed_by_hand: 0,
+            ..Normalisation::default()
         });
         (self.format, self.heading.stage) = (3, Stage::Final);
         self
@@ -71,13 +71,13 @@ impl Exam {
             next.format,
             next.inputs.decisions.fixed,
             next.inputs.decisions.fixed_by,
-        ) = (3, fixed, carried);
+        ) = (self.format.max(3), fixed, carried);
         next
     }
 }
 
 /// Each candidate who has a rank in both results and other marks: their number, their former rank, and the size of the change.
-fn moved(before: &Exam, after: &Exam) -> Vec<(u32, u32, Points)> {
+pub(super) fn moved(before: &Exam, after: &Exam) -> Vec<(u32, u32, Points)> {
     let rows = (1..).zip(before.results().rows.into_iter().zip(after.results().rows));
     rows.filter_map(|(number, (old, new))| {
         let by = (old.marks()?.total.0 - new.marks()?.total.0).abs();
@@ -87,7 +87,7 @@ fn moved(before: &Exam, after: &Exam) -> Vec<(u32, u32, Points)> {
 }
 
 #[track_caller]
-fn assert_follows(earlier: &Exam, later: &Exam) {
+pub(super) fn assert_follows(earlier: &Exam, later: &Exam) {
     assert_says(
         &assert_stands(&later.publish(), &earlier.kept_publication()).checked,
         "that publication 1 fixed",

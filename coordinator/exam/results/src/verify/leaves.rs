@@ -23,6 +23,7 @@ pub(super) fn check(
     let (manifest, stage) = (&publication.manifest, publication.manifest.heading.stage);
     check_root(report, publication, text);
     let results = compute(table, &publication.inputs)?;
+    super::scale::name(report, &publication.inputs, &results);
     if stage.has_results() {
         report
             .listed

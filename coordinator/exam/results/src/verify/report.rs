@@ -37,6 +37,9 @@ pub struct Report {
     pub candidates: u32,
     /// The counts by status that the publication declares.
     pub counts: Counts,
+    /// The papers that formed the scale of the normalisation. Empty for an exam with one paper, and for a candidate's
+    /// file.
+    pub scale: Vec<String>,
     /// For a candidate's file, their name and what is declared about them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub candidate: Option<Candidate>,
@@ -125,6 +128,7 @@ impl Report {
             key: manifest.key.clone(),
             candidates: manifest.candidates,
             counts: manifest.counts.clone(),
+            scale: Vec::new(),
             candidate: None,
             checked: Vec::new(),
             listed: Vec::new(),
@@ -204,6 +208,7 @@ impl Report {
         let lines = self
             .listed
             .iter_mut()
+            .chain(&mut self.checked)
             .chain(self.faults.iter_mut().map(|one| &mut one.text));
         let name = self.candidate.as_mut().map(|one| &mut one.name);
         for text in

@@ -1,4 +1,4 @@
-//! Checks that a revised result keeps the equating scale that the board's earlier results froze.
+//! Checks that a result has the equating scale that the closing signed, or that the board's earlier results froze.
 
 use std::collections::BTreeMap;
 
@@ -10,9 +10,71 @@ use super::{
     sheets::by_number,
 };
 use crate::{
-    Error, Table, fixing,
+    Error, Inputs, Results, Table, fixing,
+    normalisation::{Method, scale_in_words},
     publication::{Manifest, Publication},
 };
+
+/// Checks that `inputs` repeat the scale that the first closing signed, with the time that tells later rules from
+/// earlier ones.
+pub(super) fn check_signed(report: &mut Report, inputs: &Inputs, editions: &[Edition<'_>]) {
+    let signed = editions.first().and_then(|one| one.proof.manifest.scale.as_ref());
+    let decisions = &inputs.decisions;
+    let is_repeated = match (signed, &decisions.normalisation) {
+        (None, _) => inputs.signed_scale().is_none(),
+        (Some(_), None) => false,
+        (Some(signed), Some(own)) => {
+            (own.scale.as_ref(), &own.by_lot) == (Some(&signed.papers), &signed.by_lot)
+                && decisions.closed_at.is_some()
+        }
+    };
+    if !is_repeated {
+        let signed = scale_in_words(signed.iter().flat_map(|one| &one.papers));
+        report.fault(
+            FaultKind::UnlistedChange,
+            format!(
+                "the publication does not repeat what the closing signed about the scale, which is {signed}"
+            ),
+        );
+    }
+}
+
+/// Names the scale that `results` were computed with, and says who chose it.
+pub(super) fn name(report: &mut Report, inputs: &Inputs, results: &Results) {
+    if results.papers.len() < 2 && results.declared.is_none() {
+        return;
+    }
+    report.scale = results.scale.keys().cloned().collect();
+    let used = format!(
+        "the scale of the normalisation is {}",
+        scale_in_words(&report.scale)
+    );
+    let method = inputs.decisions.normalisation.as_ref().map(|one| one.method);
+    match (inputs.signed_scale(), &results.declared) {
+        (Some(signed), _) if signed.iter().eq(&report.scale) => {
+            report.checked.push(format!("{used}, as the closing signed it"));
+        }
+        (Some(signed), _) => report.list_first(format!(
+            "{used}, but the closing signed {}",
+            scale_in_words(signed)
+        )),
+        (None, Some(_)) => report.list_first(format!("{used}, which officers declared after the closing")),
+        (None, None) if results.papers.iter().all(|one| results.conversion(one).is_none()) => {
+            report.checked.push("no paper's marks are normalised".into());
+        }
+        (None, None) => {
+            report.checked.push(used);
+            report.unchecked.push(
+                "whether that scale was chosen before the marks were known: the closing signed none".into(),
+            );
+        }
+    }
+    if method == Some(Method::Mean) {
+        report.unchecked.push(
+            "whether the shifts were drawn by lot, and how many were placed by hand: that takes the board's audit log".into(),
+        );
+    }
+}
 
 /// Recomputes the frozen equating scale from the earlier results that `own` embeds, each with the sheets as they were
 /// then, and checks that `own` uses it.

@@ -206,6 +206,19 @@ impl<'a> Comparison<'a> {
         if is_corrected(paper) && own.iter().all(|(cause, _)| *cause != Cause::Key) {
             found.push(Cause::GroupKey);
         }
+        // The portal does not know the scale that the closing signed. So it is sure of another scale only if the rules
+        // named both, and otherwise infers one from changed rules if nothing else explains the marks.
+        let (old, new) = (was.scale_rules(), is.scale_rules());
+        let is_sure = old.0.is_some() && new.0.is_some() && old.0 != new.0;
+        if !is_fixed
+            && (is_sure
+                || (old != new
+                    && found.is_empty()
+                    && own.is_empty()
+                    && !others().chain([paper]).any(is_resized)))
+        {
+            return vec![Cause::OtherBase];
+        }
         if (!is_fixed && others().chain([paper]).any(is_resized)) || (found.is_empty() && own.is_empty()) {
             found.push(Cause::Others);
         }

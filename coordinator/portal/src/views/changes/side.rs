@@ -1,5 +1,7 @@
 //! One side of a comparison: a candidate's record in one publication, parsed.
 
+use std::collections::BTreeSet;
+
 use exams::sheet::Sheet;
 use portal_format::publication::Record;
 use protocol::{hash::Hash, ids::SittingId};
@@ -111,8 +113,19 @@ impl<'a> Side<'a> {
         let mut others = file.manifest.papers.keys().filter(|one| *one != own);
         others
             .next()
-            .filter(|_| others.next().is_none())
+            .filter(|_| others.next().is_none() && file.head.papers.is_empty())
             .map(String::as_str)
+    }
+
+    /// Returns what the rules say about the scale: the papers that they name for it, and those that they leave as scored.
+    pub(super) fn scale_rules(&self) -> (Option<BTreeSet<String>>, Vec<&'a String>) {
+        let rules = self.live.file.manifest.rules.last().map(|one| &one.rules);
+        let each = rules.into_iter().flat_map(|rules| &rules.papers);
+        let as_scored = each.filter(|(_, how)| **how == Treatment::AsScored);
+        (
+            rules.and_then(results::Rules::named_scale),
+            as_scored.map(|(paper, _)| paper).collect(),
+        )
     }
 
     /// Returns the number of candidates ranked on `paper`. `None` for a file written by version 0.5.0, which does not

@@ -4,7 +4,7 @@ use ops_api::{
     access::approvals::{ApproveRequest, ConfirmRequest, GetRequest, ListRequests, PendingRequest},
     close::closings::Confirmation,
 };
-use state::{APPROVAL_LIFE_MS, ApprovalRow, Command, Rejection, State};
+use state::{APPROVAL_LIFE_MS, Act, ApprovalRow, Command, Rejection, State};
 
 use crate::{
     Caller, Handler, Service, ServiceError,
@@ -27,8 +27,12 @@ impl Handler for ListRequests {
 
 impl Handler for ApproveRequest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (request, body) = (self.request, Confirmation::default());
-        ConfirmRequest { request, body }.run(service, caller).await
+        let confirm = ConfirmRequest {
+            request: self.request,
+            changes_seen: self.changes_seen,
+            body: Confirmation::default(),
+        };
+        confirm.run(service, caller).await
     }
 }
 
@@ -36,6 +40,9 @@ impl Handler for ConfirmRequest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let officer = caller.officer().ok_or(Rejection::OfficerNeeded)?.to_owned();
         let (act, request) = (approvals::pending(&service, &self.request)?.act, self.request);
+        if let Some(seen) = self.changes_seen {
+            require_seen(&service, &caller, &act, seen).await?;
+        }
         approvals::check_needs(&service, &caller, &act, self.body).await?;
         approvals::approve(
             &service,
@@ -44,6 +51,21 @@ impl Handler for ConfirmRequest {
             Command::ApproveRequest { request, officer },
         )
         .await
+    }
+}
+
+/// Refuses an approval whose preview is out of date. The first officer could otherwise change a sitting while the second
+/// is reading.
+async fn require_seen(service: &Service, caller: &Caller, act: &Act, seen: u32) -> Result<(), ServiceError> {
+    let preview = service
+        .centre
+        .read(|state| act.declare(state, service, caller).preview);
+    let Some(preview) = preview else { return Ok(()) };
+    match preview.await?.changes_since_request() {
+        Some(changes) if changes != seen => Err(ServiceError::conflict(
+            "a sitting has changed since you read this request; read it again",
+        )),
+        Some(_) | None => Ok(()),
     }
 }
 

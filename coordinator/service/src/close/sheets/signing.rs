@@ -151,8 +151,10 @@ impl Sheets {
         self.centre.read(|state| {
             let (named, labels) = (state.exam(exam)?, state.edition_labels(exam, edition.number)?);
             let (format, undelivered) = state.edition_format(exam, edition.number);
+            let scale = state.approved_scale(exam).filter(|_| edition.number == 1);
             Some(Manifest {
-                format,
+                format: scale.map_or(format, |_| 3),
+                scale: scale.cloned(),
                 undelivered: undelivered.to_vec(),
                 differences: None,
                 exam: named.name.clone(),

@@ -16,6 +16,7 @@ use crate::{
     Service, ServiceError, blocking,
     prepare::{
         papers::{answer_key, repeats},
+        releases,
         sittings::sitting_detail,
         venues::names::some_of,
     },
@@ -62,6 +63,10 @@ pub(crate) async fn of_change(
             .centre
             .read(|state| warn_of_new_paper(&mut preview, state, paper));
         warn_of_repeats(&mut preview, service, &original, paper).await?;
+    }
+    let early = |state: &State| releases::warnings::of_change(state, &original, (&asked.change, &plan), now);
+    for text in service.centre.read(early) {
+        warn(&mut preview, Kind::PaperKnown, text);
     }
     warn_of_candidates(&mut preview, &asked.change, places.begun, places.finished);
     warn_of_numbering(&mut preview, service, &asked.change)?;
@@ -170,6 +175,10 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Amen
         }
         preview.districts = rows.into_values().collect();
         warn_of_new_paper(&mut preview, state, resit.paper);
+        let early = releases::warnings::of_opening(state, resit.paper, resit.opens);
+        if let Some(text) = early.filter(|_| !state.is_released(resit.paper)) {
+            warn(&mut preview, Kind::PaperKnown, text);
+        }
         if state
             .sitting(resit.original)
             .is_some_and(|original| original.paper == resit.paper)

@@ -3,10 +3,13 @@
 
 use std::time::Duration;
 
-use cluster::{gateway::bundle::settled_feed, keys::evidence};
+use cluster::{
+    gateway::bundle::{self, settled_feed},
+    keys::evidence,
+};
 use ops_api::{Download, download::BINARY, machines::districts::GetBundle};
 use protocol::{
-    bundle::{self, BundleError, Secrets, Snapshot},
+    bundle::{BundleError, Secrets, Snapshot},
     feed::Document,
     ids::DistrictId,
     site::Site,

@@ -19,11 +19,8 @@ use protocol::{
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
 
-use super::{
-    bank::{Bank, Origin, Question},
-    deals::History,
-};
-use crate::ServiceError;
+use super::bank::{Bank, Origin, Question};
+use crate::{ServiceError, prepare::questions::History};
 
 type Pictures = BTreeMap<String, Picture>;
 
@@ -74,17 +71,8 @@ pub(super) fn paper(
             .question(*origin)
             .ok_or_else(|| ServiceError::fault("a deal names a question that its bank lacks"))?;
         let source = bank.source(one);
-        let right = history
-            .corrected
-            .get(&(source.paper, one.item.no))
-            .unwrap_or(&one.key);
-        let key = ItemKey {
-            marks: one.key.marks,
-            penalty: penalty
-                .filter(|_| takes_penalty(right))
-                .unwrap_or(one.key.penalty),
-            ..right.clone()
-        };
+        let mut key = bank.ruling(history, one).key.unwrap_or_else(|| one.key.clone());
+        key.penalty = penalty.filter(|_| takes_penalty(&key)).unwrap_or(key.penalty);
         let mut stimulus = None;
         if let Some(passage) = passage(bank, one) {
             let place = *passages
@@ -111,7 +99,7 @@ pub(super) fn paper(
             electives.0.entry(elective).or_default().insert(no);
         }
     }
-    let sections = name_sections(bank, &mut paper);
+    let sections = name_sections(bank, &mut paper, &items);
     let instructions = bank.sources[0].instructions();
     if bank.sources.iter().all(|one| one.instructions() == instructions) {
         paper.add_instructions(instructions);
@@ -168,7 +156,7 @@ fn passage<'a>(bank: &'a Bank, question: &Question) -> Option<&'a Flow> {
 
 /// Returns the sections for the answer key. A section with the same name as in a source gets that source's translations
 /// in `paper`.
-fn name_sections(bank: &Bank, paper: &mut Paper) -> Vec<Section> {
+fn name_sections(bank: &Bank, paper: &mut Paper, keys: &BTreeMap<ItemNo, ItemKey>) -> Vec<Section> {
     let runs = paper
         .items
         .chunk_by(|one, next| one.section == next.section)
@@ -177,7 +165,10 @@ fn name_sections(bank: &Bank, paper: &mut Paper) -> Vec<Section> {
         .map(|run| Section {
             name: run[0].section.clone(),
             items: run.iter().map(|item| item.no).collect::<BTreeSet<_>>(),
-            minimum: None,
+            minimum: bank.minimums.kept(
+                &run[0].section,
+                run.iter().map(|item| keys[&item.no].marks.decimal()).sum(),
+            ),
         })
         .collect();
     for Section { name, .. } in &sections {

@@ -3,19 +3,25 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use exams::blueprint::Tags;
-use papers::{ItemKey, answer_key::PairLine};
+use papers::{
+    ItemKey,
+    answer_key::{ItemStatus, PairLine},
+};
 use protocol::{
     choices::Elective,
     ids::{ItemNo, PaperRef},
     paper::{Item, Paper},
 };
 
+use super::minimums::Minimums;
 use crate::{
     Service, ServiceError,
-    prepare::papers::{
-        answer_key,
-        fingerprints::{self, Fingerprints},
-        publish, tags,
+    prepare::{
+        papers::{answer_key, publish, tags},
+        questions::{
+            History, Ruling,
+            fingerprints::{self, Fingerprints},
+        },
     },
 };
 
@@ -32,10 +38,13 @@ pub(super) struct Bank {
     /// The units that are drawn: a single question, or all the questions of one passage.
     pub(super) groups: Vec<Vec<Question>>,
     /// The fingerprints of every question, duplicates included.
-    pub(super) prints: HashMap<(PaperRef, ItemNo), Fingerprints>,
+    pub(super) prints: HashSet<u64>,
     /// The fingerprints of questions whose duplicates have different answer keys.
-    pub(super) disputed: HashSet<u64>,
+    differing: HashSet<u64>,
+    pub(super) minimums: Minimums,
     places: HashMap<Origin, (usize, usize)>,
+    /// The duplicates are never dealt. They are kept because a deal of an older version may name them.
+    duplicates: HashMap<Origin, Question>,
 }
 
 pub(super) struct Question {
@@ -73,6 +82,7 @@ impl Bank {
         self.places
             .get(&origin)
             .map(|(group, place)| &self.groups[*group][*place])
+            .or_else(|| self.duplicates.get(&origin))
     }
 
     pub(super) fn source(&self, question: &Question) -> &Paper {
@@ -80,7 +90,25 @@ impl Bank {
     }
 
     pub(super) fn duplicates(&self) -> usize {
-        self.prints.len() - self.places.len()
+        self.duplicates.len()
+    }
+
+    /// Counts the questions of all sources, duplicates included.
+    pub(super) fn questions(&self) -> usize {
+        self.places.len() + self.duplicates.len()
+    }
+
+    /// Returns what the board has decided about `question`. It is also faulty if its own source cancels it.
+    pub(super) fn ruling(&self, history: &History, question: &Question) -> Ruling {
+        let copy = (self.source(question), &question.item);
+        let mut ruling = history.ruling(&question.prints, copy, &question.key);
+        ruling.is_faulty |= question.key.standing != ItemStatus::Counts;
+        ruling
+    }
+
+    /// Whether the sources give `question` different keys. No reply may depend on this, because those keys are sealed.
+    pub(super) fn has_differing_keys(&self, question: &Question) -> bool {
+        question.prints.iter().any(|print| self.differing.contains(print))
     }
 
     fn add(
@@ -93,19 +121,8 @@ impl Bank {
             publish::opened(service, source)?,
             answer_key::newest(service, source)?.common,
         );
-        let languages = |paper: &Paper| papers::medium_names(paper.languages.iter().collect::<BTreeSet<_>>());
-        if let Some(first) = self
-            .sources
-            .first()
-            .filter(|first| languages(first) != languages(&paper))
-        {
-            return Err(ServiceError::conflict(format!(
-                "paper {source} is in {}, but paper {} is in {}; draw from papers with the same languages",
-                languages(&paper),
-                first.paper,
-                languages(first)
-            )));
-        }
+        self.check_languages(&paper)?;
+        self.minimums.add(&keys);
         let (mut all_tags, mut passages) = (tags::read(service, source)?, BTreeMap::new());
         for item in std::mem::take(&mut paper.items) {
             let prints = fingerprints::of_question(&paper, &item);
@@ -118,11 +135,11 @@ impl Bank {
             for print in &prints {
                 let first = seen.entry(*print).or_insert_with(|| right.clone());
                 if *first != right && !first.iter().any(|own| right.contains(own)) {
-                    self.disputed.insert(*print);
+                    self.differing.insert(*print);
                 }
             }
-            self.prints.insert((source, item.no), prints.clone());
-            let Some(key) = keys.items.remove(&item.no).filter(|_| is_new) else {
+            self.prints.extend(&prints);
+            let Some(key) = keys.items.remove(&item.no) else {
                 continue;
             };
             let mut tags = all_tags.remove(&item.no).unwrap_or_default();
@@ -130,13 +147,8 @@ impl Bank {
                 tags.insert(("section".into(), item.section.clone()));
             }
             tags.insert(("paper".into(), source.to_string()));
-            let (origin, next) = ((self.sources.len() as u8, item.no), self.groups.len());
-            let group = item
-                .stimulus
-                .map_or(next, |passage| *passages.entry(passage).or_insert(next));
-            self.groups.extend((group == next).then(Vec::new));
-            self.places.insert(origin, (group, self.groups[group].len()));
-            self.groups[group].push(Question {
+            let origin = (self.sources.len() as u8, item.no);
+            let question = Question {
                 pairs: keys
                     .layout
                     .as_mut()
@@ -147,9 +159,32 @@ impl Bank {
                 key,
                 tags,
                 prints,
-            });
+            };
+            if !is_new {
+                self.duplicates.insert(origin, question);
+                continue;
+            }
+            let (passage, next) = (question.item.stimulus, self.groups.len());
+            let group = passage.map_or(next, |passage| *passages.entry(passage).or_insert(next));
+            self.groups.extend((group == next).then(Vec::new));
+            self.places.insert(origin, (group, self.groups[group].len()));
+            self.groups[group].push(question);
         }
         self.sources.push(paper);
         Ok(())
+    }
+
+    fn check_languages(&self, paper: &Paper) -> Result<(), ServiceError> {
+        let languages = |paper: &Paper| papers::medium_names(paper.languages.iter().collect::<BTreeSet<_>>());
+        match self.sources.first() {
+            Some(first) if languages(first) != languages(paper) => Err(ServiceError::conflict(format!(
+                "paper {} is in {}, but paper {} is in {}; draw from papers with the same languages",
+                paper.paper,
+                languages(paper),
+                first.paper,
+                languages(first)
+            ))),
+            _ => Ok(()),
+        }
     }
 }

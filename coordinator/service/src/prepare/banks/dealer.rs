@@ -9,15 +9,13 @@ use state::{
     banks::{BankCommand, Draw},
 };
 
-use super::{
-    assemble,
-    bank::Bank,
-    deals::{Deal, History},
-    plan,
-};
+use super::{assemble, bank::Bank, deals::Deal, plan};
 use crate::{
     Caller, Service, ServiceError, blocking,
-    prepare::papers::publish::{self, Hand, Sealing},
+    prepare::{
+        papers::publish::{self, Hand, Sealing},
+        questions::History,
+    },
 };
 
 const POLL_EVERY: Duration = Duration::from_millis(500);
@@ -46,13 +44,17 @@ async fn carry_out(service: &Service, number: u32, draw: Draw) -> Result<(), Ser
     let (worker, sealed, title) = (service.clone(), draw.papers.len(), draw.blueprint.title.clone());
     let read = move || {
         let bank = Bank::open(&worker, &draw.sources)?;
-        let history = History::read(&worker, &bank)?;
+        let history = History::complete(&worker, &bank.prints)?;
         Ok::<_, ServiceError>(Arc::new((bank, history, draw.blueprint)))
     };
     let inputs = blocking::run(read).await??;
     if service.centre.read(|state| state.wrapped_deal(number).is_none()) {
-        let own = inputs.clone();
-        let step = match blocking::run(move || plan::deal(&own.0, &own.1, &own.2, rand::random())).await? {
+        let (worker, own) = (service.clone(), inputs.clone());
+        let deal = move || {
+            let visible = History::visible(&worker, &own.0.prints)?;
+            Ok::<_, ServiceError>(plan::deal(&own.0, (&visible, &own.1), &own.2, rand::random()))
+        };
+        let step = match blocking::run(deal).await?? {
             Ok(deal) => BankCommand::Deal(number, deal.wrap(service, number)?),
             Err(error) => BankCommand::Fail(number, error.message),
         };

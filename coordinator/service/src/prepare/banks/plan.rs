@@ -1,22 +1,23 @@
 //! Matches a question bank against a blueprint, and chooses each paper's questions so that all papers can be padded to
 //! one size. Everything here is pure, and slow.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
 use exams::{
     blueprint::{Blueprint, BlueprintRow},
     deal::{self, Group},
 };
 use ops_api::prepare::banks::{DrawPreview, RowSupply};
-use papers::{answer_key::ItemStatus, seal};
+use papers::{Marks, seal};
 use protocol::limits::BLOB_BYTES_MAX;
+use rust_decimal::Decimal;
 
 use super::{
     assemble::{self, parsed},
     bank::{Bank, Origin, Question},
-    deals::{Deal, History},
+    deals::Deal,
 };
-use crate::ServiceError;
+use crate::{ServiceError, prepare::questions::History};
 
 /// The maximum compressed size of a paper. It leaves room for the seal's header and tags.
 const GZIP_BYTES_MAX: usize = BLOB_BYTES_MAX - (64 << 10);
@@ -33,13 +34,13 @@ struct Plan<'a> {
 }
 
 /// Rehearses a draw with a fixed seed. In the returned [`Deal`], `hands` is empty, and so is `rehearsed` if the preview
-/// reports a shortage.
+/// reports a shortage. `history` must be [`History::visible`].
 pub(super) fn rehearse(
     bank: &Bank,
     history: &History,
     blueprint: &Blueprint,
 ) -> Result<(DrawPreview, Deal), ServiceError> {
-    let mut plan = Plan::new(bank, blueprint, history, &history.seems_used)?;
+    let mut plan = Plan::new(bank, blueprint, history, |one| history.is_used(&one.prints))?;
     let rehearsed = plan.hands(&[]).unwrap_or_default();
     let largest = largest_paper(bank, history, blueprint, &rehearsed)?;
     if largest > GZIP_BYTES_MAX {
@@ -69,12 +70,17 @@ pub(super) fn rehearse(
 /// discarded and retried.
 pub(super) fn deal(
     bank: &Bank,
-    history: &History,
+    (visible, history): (&History, &History),
     blueprint: &Blueprint,
     seed: [u8; 32],
 ) -> Result<Deal, ServiceError> {
-    let (rehearsal, deal) = rehearse(bank, history, blueprint)?;
-    let mut plan = Plan::new(bank, blueprint, history, &history.used)?;
+    let (rehearsal, deal) = rehearse(bank, visible, blueprint)?;
+    // A question whose copies have different keys is avoided like a used one, unless a key correction has settled it.
+    let is_doubtful =
+        |one: &Question| bank.has_differing_keys(one) && bank.ruling(history, one).key.is_none();
+    let mut plan = Plan::new(bank, blueprint, history, |one| {
+        history.is_used(&one.prints) || is_doubtful(one)
+    })?;
     for attempt in 0..TRIES {
         if let Some(hands) = plan.hands(&[&seed[..], &[attempt]].concat())
             && largest_paper(bank, history, blueprint, &hands)? <= deal.gzip_bytes
@@ -123,24 +129,24 @@ impl<'a> Plan<'a> {
         bank: &'a Bank,
         blueprint: &'a Blueprint,
         history: &History,
-        used: &HashSet<u64>,
+        is_used: impl Fn(&Question) -> bool,
     ) -> Result<Self, ServiceError> {
-        let is_in = |set: &HashSet<u64>, one: &Question| one.prints.iter().any(|print| set.contains(print));
         let mut preview = DrawPreview {
-            questions: bank.prints.len(),
+            questions: bank.questions(),
             duplicates: bank.duplicates(),
             languages: bank.sources[0].languages.clone(),
             ..DrawPreview::default()
         };
         let (mut groups, mut allowed) = (Vec::new(), Vec::new());
         for (place, questions) in bank.groups.iter().enumerate() {
-            let is_faulty = questions
-                .iter()
-                .any(|one| is_in(&history.faulty, one) || one.key.standing != ItemStatus::Counts);
-            let (size, is_used) = (questions.len(), questions.iter().any(|one| is_in(used, one)));
+            let rulings: Vec<_> = questions.iter().map(|one| bank.ruling(history, one)).collect();
+            let is_faulty = rulings.iter().any(|one| one.is_faulty);
+            let is_disputed = !is_faulty && rulings.iter().any(|one| one.is_disputed);
+            let (size, is_used) = (questions.len(), questions.iter().any(&is_used));
             preview.faulty += size * usize::from(is_faulty);
+            preview.disputed += size * usize::from(is_disputed);
             preview.used += size * usize::from(is_used);
-            allowed.extend((!is_faulty && (blueprint.reuse || !is_used)).then_some(place));
+            allowed.extend((!is_faulty && !is_disputed && (blueprint.reuse || !is_used)).then_some(place));
             groups.push(Group {
                 size,
                 rows: Vec::new(),
@@ -167,6 +173,9 @@ impl<'a> Plan<'a> {
             }
             preview.rows.push(supply);
         }
+        preview.minimums = bank
+            .minimums
+            .listed(|section| section_total(&preview.rows, section));
         Ok(Self {
             bank,
             blueprint,
@@ -200,6 +209,19 @@ impl<'a> Plan<'a> {
     }
 }
 
+/// Returns the marks of `section` in each drawn paper.
+fn section_total(rows: &[RowSupply], section: &str) -> Decimal {
+    let own = rows
+        .iter()
+        .map(|one| &one.row)
+        .filter(|row| row.section == section);
+    own.filter_map(|row| {
+        let marks: Marks = row.marks.as_ref()?.parse().ok()?;
+        Some(marks.decimal() * Decimal::from(row.questions))
+    })
+    .sum()
+}
+
 /// Returns the blueprint row with its marks filled in, and the number of matching questions in each of `bank.groups`.
 /// All matching questions must be worth the same, or the papers' totals would differ.
 fn match_row(
@@ -208,7 +230,7 @@ fn match_row(
     row: &BlueprintRow,
 ) -> Result<(BlueprintRow, Vec<usize>), ServiceError> {
     let (marks, elective) = (
-        parsed::<papers::Marks>(row.marks.as_deref())?,
+        parsed::<Marks>(row.marks.as_deref())?,
         parsed(row.elective.as_deref())?,
     );
     if blueprint

@@ -388,6 +388,7 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
                 .collect(),
             draws: draws(state, exam),
             draw_with: Vec::new(),
+            scale: None,
             problems: problems.collect(),
         })
     })

@@ -17,7 +17,7 @@ use crate::{
     Caller, Handler, Service, ServiceError,
     exam_day::deliveries,
     lookup,
-    prepare::papers::{repeats, versions},
+    prepare::{papers::versions, questions},
     query,
 };
 
@@ -152,14 +152,8 @@ fn published_as(service: &Service, view: &View) -> Result<Option<u32>, ServiceEr
 }
 
 fn repeated_in(service: &Service, view: &View) -> Result<Vec<String>, ServiceError> {
-    let (mut known, now) = (HashSet::<u64>::new(), service.now());
-    for key in &view.inputs.keys {
-        known.extend(
-            repeats::questions(service, lookup::paper_ref(&key.paper)?)
-                .iter()
-                .flatten(),
-        );
-    }
+    let own = view.inputs.keys.iter().map(|key| lookup::paper_ref(&key.paper));
+    let (own, now) = (own.collect::<Result<Vec<_>, _>>()?, service.now());
     let mut coming: Vec<_> = service.centre.read(|state| {
         let is_coming = |one: &&Sitting| {
             one.exam().and_then(|exam| state.slips_since(exam)).is_some()
@@ -175,11 +169,8 @@ fn repeated_in(service: &Service, view: &View) -> Result<Vec<String>, ServiceErr
             .map(|one| (one.paper, query::full_title(state, one)))
             .collect()
     });
-    coming.retain(|(paper, _)| {
-        repeats::questions(service, *paper)
-            .iter()
-            .flatten()
-            .any(|one| known.contains(one))
-    });
+    let others: Vec<_> = coming.iter().map(|(paper, _)| *paper).collect();
+    let sharing = questions::sharing(service, &own, &others);
+    coming.retain(|(paper, _)| sharing.contains(paper));
     Ok(coming.into_iter().map(|(_, title)| title).collect())
 }

@@ -1,15 +1,21 @@
 //! Finds questions that appear in two papers of a closed exam with different right answers. One of the two shifts would
 //! then be marked wrongly. Blocks the thread.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 use papers::answer_key::{ItemStatus, words};
-use protocol::{ids::ItemNo, paper::Paper};
+use protocol::{
+    ids::ItemNo,
+    paper::{Item, Paper},
+};
 use results::{Inputs, PaperGroup};
 
 use crate::{
     Service, ServiceError, lookup,
-    prepare::papers::{fingerprints, publish, repeats},
+    prepare::{
+        papers::publish,
+        questions::{self, fingerprints},
+    },
 };
 
 /// Describes each question whose right answer differs from that in the first paper that contains it. The map's keys are
@@ -19,23 +25,12 @@ pub(super) fn find(
     inputs: &Inputs,
     groups: &[PaperGroup],
 ) -> Result<BTreeMap<String, String>, ServiceError> {
-    let (mut first, mut pairs) = (HashMap::new(), BTreeSet::new());
-    for (group, one) in groups.iter().enumerate().filter(|_| groups.len() > 1) {
-        for (index, own) in repeats::questions(service, lookup::paper_ref(&one.paper)?)
-            .iter()
-            .enumerate()
-        {
-            let earlier = own
-                .iter()
-                .map(|print| *first.entry(*print).or_insert((group, index)))
-                .min();
-            pairs.extend(
-                earlier
-                    .filter(|(other, _)| *other != group)
-                    .map(|earlier| [earlier, (group, index)]),
-            );
-        }
+    if groups.len() < 2 {
+        return Ok(BTreeMap::new());
     }
+    let papers = groups.iter().map(|one| lookup::paper_ref(&one.paper));
+    let papers = papers.collect::<Result<Vec<_>, _>>()?;
+    let pairs = questions::in_common(service, &papers);
     let mut keys = BTreeMap::new();
     for group in pairs
         .iter()
@@ -43,11 +38,9 @@ pub(super) fn find(
         .map(|(group, _)| *group)
         .collect::<BTreeSet<_>>()
     {
-        let paper = publish::opened(service, lookup::paper_ref(&groups[group].paper)?)?;
-        keys.extend(
-            (0..paper.items.len())
-                .filter_map(|index| Some(((group, index), right_answer(&paper, index, inputs)?))),
-        );
+        let paper = publish::opened(service, papers[group])?;
+        let each = paper.items.iter();
+        keys.extend(each.filter_map(|item| Some(((group, item.no), right_answer(&paper, item, inputs)?))));
     }
     let differing = pairs.into_iter().filter_map(|[earlier, later]| {
         let (one, other) = (keys.get(&earlier)?, keys.get(&later)?);
@@ -77,8 +70,7 @@ struct RightAnswer {
 
 /// Returns a question's right answer, or `None` if the question is cancelled, because two officers have already decided
 /// about it.
-fn right_answer(paper: &Paper, index: usize, inputs: &Inputs) -> Option<RightAnswer> {
-    let item = &paper.items[index];
+fn right_answer(paper: &Paper, item: &Item, inputs: &Inputs) -> Option<RightAnswer> {
     let key = inputs.key(&paper.paper.to_string())?.common.items.get(&item.no)?;
     (key.standing == ItemStatus::Counts).then(|| RightAnswer {
         item: item.no,

@@ -76,7 +76,7 @@ pub(crate) fn current(
     let (closed_at, orders) = (sheets.editions[0].manifest.edition.at, &inputs.decisions.orders);
     let has_earlier =
         orders.iter().any(|one| one.at < closed_at) && service.centre.read(State::current_format) >= 2;
-    inputs.decisions.closed_at = has_earlier.then_some(closed_at);
+    inputs.decisions.closed_at = (has_earlier || inputs.signed_scale().is_some()).then_some(closed_at);
     super::undelivered::add(service, sheets, &mut inputs.decisions)?;
     Ok(inputs)
 }

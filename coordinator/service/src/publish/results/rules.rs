@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ops_api::publish::results::{ListRules, PreviewRules, RulesPreview, RulesRow, SetRules};
 use protocol::exam::ExamId;
-use results::{Rules, RulesVersion, rules::TieBreak, summary};
+use results::{Rules, RulesVersion, normalisation::scale_in_words, rules::TieBreak, summary};
 use state::results::ResultCommand;
 
 use super::{
@@ -13,7 +13,11 @@ use super::{
     inputs,
     view::View,
 };
-use crate::{Caller, Handler, Service, ServiceError, access::approvals, query::CANDIDATES_AT_ONCE};
+use crate::{
+    Caller, Handler, Service, ServiceError, access::approvals, publish::scale, query::CANDIDATES_AT_ONCE,
+};
+
+const ANEW_IS_FINAL: &str = "normalising anew cannot be taken back: once it is approved, the fixed scale is gone for good, even if later rules leave the setting out";
 
 impl Handler for ListRules {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -27,7 +31,7 @@ impl Handler for PreviewRules {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let rules = checked(&service, self.body)?;
         on_exam(&service, &self.exam, move |service, exam| {
-            preview(service, exam, rules)
+            preview(service, exam, completed(service, exam, rules)?)
         })
         .await
     }
@@ -37,7 +41,8 @@ impl Handler for SetRules {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let rules = checked(&service, self.body)?;
         let command = on_exam(&service, &self.exam, move |service, exam| {
-            check_anew(service, exam, &rules)?;
+            let rules = completed(service, exam, rules)?;
+            check_scale(service, exam, &rules)?;
             if rules == present(service, exam)? {
                 return Err(ServiceError::conflict(
                     "these are the rules that count already; nothing was done",
@@ -57,15 +62,52 @@ fn checked(service: &Service, rules: Rules) -> Result<Rules, ServiceError> {
     if rules.needs_format_3() {
         service.require_level(11, "a new normalisation, or keeping a differing key,")?;
     }
+    if !rules.scale.is_empty() {
+        service.require_level(12, "declaring the scale")?;
+    }
     rules
         .check()
         .map(|()| rules)
         .map_err(|why| ServiceError::bad_request(why.0))
 }
 
+/// Adds the scale that `rules` imply, unless a result has fixed one.
+fn completed(service: &Service, exam: ExamId, mut rules: Rules) -> Result<Rules, ServiceError> {
+    if fixing_result(service, exam, &rules)?.is_none() {
+        service
+            .centre
+            .read(|state| scale::complete(state, exam, &mut rules));
+    }
+    Ok(rules)
+}
+
+/// Returns the number of the latest final or revised result, unless `rules` or earlier rules normalise anew after it.
+fn fixing_result(service: &Service, exam: ExamId, rules: &Rules) -> Result<Option<u32>, ServiceError> {
+    let (earlier, _) = inputs::rules_and_orders(service, exam)?;
+    let all = earlier.iter().map(|one| &one.rules).chain([rules]);
+    let anew_after = all.filter_map(|one| one.normalise_anew_after).max();
+    let last = super::stored::last_final(service, exam).map(|one| one.number);
+    Ok(last.filter(|number| Some(*number) > anew_after))
+}
+
+/// Refuses rules that would seem to change a fixed scale without doing so, or that normalise anew after the wrong result.
+pub(crate) fn check_scale(service: &Service, exam: ExamId, rules: &Rules) -> Result<(), ServiceError> {
+    check_anew(service, exam, rules)?;
+    let Some(number) = fixing_result(service, exam, rules)?.filter(|_| !rules.scale.is_empty()) else {
+        return Ok(());
+    };
+    let published = super::stored::last(service, exam)?.and_then(|one| one.inputs.declared_scale());
+    if published.as_ref() == Some(&rules.scale) || present(service, exam)?.scale == rules.scale {
+        return Ok(());
+    }
+    Err(ServiceError::conflict(format!(
+        "publication {number} has fixed the scale; leave the scale as it is, or also order a new normalisation with normalise_anew_after = {number}"
+    )))
+}
+
 /// Checks that a newly set `normalise_anew_after` names the latest final or revised result. The setting discards that
 /// result's normalisation scale, so it takes effect only once, however long it stays in the rules.
-pub(crate) fn check_anew(service: &Service, exam: ExamId, rules: &Rules) -> Result<(), ServiceError> {
+fn check_anew(service: &Service, exam: ExamId, rules: &Rules) -> Result<(), ServiceError> {
     let (asked, (earlier, _)) = (
         rules.normalise_anew_after,
         inputs::rules_and_orders(service, exam)?,
@@ -90,7 +132,7 @@ fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
 /// Previews new rules. Once the exam is closed, it compares the results under the old and the new rules. Blocks the
 /// thread.
 pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<RulesPreview, ServiceError> {
-    check_anew(service, exam, &rules)?;
+    check_scale(service, exam, &rules)?;
     let mut titles = BTreeMap::new();
     service.centre.read(|state| {
         for one in state.sittings().filter(|one| {
@@ -118,6 +160,9 @@ pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
         ..RulesPreview::default()
     };
     if !preview.is_closed {
+        preview.scale = service
+            .centre
+            .read(|state| scale::view_under(state, exam, &rules));
         preview.summary.warnings = summary::category_warnings(&rules, &registered_categories(service, exam));
         preview
             .summary
@@ -126,6 +171,7 @@ pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
         return Ok(preview);
     }
     let (before, at) = (View::of(service, exam, None)?, service.now());
+    let is_anew = rules.normalise_anew_after > Some(before.inputs.normalised_anew_after());
     let after = before.with(|inputs| {
         inputs.rules.push(RulesVersion {
             rules,
@@ -137,6 +183,20 @@ pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
         after.summary(service)?,
         difference::between(service, &before, &after)?,
     );
+    if is_anew {
+        preview.summary.warnings.insert(0, ANEW_IS_FINAL.into());
+    }
+    if let Some(new) = after
+        .results
+        .declared
+        .as_ref()
+        .filter(|new| Some(*new) != before.results.declared.as_ref() && after.results.fixed_by.is_none())
+    {
+        preview.summary.warnings.push(format!(
+            "the scale becomes {}. The marks are known, so every publication will name this as a choice after the closing",
+            scale_in_words(new)
+        ));
+    }
     Ok(preview)
 }
 

@@ -1,5 +1,5 @@
-//! Gathers the inputs of an exam's normalisation: which shifts were assigned by lot, and which scale earlier results
-//! have fixed. Everything here blocks the thread.
+//! Gathers the inputs of an exam's normalisation: the scale that the closing signed, which shifts were assigned by
+//! lot, and which scale earlier results have fixed. Everything here blocks the thread.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,7 @@ use results::{
     Inputs, fixing,
     normalisation::{Method, Normalisation},
 };
-use state::State;
+use state::{State, shifts::ScaleMethod};
 
 use super::{
     sheets::{Fixed, Sheets},
@@ -27,17 +27,17 @@ pub(super) fn add(
     published: Option<&Inputs>,
     inputs: &mut Inputs,
 ) -> Result<(), ServiceError> {
-    if !inputs.has_several_papers() || !service.centre.read(State::has_shifts) {
+    let signed = sheets.editions[0].manifest.scale.is_some();
+    if !(signed || inputs.has_several_papers()) || !service.centre.read(State::has_shifts) {
         return Ok(());
     }
     // Prefer the published normalisation, because a restored centre may have lost the record of the draw.
-    inputs.decisions.normalisation = match published.filter(|one| one.has_several_papers()) {
+    inputs.decisions.normalisation = match published.filter(|one| signed || one.has_several_papers()) {
         Some(published) => published.decisions.normalisation.clone(),
-        None => lots(service, sheets, inputs),
+        None => normalisation(service, sheets, inputs),
     };
-    if let Some(last) =
-        stored::last_final(service, sheets.exam).filter(|one| one.number > inputs.normalised_anew_after())
-    {
+    let last = stored::last_final(service, sheets.exam).filter(|_| inputs.has_several_papers());
+    if let Some(last) = last.filter(|one| one.number > inputs.normalised_anew_after()) {
         let found = service
             .result_caches
             .scales
@@ -68,9 +68,30 @@ fn fixed(
     Ok((scale, carried))
 }
 
-/// Works out which papers were assigned by lot. A paper qualifies if it was planned in every district that has
-/// candidates, and a seat draw assigned nearly all of its candidates to it.
-fn lots(service: &Service, sheets: &Sheets, inputs: &Inputs) -> Option<Normalisation> {
+/// Returns the exam's method, with the scale that its closing signed. Returns `None` for an exam from before version
+/// 0.7.0 whose closing signed none.
+fn normalisation(service: &Service, sheets: &Sheets, inputs: &Inputs) -> Option<Normalisation> {
+    let (exam, signed) = (sheets.exam, sheets.editions[0].manifest.scale.clone());
+    let (by_lot, placed_by_hand) = match service.centre.read(|state| state.scale_method(exam)) {
+        ScaleMethod::LargestPaper => signed.as_ref().map(|_| Default::default())?,
+        ScaleMethod::Inferred => inferred_lots(service, sheets, inputs),
+        ScaleMethod::Declared => service
+            .centre
+            .read(|state| crate::publish::scale::lots(state, exam)),
+    };
+    let slips = service.centre.read(|state| state.slips_since(exam));
+    Some(Normalisation {
+        method: slips.map_or(Method::Mean, |_| Method::AsScored),
+        by_lot: signed.as_ref().map_or(by_lot, |one| one.by_lot.clone()),
+        placed_by_hand,
+        scale: signed.map(|one| one.papers),
+    })
+}
+
+/// Works out which papers were assigned by lot and how many candidates were not, as version 0.7.0 did. A paper
+/// qualifies if it was planned in every district that has candidates, and any draw assigned nearly all of its
+/// candidates to it.
+fn inferred_lots(service: &Service, sheets: &Sheets, inputs: &Inputs) -> (BTreeSet<String>, u32) {
     let shifts: BTreeMap<SittingId, _> = service.centre.read(|state| {
         let all = inputs
             .decisions
@@ -87,8 +108,8 @@ fn lots(service: &Service, sheets: &Sheets, inputs: &Inputs) -> Option<Normalisa
                 ),
             ))
         });
-        state.records_lots(sheets.exam).then(|| each.collect())
-    })?;
+        each.collect()
+    });
     let (mut counts, mut districts) = (BTreeMap::<&String, [u32; 2]>::new(), BTreeSet::new());
     for entry in sheets.table.entries().iter().filter(|one| !one.removed) {
         if let Some((paper, drawn, _)) = entry.sitting.and_then(|id| shifts.get(&id)) {
@@ -108,10 +129,8 @@ fn lots(service: &Service, sheets: &Sheets, inputs: &Inputs) -> Option<Normalisa
     let by_lot = counts
         .iter()
         .filter(|(paper, [all, by_hand])| by_hand * ONE_BY_HAND_IN <= *all && is_everywhere(paper));
-    let slips = service.centre.read(|state| state.slips_since(sheets.exam));
-    Some(Normalisation {
-        method: slips.map_or(Method::Mean, |_| Method::AsScored),
-        by_lot: by_lot.map(|(paper, _)| (*paper).clone()).collect(),
-        placed_by_hand: counts.values().map(|[_, by_hand]| by_hand).sum(),
-    })
+    (
+        by_lot.map(|(paper, _)| (*paper).clone()).collect(),
+        counts.values().map(|[_, by_hand]| by_hand).sum(),
+    )
 }

@@ -34,7 +34,7 @@ fn body(operation: &str, at: i64) -> Value {
         "PlanResit" | "PreviewResit" => json!({ "paper": "1v1", "opens": at, "closes": at, "reason": "x" }),
         "ChangeSitting" | "PreviewChange" => json!({ "change": { "kind": "move", "opens": at } }),
         "PlanMakeUp" => json!({ "candidates": [1], "opens": at }),
-        "ConfirmTime" | "ScheduleRelease" => json!({ "at": at }),
+        "ConfirmTime" | "ScheduleRelease" | "PreviewRelease" => json!({ "at": at }),
         "SchedulePublication" => json!({ "live_at": at, "objections_until": at }),
         other => panic!("{other} takes an instant: bound it in the API's `instants.rs`, and add a body here"),
     }

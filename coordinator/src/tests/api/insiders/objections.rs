@@ -64,7 +64,7 @@ impl Board {
         board
     }
 
-    async fn agree(&self, path: &str, body: Value) {
+    pub(super) async fn agree(&self, path: &str, body: Value) {
         self.post("asha", &format!("exams/tet/{path}"), body)
             .await
             .unwrap();

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use protocol::ids::SittingId;
 use serde_json::{Value, json};
 
 use super::{
@@ -35,7 +34,7 @@ async fn drawn(clock: Arc<SkippingClock>) -> (Board, [Vec<u32>; 2]) {
         board.post("asha", "allotment", draw).await.unwrap()[0]["seated"],
         8
     );
-    let shifts = [1, 2].map(|id| board.read(|state| state.drawn_into(SittingId(id)).iter().collect()));
+    let shifts = [1, 2].map(|id| board.members_of(id));
     (board, shifts)
 }
 
@@ -151,7 +150,7 @@ async fn declares(board: &Board, best: u32) {
     let signed: Value = serde_json::from_str(&board.audit_set(1).await.files.decisions).unwrap();
     assert_eq!(
         signed["normalisation"],
-        json!({ "method": "mean", "by_lot": ["1v1", "2v1"], "placed_by_hand": 0 })
+        json!({ "method": "mean", "by_lot": ["1v1", "2v1"], "placed_by_hand": 0, "scale": [] })
     );
     let row = &board.get("asha", "exams/tet/summary").await.unwrap()["sittings"][0];
     assert_eq!(

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use exams::{
     Patch,
-    edition::{Edition, Exception, Heads, Scope},
+    edition::{Edition, Exception, Heads, Scope, SignedScale},
 };
 use numbered::numbered;
 use protocol::{
@@ -76,6 +76,9 @@ pub enum ClosingCommand {
     NoteRestored = 10,
     /// Truncates the unsigned edition's list of differences at this byte offset, and appends these bytes.
     WriteDifferences(ExamId, u32, u64, bytes::Bytes) = 11,
+    /// Like [`Self::Close`], for a first closing that also signs the scale of the normalisation. The proposer has
+    /// checked that this is the scale which the rules declare, or else the one which it proposes.
+    CloseWithScale(ExamId, BTreeSet<SittingId>, SignedScale) = 12,
 }
 
 /// A request to amend the answer sheets of a closed exam, as the first officer makes it.
@@ -100,6 +103,16 @@ pub struct Signature {
     pub mac: Hash,
 }
 
+impl ClosingCommand {
+    /// Returns the scale that the command signs, if it is a closing with one.
+    pub fn scale(&self) -> Option<&SignedScale> {
+        let Self::CloseWithScale(_, _, scale) = self else {
+            return None;
+        };
+        Some(scale)
+    }
+}
+
 impl Rules for ClosingCommand {
     fn spec(&self) -> CommandSpec {
         let (name, retry, audit) = match self {
@@ -114,6 +127,7 @@ impl Rules for ClosingCommand {
             Self::Enlist(..) => ("register candidates of adopted sitting", Idempotent, Unaudited),
             Self::FinishAdoption(_) => ("finish adoption", Idempotent, Unaudited),
             Self::NoteRestored => ("note restore", Idempotent, Unaudited),
+            Self::CloseWithScale(..) => return CommandSpec::new("close exam", 12, AtMostOnce, Audited),
             Self::WriteDifferences(..) => {
                 return CommandSpec::new("write differences", 10, Idempotent, Unaudited);
             }
@@ -122,12 +136,20 @@ impl Rules for ClosingCommand {
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
-        matches!(self, Self::Close(..) | Self::Except(..) | Self::Adopt(..))
+        matches!(
+            self,
+            Self::Close(..) | Self::CloseWithScale(..) | Self::Except(..) | Self::Adopt(..)
+        )
     }
 
     fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
         match self {
-            Self::Close(exam, sittings) => state.check_close(*exam, sittings, at),
+            Self::CloseWithScale(exam, ..) if state.editions(*exam).next().is_some() => Err(
+                Rejection::NotPossible("only an exam's first closing signs its scale; ask again".into()),
+            ),
+            Self::Close(exam, sittings) | Self::CloseWithScale(exam, sittings, _) => {
+                state.check_close(*exam, sittings, at)
+            }
             Self::Except(exam, new) => state.check_exception(*exam, new),
             Self::Write(exam, number, parts) => {
                 unsigned(state, *exam, *number)?;
@@ -176,7 +198,10 @@ impl Rules for ClosingCommand {
     ) -> Result<Outcome, Rejection> {
         let next = |state: &State, exam, heads| next_edition(state, exam, (by, at), heads);
         match self {
-            Self::Close(exam, sittings) => {
+            Self::Close(exam, sittings) | Self::CloseWithScale(exam, sittings, _) => {
+                if let Some(scale) = self.scale() {
+                    state.approve_scale(*exam, scale.clone(), changes);
+                }
                 let edition = Edition {
                     sittings: sittings.clone(),
                     ..next(state, *exam, state.heads_of(|one| sittings.contains(&one)))
@@ -246,6 +271,13 @@ impl Rules for ClosingCommand {
                     state.exam_name(*exam),
                     numbered_sittings(sittings)
                 );
+            }
+            Self::CloseWithScale(exam, sittings, scale) => {
+                let close = Self::Close(*exam, sittings.clone()).describe(state);
+                return match scale.papers.len() {
+                    0 => format!("{close}, and without a scale"),
+                    _ => format!("{close}, and the scale of {}", list(&scale.papers)),
+                };
             }
             Self::Adopt(exam, sittings) => {
                 return format!(

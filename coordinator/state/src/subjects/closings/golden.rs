@@ -1,6 +1,6 @@
 //! The bytes, audit entries and rows of the closing's commands.
 
-use exams::edition::{Edition, Exception, Heads, Scope, Undelivered, UndeliveredSite};
+use exams::edition::{Edition, Exception, Heads, Scope, SignedScale, Undelivered, UndeliveredSite};
 use protocol::{
     exam::ExamId,
     hash::Hash,
@@ -48,6 +48,10 @@ pub(crate) fn golden() -> Golden {
         heads,
         patches: Vec::new(),
     };
+    let scale = SignedScale {
+        papers: ["1v1".into()].into(),
+        by_lot: ["2v1".into()].into(),
+    };
     let commands = [
         C::Adopt(exam, [PAST_SITTING].into()),
         C::Enlist(PAST_SITTING, vec![id]),
@@ -62,6 +66,7 @@ pub(crate) fn golden() -> Golden {
         C::Reinstate(exam, 3, Vec::new()),
         C::NoteRestored,
         C::WriteDifferences(exam, 3, 0, "d".into()),
+        C::CloseWithScale(exam, [PAST_SITTING].into(), scale),
     ];
     let expected = commands.into_iter().zip(EXPECTED);
     Golden {
@@ -96,7 +101,7 @@ impl super::Closings {
     }
 }
 
-const EXPECTED: [(&str, &str); 13] = [
+const EXPECTED: [(&str, &str); 14] = [
     (
         "0407fde9f58b102e49bb2701fbe903",
         "level 9|adopt sittings|the adoption of sitting 1001 by exam e||asked by  Asha",
@@ -134,6 +139,10 @@ const EXPECTED: [(&str, &str); 13] = [
     ),
     ("040a", "level 9"),
     ("040bfde9f58b102e49bb2703000164", "level 10"),
+    (
+        "040cfde9f58b102e49bb2701fbe903 01 03317631 01 03327631",
+        "level 12|close exam|the closing of exam e, with sitting 1001, and the scale of 1v1||asked by  Asha",
+    ),
 ];
 
 const ROWS: &[&str] = &[

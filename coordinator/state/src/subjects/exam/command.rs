@@ -364,11 +364,7 @@ fn seat(
     (touched, changes): (&mut Touched, &mut Changes),
 ) -> Result<(), Rejection> {
     let seated = state.check_drawn(exam, seats)?;
-    state.record_lots(
-        exam,
-        seated.iter().filter_map(|(id, one)| Some((*id, one.sitting?))),
-        changes,
-    );
+    state.record_lots(exam, &seated, changes);
     for (id, one) in seated {
         state.put_registration((exam, id), one, None, (touched, changes));
     }

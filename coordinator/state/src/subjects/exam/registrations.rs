@@ -182,6 +182,7 @@ impl State {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let all = self.check_entries(exam, entries)?;
+        self.forget_lots(exam, &all, changes);
         let (mut added, mut changed, mut unchanged, mut touched) = (0, 0, 0, Touched::default());
         for (entry, (id, new)) in entries.iter().zip(all) {
             let (held, held_code) = (self.registered(exam, id), self.code_hash(id));

@@ -1,6 +1,6 @@
 //! The golden commands and rows of this subject.
 
-use super::{BTreeSet, Changes, ExamId, Instant, Offset, ShiftCommand, SittingId, State};
+use super::{BTreeSet, Changes, ExamId, Instant, Offset, ShiftCommand, SignedScale, SittingId, State};
 
 pub(crate) fn golden() -> crate::tests::Golden {
     use crate::SubjectCommand::Shifts;
@@ -25,6 +25,9 @@ pub(crate) fn golden() -> crate::tests::Golden {
             "b527bb492e108bf5e9, 01 02",
             "b6 00000001 00000000, 01 12 3a300000 01000000 00000000 10000000 4d00",
             "b7805a31dee1a2a0d3, 01 00",
+            "be27bb492e108bf5e9, 01",
+            "bf 00000001 00000000, 01 01 02 12 3a300000 01000000 00000000 10000000 4d00",
+            "c027bb492e108bf5e9, 01 01 03317631 00",
         ],
     }
 }
@@ -32,10 +35,15 @@ pub(crate) fn golden() -> crate::tests::Golden {
 /// Writes the rows of this module's tables that the exam commands normally write.
 pub(crate) fn prepare_golden(state: &mut State) {
     let changes = &mut Changes::default();
-    state.begin_recording_lots(ExamId::of("e"), Instant(1), changes);
-    state
-        .subjects
-        .shifts
-        .drawn
-        .put(changes, (SittingId(1), Offset(0)), [77].into());
+    let (exam, key) = (ExamId::of("e"), (SittingId(1), Offset(0)));
+    state.begin_recording_lots(exam, Instant(1), changes);
+    let tables = &mut state.subjects.shifts;
+    tables.drawn.put(changes, key, [77].into());
+    tables.declaring.put(changes, exam, ());
+    tables.lots.put(changes, key, [(2, [77].into())].into());
+    let scale = SignedScale {
+        papers: ["1v1".into()].into(),
+        by_lot: BTreeSet::new(),
+    };
+    state.approve_scale(exam, scale, changes);
 }

@@ -19,6 +19,7 @@ use crate::{
     Act, Command, GOLDEN, LEVEL, NewSitting, State, SubjectCommand,
     model::effects::Changes,
     subjects::{
+        closings::ClosingCommand,
         exam::{ExamCommand, ExamSettings, GOLDEN_SITTING},
         incidents::IncidentCommand,
     },
@@ -89,7 +90,13 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         let mut founding = matches!(golden.commands[0].1, SubjectCommand::OnePc(_)).then(being_founded);
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
-            let entry = apply(state, command);
+            // An exam has only one first closing, so the second form of it needs a state of its own.
+            let entry = match command {
+                SubjectCommand::Closing(ClosingCommand::CloseWithScale(..)) => {
+                    apply(&mut before_closing(), command)
+                }
+                _ => apply(state, command),
+            };
             wrong.extend((entry != expected).then(|| format!("`{entry}` is not `{expected}`")));
         }
         if is_portal {
@@ -102,6 +109,20 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The state after the golden commands that precede the first closing.
+fn before_closing() -> State {
+    let mut state = with_an_exam();
+    for (_, command, _) in GOLDEN.iter().flat_map(|golden| golden().commands) {
+        match command {
+            SubjectCommand::Closing(ClosingCommand::Close(..)) => break,
+            SubjectCommand::Closing(ClosingCommand::Adopt(..)) => plan_past_sitting(&mut state),
+            _ => {}
+        }
+        apply(&mut state, command);
+    }
+    state
 }
 
 fn being_founded() -> State {

@@ -8,6 +8,7 @@ use ops_api::{
     prepare::exams::{ExamDetail, ExamRow, GetExam},
     publish::publications::ListPublications,
     publish::results::{ListRules, PreviewRules, Rules, RulesRow, SetRules, SummariseExam, Summary},
+    publish::scale::{ScaleStatus, ScaleView},
 };
 use results::rules::{Percent, Relaxed, TIE_BREAKS_MAX, TieBreak};
 use serde::de::{DeserializeOwned, value::StrDeserializer};
@@ -40,6 +41,9 @@ struct RulesForm<'a> {
     sections: Vec<String>,
     /// Each paper's treatment in normalisation, such as being equated. Empty if the rules name none.
     papers: BTreeMap<String, String>,
+    scale: Option<&'a ScaleView>,
+    /// The papers that the form ticks as the scale: those in the rules, or else those that the centre proposes.
+    in_scale: BTreeSet<String>,
     /// The number of the publication that fixed the normalisation scale, if any has.
     fixed_by: Option<u32>,
     /// The current rules' `normalise_anew_after`: the publication after which the marks are normalised afresh.
@@ -103,6 +107,12 @@ impl<'a> RulesForm<'a> {
             .papers
             .iter()
             .map(|(paper, how)| (paper.clone(), how.to_string()));
+        let unplanned = rules.scale.iter().map(|paper| (paper.clone(), String::new()));
+        let proposal = detail
+            .scale
+            .iter()
+            .filter(|one| one.status == ScaleStatus::Proposed);
+        let proposed = proposal.flat_map(|one| &one.scale);
         let differing_keys = differing_keys(&rules, summary.differing_keys);
         Self {
             cx,
@@ -122,8 +132,14 @@ impl<'a> RulesForm<'a> {
                 .take(TIE_BREAKS_MAX)
                 .collect(),
             sections: summary.sections,
-            papers: planned.chain(named).collect(),
+            papers: planned.chain(unplanned).chain(named).collect(),
+            scale: detail.scale.as_ref(),
+            in_scale: rules.scale.iter().chain(proposed).cloned().collect(),
         }
+    }
+
+    fn is_ticked(&self, paper: &str) -> bool {
+        self.in_scale.contains(paper)
     }
 
     /// Returns each paper's name, label and normalisation treatment, in the order of their sittings.
@@ -207,6 +223,7 @@ fn read(form: &Form) -> Result<Rules, ServiceError> {
             .then(|| choice(&form.text("rounding")))
             .transpose()?,
         categories: form.all("category"),
+        scale: form.all("scale").into_iter().collect(),
         keep_keys: form.all("keep").into_iter().collect(),
         normalise_anew_after: form.get::<Option<u32>>("anew")?.or(form.get("anew-earlier")?),
         ..Rules::default()

@@ -30,6 +30,7 @@ impl Sample {
             format: FORMAT,
             undelivered: Vec::new(),
             outside_scope: Vec::new(),
+            scale: None,
             differences: None,
             exam: "tet-1".into(),
             title: "TET".into(),

@@ -236,7 +236,7 @@ fn preview(
         .extend(service.centre.read(|state| warnings(state, view)));
     summary.warnings.extend(crate::publish::portal_versions::warnings(
         service,
-        view.inputs.needs_format_3().then_some(3),
+        view.inputs.needed_format(),
     ));
     let people = crate::prepare::namesakes::publication_warnings(service, exam);
     summary.warnings.extend(people);

@@ -1,10 +1,15 @@
 //! Two boards whose draws differ only in their seeds get the same replies, until a drawn paper is released.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::Spec;
-use protocol::hash::Hash;
+use protocol::{
+    feed::Document,
+    hash::Hash,
+    ids::{DistrictId, Revision},
+};
 use serde_json::json;
+use state::retirement::Audience;
 
 use super::{
     super::{
@@ -33,7 +38,8 @@ fn bank(count: u8) -> String {
     )
 }
 
-/// Papers 2v1 and 3v1 are drawn, and planned as a sitting and its reserve. Half the bank was since sat as paper 4v1.
+/// Papers 2v1 and 3v1 are drawn, and planned as a sitting and its reserve. Half the bank was since sat as paper 4v1,
+/// and paper 5v1 is the bank with one more question.
 async fn drawn(mode: Mode) -> Board {
     let board = Board::with_paper(mode, &bank(40)).await;
     board
@@ -58,13 +64,49 @@ async fn drawn(mode: Mode) -> Board {
     board.release("4v1").await;
     board.score("asha", 3).await.unwrap();
     board
+        .send("setter", "papers?title=Again", &bank(41))
+        .await
+        .unwrap();
+    board
+}
+
+/// The lengths of the drawn papers' notices in a bundle, which the district's account reads without any key.
+async fn notice_lengths(board: &Board) -> BTreeSet<usize> {
+    let path = "/api/v1/districts/mumbai/bundle";
+    let file = board
+        .bytes("clerk", reqwest::Method::GET, path, Vec::new())
+        .await
+        .unwrap();
+    let length_at = |at: usize| u32::from_be_bytes(file[at..at + 4].try_into().unwrap()) as usize;
+    let audience = Audience {
+        site: DistrictId(1).into(),
+        knows_retirement: false,
+    };
+    // The head follows four bytes of magic. It and each piece have a length before them, and a signature after them.
+    let (mut at, mut lengths) = (4, BTreeSet::new());
+    for entry in board.read(|state| state.feed(audience, Revision(0), usize::MAX)) {
+        at += 4 + length_at(at) + 64;
+        if let Document::Paper(notice) = entry.document
+            && board.read(|state| state.draw_of(notice.paper)).is_some()
+        {
+            lengths.insert(length_at(at));
+        }
+    }
+    lengths
 }
 
 fn probes(spec: Spec) -> Option<Vec<String>> {
     let each_tag = (0..40).map(|n| json!({ "tags": [format!("own{n}")], "questions": 1 }));
     match spec.name {
         "ComparePaper" | "ImportPaper" => Some(vec![bank(10)]),
-        "PreviewDraw" | "DrawPapers" => Some(vec![request(&["1v1"], 1, &each_tag.collect()).to_string()]),
+        "PreviewDraw" | "DrawPapers" => {
+            let rows = each_tag.collect();
+            Some(
+                ["1v1", "5v1"]
+                    .map(|source| request(&[source], 1, &rows).to_string())
+                    .into(),
+            )
+        }
         _ => Some(
             bodies(spec)?
                 .iter()
@@ -86,6 +128,8 @@ async fn differing(twins: &[Board; 2], callers: &[&str]) -> BTreeMap<String, [St
                     .filter(|_| spec.path.contains("{item}"))
                     .map(|item| path.replace("scripts/1", &format!("scripts/{item}"))),
             );
+            paths.extend((spec.name == "CountBank").then(|| format!("{path}&sources=5v1")));
+            paths.extend((spec.name == "GetRepeats").then(|| path.replace("1v1", "3v1")));
             paths.dedup();
             for path in paths {
                 let request = (spec, path, body.clone());
@@ -121,6 +165,18 @@ async fn no_reply_tells_two_seeds_apart_until_the_release() {
             (&twins[0].sealed_sizes(&papers) | &twins[1].sealed_sizes(&papers)).len(),
             1
         );
+        assert_eq!(
+            (&notice_lengths(&twins[0]).await | &notice_lengths(&twins[1]).await).len(),
+            1
+        );
+        if mode == Mode::Exam {
+            let warning = twins[0].get("asha", "papers/2v1/repeats").await.unwrap();
+            assert_eq!(
+                warning["sources"],
+                json!(["4v1"]),
+                "the comparison covers a warning"
+            );
+        }
         let found = differing(&twins, &callers).await;
         assert!(found.is_empty(), "{mode:?}: {found:#?}");
         for board in twins {

@@ -4,69 +4,99 @@
 //! A question's fingerprints never depend on the answer key. They are kept only in memory, because they could confirm a
 //! guess at a sealed question.
 
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::hash::{DefaultHasher, Hash, Hasher as _};
 
 use papers::{ItemKey, Key, Marks, answer_key::words};
-use protocol::paper::{Choice, Flow, Image, Item, KindOf, Node, Paper, Text};
+use protocol::{
+    ids::OptionId,
+    paper::{Choice, Element, Flow, Image, Item, KindOf, Node, Paper, Text},
+};
+use qti::typed;
 
-/// Punctuation and invisible joiners, which are ignored because they change when a question is retyped. Signs such as
-/// `+` and `-` are kept, because they carry meaning.
-const IGNORED: &str = ".,:;?!'\"‘’“”।\u{200c}\u{200d}";
+use super::spelling;
 
 /// A question has one fingerprint in each language of its paper. Two questions are the same if they share any.
 pub(crate) type Fingerprints = Vec<u64>;
+
+/// What identifies one option of a question.
+#[derive(PartialEq, Eq)]
+pub(super) struct OptionPrints {
+    pub(super) id: OptionId,
+    /// The fingerprints of its words with their capitals and punctuation.
+    pub(super) exact: Fingerprints,
+    pub(super) loose: Fingerprints,
+}
 
 /// Collects the words and pictures of one question in one language.
 struct Content<'a> {
     paper: &'a Paper,
     language: &'a str,
+    /// Reduces a text to what is compared.
+    reduce: fn(&str) -> String,
     pieces: Vec<String>,
 }
 
-/// Returns the fingerprints of each question. A hand-marked question has no answer key to leak, and gets none.
-pub(super) fn of_paper(paper: &Paper) -> Vec<Fingerprints> {
-    let of_item = |item: &Item| {
-        if item.is_marked_by_hand {
-            Vec::new()
-        } else {
-            of_question(paper, item)
-        }
-    };
-    paper.items.iter().map(of_item).collect()
-}
-
-/// Returns the fingerprints of one question, even a hand-marked one.
+/// Returns the fingerprints of a question, regardless of its key.
 pub(crate) fn of_question(paper: &Paper, item: &Item) -> Fingerprints {
     paper
         .languages
         .iter()
-        .filter_map(|language| fingerprint(paper, item, language))
+        .filter_map(|language| in_language(paper, item, language))
         .collect()
 }
 
 /// Returns the fingerprints of a key's right answers, based on the options' text rather than their positions. No API
 /// response may depend on them while the key is sealed.
 pub(crate) fn of_key(paper: &Paper, item: &Item, key: &ItemKey) -> Fingerprints {
-    let in_language = |language: &String| {
-        let mut content = Content {
-            paper,
-            language,
-            pieces: Vec::new(),
-        };
+    let of_language = |language: &String| {
+        let mut content = Content::new(paper, language);
         for one in [&key.key].into_iter().chain(&key.also) {
             content.add_key(item, one);
         }
         content.finish()
     };
-    paper.languages.iter().filter_map(in_language).collect()
+    paper.languages.iter().filter_map(of_language).collect()
 }
 
-fn fingerprint(paper: &Paper, item: &Item, language: &str) -> Option<u64> {
-    let mut content = Content {
-        paper,
-        language,
-        pieces: Vec::new(),
+/// Returns the fingerprints of the options that a key can name. For pairs, the second list has their second members.
+pub(super) fn of_options<P>(paper: &Paper, kind: &KindOf<P>) -> [Vec<OptionPrints>; 2] {
+    let prints = |option: &Choice, reduce: fn(&str) -> String| -> Fingerprints {
+        let each = paper.languages.iter().filter_map(|language| {
+            let mut content = Content {
+                reduce,
+                ..Content::new(paper, language)
+            };
+            content.add(&option.text, &option.body);
+            content.finish()
+        });
+        each.collect()
     };
+    let listed = |options: &[Choice]| -> Vec<OptionPrints> {
+        let each = options.iter().map(|option| OptionPrints {
+            id: option.id,
+            exact: prints(option, typed::comparable),
+            loose: prints(option, spelling::essence),
+        });
+        each.collect()
+    };
+    match kind {
+        KindOf::Match(table) => [listed(&table.rows), listed(&table.columns)],
+        KindOf::Associate(select) => [listed(&select.options), listed(&select.options)],
+        KindOf::Gaps(gaps) => [listed(&gaps.words), Vec::new()],
+        KindOf::Hotspot(spots) => {
+            let areas = spots.areas.iter().map(|area| OptionPrints {
+                id: area.id,
+                exact: vec![hash(&area.coordinates)],
+                loose: Vec::new(),
+            });
+            [areas.collect(), Vec::new()]
+        }
+        other => [listed(other.options()), Vec::new()],
+    }
+}
+
+pub(super) fn in_language(paper: &Paper, item: &Item, language: &str) -> Option<u64> {
+    let mut content = Content::new(paper, language);
     content.add(&item.stem, &item.body);
     if let Some(passage) = item
         .stimulus
@@ -84,14 +114,33 @@ fn fingerprint(paper: &Paper, item: &Item, language: &str) -> Option<u64> {
     content.finish()
 }
 
-impl Content<'_> {
+fn hash(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// Whether `element` raises its text as a power. The raised ending of `1st` is only a style.
+fn is_exponent(element: &Element) -> bool {
+    let is_ordinal = matches!(element.content.as_slice(), [Node::Text(text)] if ["st", "nd", "rd", "th"].contains(&text.trim()));
+    element.tag == "sup" && !is_ordinal
+}
+
+impl<'a> Content<'a> {
+    fn new(paper: &'a Paper, language: &'a str) -> Self {
+        Self {
+            paper,
+            language,
+            reduce: spelling::essence,
+            pieces: Vec::new(),
+        }
+    }
+
     fn finish(self) -> Option<u64> {
         let mut pieces = self.pieces;
         pieces.retain(|piece| !piece.is_empty());
         pieces.sort_unstable();
-        let mut hasher = DefaultHasher::new();
-        pieces.hash(&mut hasher);
-        (!pieces.is_empty()).then(|| hasher.finish())
+        (!pieces.is_empty()).then(|| hash(&pieces))
     }
 
     fn add_key(&mut self, item: &Item, key: &Key) {
@@ -103,28 +152,30 @@ impl Content<'_> {
         };
         if chosen.is_empty() || item.kind.options().is_empty() {
             let alone = ItemKey::new(key.clone(), Marks::ONE, Marks::ZERO);
-            self.pieces
-                .push(words(item, &alone, &[self.language.to_owned()]).to_lowercase());
+            let answer = words(item, &alone, &[self.language.to_owned()]);
+            self.pieces.push(typed::comparable(&answer).to_lowercase());
         }
         for option in item.kind.options().iter().filter(|one| chosen.contains(&one.id)) {
             self.add(&option.text, &option.body);
         }
     }
 
-    /// Adds a text and its pictures. It prefers the plain text if there is one, so that formatting makes no difference.
+    /// Adds a text and its pictures. It prefers the plain text, so that formatting makes no difference. The exception
+    /// is a formula whose plain text lacks its signs, and so has `102` for ten squared.
     fn add(&mut self, plain: &Text, formatted: &Flow) {
         let mut words = String::new();
         if let Some(nodes) = formatted.get(self.language) {
             self.walk(nodes, &mut words);
         }
+        let has_all_signs = |text: &str| {
+            let count = |text: &str, sign: char| text.matches(sign).count();
+            "^/√".chars().all(|sign| count(text, sign) >= count(&words, sign))
+        };
         let words = plain
             .get(self.language)
-            .filter(|text| !text.is_empty())
+            .filter(|text| !text.is_empty() && has_all_signs(text))
             .unwrap_or(&words);
-        let letters = words
-            .chars()
-            .filter(|sign| !sign.is_whitespace() && !IGNORED.contains(*sign));
-        self.pieces.push(letters.flat_map(char::to_lowercase).collect());
+        self.pieces.push((self.reduce)(words));
     }
 
     fn add_options<P>(&mut self, kind: &KindOf<P>) {
@@ -150,11 +201,28 @@ impl Content<'_> {
         for node in nodes {
             match node {
                 Node::Text(text) => words.push_str(text),
-                Node::Element(element) => self.walk(&element.content, words),
+                Node::Element(element) => self.walk_element(element, words),
                 Node::Hottext { content, .. } => self.walk(content, words),
                 Node::Image(image) => self.add_picture(image),
                 Node::Part { .. } | Node::Gap { .. } => {}
             }
+        }
+    }
+
+    /// Writes the signs that an element only draws, so that a fraction or a power differs from its digits in a row.
+    fn walk_element(&mut self, element: &Element, words: &mut String) {
+        let (before, between) = match element.tag.as_str() {
+            "sup" if is_exponent(element) => ("^", ""),
+            "msqrt" => ("√", ""),
+            "mfrac" => (" ", "/"),
+            "msup" => ("", "^"),
+            "p" | "div" | "br" | "li" | "td" | "th" | "mtd" => (" ", ""),
+            _ => ("", ""),
+        };
+        words.push_str(before);
+        for (index, node) in element.content.iter().enumerate() {
+            words.push_str(if index == 0 { "" } else { between });
+            self.walk(std::slice::from_ref(node), words);
         }
     }
 }
@@ -162,11 +230,15 @@ impl Content<'_> {
 #[cfg(test)]
 mod tests {
     use protocol::{
-        ids::{ItemNo, OptionId},
+        ids::ItemNo,
         paper::{PaperOrder, Picture},
     };
 
     use super::*;
+
+    fn of_paper(paper: &Paper) -> Fingerprints {
+        of_question(paper, &paper.items[0])
+    }
 
     fn paper(stem: &str, options: [&str; 2]) -> Paper {
         let text = |text: &str| Text::from([("en".into(), text.into())]);
@@ -194,6 +266,30 @@ mod tests {
         assert_eq!(original, of_paper(&paper("what is  3+2", ["one.", "five."])));
         assert_ne!(original, of_paper(&paper("What is 3 - 2?", ["Five", "One"])));
         assert_ne!(original, of_paper(&paper("What is 3 + 2?", ["Six", "One"])));
+    }
+
+    #[test]
+    fn a_raised_digit_is_an_exponent_however_it_is_written() {
+        let mut formatted = paper("What is 102?", ["Much", "Little"]);
+        let flat = of_paper(&formatted);
+        let body = r#"{"en":["What is 10",{"tag":"sup","content":["2"]},"?"]}"#;
+        formatted.items[0].body = serde_json::from_str(body).unwrap();
+        assert_ne!(of_paper(&formatted), flat);
+        assert_eq!(
+            of_paper(&formatted),
+            of_paper(&paper("What is 10²?", ["Much", "Little"]))
+        );
+    }
+
+    #[test]
+    fn a_drawn_fraction_is_not_its_digits_in_a_row() {
+        let mut formatted = paper("Is 12 whole?", ["Yes", "No"]);
+        let body = r#"{"en":["Is ",{"tag":"mfrac","content":["1","2"]}," whole?"]}"#;
+        formatted.items[0].body = serde_json::from_str(body).unwrap();
+        assert_eq!(
+            of_paper(&formatted),
+            of_paper(&paper("Is 1/2 whole?", ["Yes", "No"]))
+        );
     }
 
     #[test]

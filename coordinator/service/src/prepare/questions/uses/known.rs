@@ -1,0 +1,62 @@
+//! Decides from the state alone which papers people may know, and which draws are still secret.
+
+use std::collections::BTreeSet;
+
+use protocol::{ids::PaperRef, sitting::Sitting, time::Instant};
+use state::{State, banks::Draw};
+
+/// Returns the papers whose answer keys have been unsealed. Outside an exam, unsealing is recorded only if the cluster
+/// has officers, so a scored sitting's paper counts too. That paper must have been sat: otherwise one officer could
+/// score an empty sitting with guessed questions, and test them against a sealed paper.
+pub(in crate::prepare::questions) fn with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
+    let is_open = |one: &&Sitting| {
+        state.key_opened(one.paper).is_some()
+            || (state.current_scores(one.id).is_some() && state.was_sat(one.paper, now))
+    };
+    state.sittings().filter(is_open).map(|one| one.paper).collect()
+}
+
+/// Returns the papers that were sat in exams that are not closed yet, and whose sittings had all ended by `until`. It
+/// must not be later than `now`, because an earlier answer would confirm a guess at a sealed question.
+pub(super) fn sat_by(state: &State, until: Instant, now: Instant) -> BTreeSet<PaperRef> {
+    let is_over = |paper| {
+        let mut all = state.sittings_on(paper).flat_map(|one| state.all_terms(one));
+        all.all(|terms| terms.ends() <= until)
+    };
+    let open = state
+        .sittings()
+        .filter(|one| one.exam().is_some() && !state.is_closed(one.id));
+    open.map(|one| one.paper)
+        .filter(|paper| is_over(*paper) && state.was_sat(*paper, now))
+        .collect()
+}
+
+pub(super) fn last_opening(state: &State, paper: PaperRef) -> Option<Instant> {
+    let all = state.sittings_on(paper).flat_map(|one| state.all_terms(one));
+    all.map(|terms| terms.opens()).max()
+}
+
+/// Returns the papers whose questions a draw avoids. Staff can read a released paper, so a preview may count it. A
+/// paper that was opened with officers' shares is sat without a release.
+pub(super) fn seen(state: &State, now: Instant) -> BTreeSet<PaperRef> {
+    let all = state.papers().map(|(paper, _)| paper);
+    all.filter(|paper| state.is_released(*paper))
+        .chain(with_open_keys(state, now))
+        .chain(sat_by(state, now, now))
+        .collect()
+}
+
+/// Whether replies must hide which questions a draw has dealt. Its deal is stored before its first paper is sealed.
+pub(super) fn is_secret(state: &State, draw: &Draw) -> bool {
+    state.has_officers() && (draw.is_running() || draw.papers.iter().any(|paper| !state.is_released(*paper)))
+}
+
+/// Whether draw `number` had to leave out the questions of `other`, or the reverse. `other_draw` made `other`, if any
+/// did.
+pub(super) fn had_to_avoid(state: &State, number: u32, other: PaperRef, other_draw: Option<u32>) -> bool {
+    let later = state.paper_draw(other_draw.map_or(number, |own| own.max(number)));
+    later.is_some_and(|draw| {
+        let seen_since = state.released_at(other).or(state.key_opened(other));
+        !draw.blueprint.reuse && (other_draw.is_some() || seen_since.is_some_and(|since| since < draw.at))
+    })
+}

@@ -1,0 +1,160 @@
+//! Describes an exam's scale for the officers who set its rules, release its papers or close it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ops_api::publish::scale::{ScalePaper, ScaleStatus, ScaleView};
+use protocol::{amendment::Replacement, exam::ExamId, ids::DistrictId, sitting::Sitting};
+use results::{Rules, equating::CANDIDATES_MIN, normalisation::scale_in_words};
+use state::{State, shifts::ScaleMethod};
+
+use super::{
+    Choice,
+    shifts::{Counted, PaperShifts, held_in},
+};
+
+pub(super) fn describe(state: &State, exam: ExamId, rules: &Rules, choice: &Choice) -> ScaleView {
+    let papers = rows(state, exam, choice);
+    let scale = scale_in_words(&choice.papers);
+    let is_closed = state.sheets_root(exam).is_some();
+    let summary = match choice.status {
+        ScaleStatus::Undecided => "the exam has no scale".to_owned(),
+        ScaleStatus::Proposed => {
+            format!("the proposed scale is {scale}; the closing signs it, unless the rules declare another")
+        }
+        ScaleStatus::Declared if is_closed => {
+            format!("the scale is {scale}, as the rules chose it after the closing")
+        }
+        ScaleStatus::Declared => {
+            format!("the scale is {scale}, as the rules declare it; the closing signs it")
+        }
+        ScaleStatus::Signed => format!("the scale is {scale}, as the closing signed it"),
+        ScaleStatus::OlderMethod => {
+            "the exam has no declared scale, and keeps the method of an older version".to_owned()
+        }
+        ScaleStatus::AsScored => {
+            "the exam has slips and no declared scale, so its marks count as scored unless the rules say otherwise".to_owned()
+        }
+    };
+    let warnings = match choice.status {
+        status if status.keeps_method() && is_closed => Vec::new(),
+        ScaleStatus::OlderMethod => vec![
+            "this exam's scale follows from its registrations, which one officer can change; declare the scale in the rules before the closing".into(),
+        ],
+        ScaleStatus::AsScored => vec![
+            "the marks on an easy paper count like those on a hard one; to normalise them, declare the scale in the rules before the closing".into(),
+        ],
+        ScaleStatus::Undecided | ScaleStatus::Proposed | ScaleStatus::Declared | ScaleStatus::Signed => {
+            of_scale(&papers, rules, choice)
+        }
+    };
+    ScaleView {
+        exam: state.exam(exam).map(|one| one.name.clone()).unwrap_or_default(),
+        status: choice.status,
+        summary,
+        scale: choice.papers.iter().cloned().collect(),
+        papers,
+        counts_attempts: choice.counted == Counted::Attempts,
+        warnings,
+    }
+}
+
+/// Returns a row for the paper of each shift and for each other paper of the scale, in natural order.
+fn rows(state: &State, exam: ExamId, choice: &Choice) -> Vec<ScalePaper> {
+    let names = |ids: &mut dyn Iterator<Item = &DistrictId>| -> Vec<String> {
+        ids.filter_map(|id| Some(state.district(*id)?.name.clone()))
+            .collect()
+    };
+    let mut sittings = BTreeMap::<_, Vec<_>>::new();
+    for one in state.sittings_in(Some(exam)) {
+        sittings.entry(one.paper.to_string()).or_default().push(one);
+    }
+    let shifts = &choice.shifts.0;
+    let everywhere: BTreeSet<_> = shifts.values().flat_map(|one| &one.districts).copied().collect();
+    let has_lots = state.scale_method(exam) == ScaleMethod::Declared;
+    let all: BTreeSet<_> = shifts.keys().chain(&choice.papers).collect();
+    let row = |paper: &String| {
+        let (own, shift) = (sittings.remove(paper).unwrap_or_default(), shifts.get(paper));
+        let districts: BTreeSet<_> = own.iter().flat_map(|one| held_in(state, one)).collect();
+        let mut titles: Vec<_> = own.iter().map(|one| one.title.clone()).collect();
+        titles.dedup();
+        ScalePaper {
+            paper: paper.clone(),
+            titles,
+            is_in_scale: choice.papers.contains(paper),
+            is_cancelled: shift.is_some() && districts.is_empty(),
+            districts: names(&mut districts.iter()),
+            missing_districts: names(&mut everywhere.difference(&districts)),
+            candidates: shift.map_or_else(
+                || own.iter().map(|one| expected_in(state, one)).sum(),
+                PaperShifts::candidates,
+            ),
+            placed: shift.filter(|_| has_lots).map(|one| one.placed),
+        }
+    };
+    let mut rows: Vec<_> = all.into_iter().map(row).collect();
+    rows.sort_by_key(|one| one.paper.len());
+    rows
+}
+
+/// Counts the candidates of a resit, or of a reserve where it is in use.
+fn expected_in(state: &State, sitting: &Sitting) -> u64 {
+    if let Some(named) = state.replacement(sitting.id).and_then(Replacement::candidates) {
+        return named.len() as u64;
+    }
+    let held: BTreeSet<_> = held_in(state, sitting).collect();
+    let placements = state.placements(sitting).into_iter();
+    placements
+        .filter(|one| held.contains(&one.district))
+        .map(|one| one.members.len())
+        .sum()
+}
+
+/// Warns of what makes the scale doubtful, or what keeps the centre from proposing one.
+fn of_scale(papers: &[ScalePaper], rules: &Rules, choice: &Choice) -> Vec<String> {
+    let those = |is_wanted: &dyn Fn(&ScalePaper) -> bool| {
+        let all: Vec<_> = papers
+            .iter()
+            .filter(|one| is_wanted(one))
+            .map(|one| one.paper.as_str())
+            .collect();
+        let lead = papers::plural::form(all.len(), "paper", "papers");
+        (!all.is_empty()).then(|| format!("{lead} {}", all.join(", ")))
+    };
+    let is_held = |one: &ScalePaper| !one.is_cancelled && !one.titles.is_empty();
+    let is_small = |one: &ScalePaper| one.candidates < u64::from(CANDIDATES_MIN);
+    let lacks_lot = |one: &ScalePaper| one.placed.is_some() && !choice.shifts.0[&one.paper].is_by_lot();
+    let is_open =
+        |one: &ScalePaper| is_held(one) && !one.is_in_scale && !rules.papers.contains_key(&one.paper);
+    if choice.status == ScaleStatus::Undecided {
+        let counts = |one: &ScalePaper| is_held(one) && !rules.is_as_scored(&one.paper);
+        let reasons = [
+            those(&|one| counts(one) && lacks_lot(one))
+                .map(|some| format!("the lot did not place the candidates of {some}")),
+            those(&|one| counts(one) && is_small(one))
+                .map(|some| format!("there are fewer than {CANDIDATES_MIN} candidates on {some}")),
+        ];
+        let reasons: Vec<_> = reasons.into_iter().flatten().collect();
+        return Vec::from_iter((!reasons.is_empty()).then(|| {
+            format!(
+                "no scale is proposed, because {}. Say in the rules which papers form the scale, or that each counts as scored. A choice after the closing is named as such in every publication",
+                reasons.join(", and ")
+            )
+        }));
+    }
+    let is_compared = |one: &ScalePaper| {
+        one.is_in_scale && is_held(one) && papers.iter().filter(|one| is_held(one)).count() > 1
+    };
+    let found = [
+        those(&|one| one.is_in_scale && one.titles.is_empty())
+            .map(|some| format!("the scale has {some}, which no sitting of this exam has; correct the rules")),
+        those(&|one| one.is_in_scale && one.is_cancelled)
+            .map(|some| format!("the scale has {some}, which nobody sits after a cancellation; only the other papers will count")),
+        those(&|one| is_compared(one) && is_small(one))
+            .map(|some| format!("the scale has {some} with fewer than {CANDIDATES_MIN} candidates, so chance moves the normalised marks")),
+        those(&|one| is_compared(one) && lacks_lot(one))
+            .map(|some| format!("the scale has {some}, whose candidates the lot did not place, so the groups may not be equally able")),
+        those(&|one| is_open(one) && (rules.base().is_none() || is_small(one) || lacks_lot(one)))
+            .map(|some| format!("the scale leaves out {some}; say in the rules whether those marks are normalised")),
+    ];
+    found.into_iter().flatten().collect()
+}

@@ -6,12 +6,17 @@
 //! To add an act, give it a [`Step`], a place in `steps::generate`, and an arm in `World::apply`.
 //! `PARIKSHA_LIFE_SEEDS=100..200` chooses the sequences.
 
+mod bank;
 mod board_acts;
 mod class_acts;
 mod examples;
+mod findings;
 mod hall_acts;
 mod model;
+mod releases;
 mod rules;
+mod scale;
+mod shift_acts;
 mod steps;
 mod world;
 
@@ -19,7 +24,11 @@ use std::{collections::BTreeMap, fmt::Write as _, ops::Range};
 
 use futures::{StreamExt as _, stream};
 
-use self::{rules::Breach, steps::Step, world::World};
+use self::{
+    findings::{Breach, Case},
+    steps::Step,
+    world::World,
+};
 
 /// Most of a sequence's time is waiting, for Raft and for the writer of the answer sheets.
 const SEQUENCES_AT_ONCE: usize = 6;
@@ -31,6 +40,7 @@ struct Life {
     accepted: Vec<Step>,
     /// The first breach of each kind, with its details and the number of steps that were accepted until then.
     breaches: BTreeMap<Breach, (String, usize)>,
+    cases: Vec<Case>,
 }
 
 async fn live(steps: &[Step]) -> Life {
@@ -46,6 +56,7 @@ async fn live(steps: &[Step]) -> Life {
                 .or_insert((details, life.accepted.len()));
         }
     }
+    life.cases = std::mem::take(&mut world.cases);
     world.board.stop().await;
     life
 }
@@ -83,7 +94,11 @@ async fn every_rule_holds_through_generated_lives() {
     let lives = stream::iter(seeds()).map(async |seed| (seed, live(&steps::generate(seed)).await));
     let mut lives = lives.buffer_unordered(SEQUENCES_AT_ONCE);
     let (mut counts, mut failures) = (BTreeMap::<String, u64>::new(), BTreeMap::new());
+    let mut cases = BTreeMap::<Case, u64>::new();
     while let Some((seed, life)) = lives.next().await {
+        for case in life.cases {
+            *cases.entry(case).or_default() += 1;
+        }
         for step in &life.accepted {
             *counts.entry(step.kind()).or_default() += 1;
         }
@@ -99,6 +114,7 @@ async fn every_rule_holds_through_generated_lives() {
         seeds(),
         counts.values().sum::<u64>()
     );
+    println!("the rules met these cases: {cases:?}");
     let stories = failures
         .into_iter()
         .map(|(breach, (steps, details))| shrunk_story(steps, breach, details));
@@ -109,5 +125,7 @@ async fn every_rule_holds_through_generated_lives() {
             .flat_map(steps::generate)
             .find(|step| !counts.contains_key(&step.kind()));
         assert_eq!(untested, None, "every step of this kind was refused");
+        let missed = Case::all().find(|case| !cases.contains_key(case));
+        assert_eq!(missed, None, "no sequence reached this case of a rule");
     }
 }

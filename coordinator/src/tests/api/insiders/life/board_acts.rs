@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use super::{
     super::board::{PAPER, RIGHT},
-    model::Sitting,
-    rules::Breach,
+    findings::Breach,
+    model::{DROPPED, Plan, Purpose, Sitting},
     steps::{District, Papers},
     world::{MINUTE, World},
 };
@@ -46,34 +46,34 @@ impl World {
     }
 
     pub(super) async fn open(&mut self, only: Option<District>) -> Option<()> {
-        let is_own = |district: &District| only.is_none_or(|only| only == *district);
-        let mut body = self.plan().await?;
-        (body["exam"], body["title"], body["duration_ms"]) =
-            ("tet".into(), "Shift".into(), (10 * MINUTE).into());
-        body["districts"] = District::BOTH
-            .into_iter()
-            .filter(is_own)
-            .map(District::name)
-            .collect();
-        if let Err(why) = self.board.post("asha", "sittings", body).await {
-            assert!(why.contains("awaits-approval"), "{why}");
-            self.board.approve().await;
-        }
-        let people = self
-            .model
-            .names
-            .keys()
-            .copied()
-            .filter(|id| is_own(&District::of(*id)));
-        self.release_for(people.collect()).await
+        self.model.running().is_none().then_some(())?;
+        let paper = self.new_paper().await;
+        self.plan_sitting(paper.clone(), self.now(), only, Purpose::Shift)
+            .await?;
+        self.ensure_released(&paper).await;
+        let is_own = |id: &u32| only.is_none_or(|only| only == District::of(*id));
+        let people = self.model.names.keys().copied().filter(is_own).collect();
+        self.note_sitting(self.newest_sitting(), people);
+        Some(())
     }
 
     pub(super) async fn open_resit(&mut self, people: BTreeSet<u32>) -> Option<()> {
         let original = self.model.last_sitting_of(*people.first()?)?;
-        let mut body = self.plan().await?;
+        self.model.running().is_none().then_some(())?;
+        let (paper, opens) = (self.new_paper().await, self.now());
+        let mut body = json!({ "paper": paper, "opens": opens, "closes": opens + 11 * MINUTE });
         (body["candidates"], body["reason"]) = (json!(people), "Power cut".into());
         self.agree(&format!("sittings/{original}/resits"), body).await?;
-        self.release_for(people).await
+        self.model.plans.push(Plan {
+            id: self.newest_sitting().0,
+            paper: paper.clone(),
+            opens,
+            districts: BTreeSet::new(),
+            purpose: Purpose::Resit,
+        });
+        self.ensure_released(&paper).await;
+        self.note_sitting(self.newest_sitting(), people);
+        Some(())
     }
 
     pub(super) async fn give_other_paper(&mut self, district: District) -> Option<()> {
@@ -84,6 +84,9 @@ impl World {
         let change = json!({ "kind": "paper", "paper": self.new_paper().await });
         let body = json!({ "change": change, "districts": [district.name()], "reason": "A leak" });
         self.agree(&format!("sittings/{sitting}/changes"), body).await?;
+        if let Some(plan) = self.model.plans.iter_mut().find(|one| one.id == sitting) {
+            plan.districts.remove(&district);
+        }
         // A node without a line does not hear of it.
         if !self.cut.contains_key(&district) {
             self.model.running()?.served[district as usize] = self.newest_sitting();
@@ -99,6 +102,7 @@ impl World {
         };
         self.board.signed().await;
         self.check_closing(&shown);
+        self.check_signed_scale(&shown).await;
         for one in &mut self.model.sittings {
             (one.is_running, one.is_closed) = (false, true);
         }
@@ -133,12 +137,24 @@ impl World {
             .map(drop)
     }
 
-    pub(super) async fn correct_key(&mut self, index: usize) -> Option<()> {
-        self.model.keys.first().filter(|key| key[index] != 2)?;
-        let file = format!("item,key\n{},B\n", index + 1);
-        self.board.send("asha", "papers/1v1/key", &file).await.ok()?;
+    /// Makes `option` right in the first paper, or drops the question if it is [`DROPPED`].
+    pub(super) async fn correct_key(&mut self, index: usize, option: u8) -> Option<()> {
+        self.model
+            .keys
+            .first()
+            .filter(|key| ![option, DROPPED].contains(&key[index]))?;
+        let (paper, item) = (&self.model.papers[0], index + 1);
+        let file = match option {
+            DROPPED => format!("item,dropped\n{item},yes\n"),
+            _ => format!("item,key\n{item},{}\n", char::from(b'A' + option - 1)),
+        };
+        self.board
+            .send("asha", &format!("papers/{paper}/key"), &file)
+            .await
+            .ok()?;
         self.board.approve().await;
-        self.model.keys[0][index] = 2;
+        self.model.keys[0][index] = option;
+        self.model.bank.note_correction(paper, index, option);
         Some(())
     }
 
@@ -203,21 +219,23 @@ impl World {
         let planned: Vec<_> = self
             .board
             .read(|state| state.sittings().map(|one| one.paper.to_string()).collect());
+        let first = self.model.papers.first().cloned().unwrap_or_default();
         let treatment = |paper: &str| match papers {
             Papers::Undecided => None,
             Papers::AsScored => Some("as-scored"),
-            Papers::Normalised => Some(if paper == "1v1" { "base" } else { "equate" }),
+            Papers::Normalised => Some(if paper == first { "base" } else { "equate" }),
             Papers::ToTheMean => Some("equate"),
         };
         let papers: BTreeMap<_, _> = planned
             .iter()
-            .filter_map(|paper| Some((paper, treatment(paper)?)))
+            .filter_map(|paper| Some((paper.clone(), treatment(paper)?)))
             .collect();
         self.agree(
             "exams/tet/rules",
             json!({ "pass": "60%", "rounding": "exact", "papers": papers }),
         )
         .await?;
+        self.note_rules(&papers);
         Some(())
     }
 
@@ -248,34 +266,24 @@ impl World {
         Some(())
     }
 
+    /// Returns the paper for the next sitting: one that was drawn for it, or else an uploaded one.
     pub(super) async fn new_paper(&mut self) -> String {
-        self.model.keys.push(RIGHT);
-        let number = self
-            .model
-            .papers
-            .iter()
-            .filter(|name| name.ends_with("v1"))
-            .count()
-            + 1;
-        self.model.papers.push(format!("{number}v1"));
-        if number > 1 {
-            let paper = PAPER.replace("SECRET", &format!("Set {number}"));
-            self.board
-                .send("setter", "papers?title=TET", &paper)
-                .await
-                .unwrap();
-        }
-        format!("{number}v1")
-    }
-
-    /// A new paper and the times of a sitting that opens now, unless one is running.
-    async fn plan(&mut self) -> Option<Value> {
-        if self.model.running().is_some() {
-            return None;
-        }
-        Some(
-            json!({ "paper": self.new_paper().await, "opens": self.now(), "closes": self.now() + 11 * MINUTE }),
-        )
+        let (paper, key) = match self.model.bank.unplanned.take() {
+            Some(drawn) => drawn,
+            None if self.model.papers.is_empty() => ("1v1".to_owned(), RIGHT),
+            None => {
+                let file = PAPER.replace("SECRET", &format!("Set {}", self.model.papers.len()));
+                let sealed = self
+                    .board
+                    .send("setter", "papers?title=TET", &file)
+                    .await
+                    .unwrap();
+                (sealed["paper"].as_str().unwrap().to_owned(), RIGHT)
+            }
+        };
+        self.model.keys.push(key);
+        self.model.papers.push(paper.clone());
+        paper
     }
 
     pub(super) fn newest_sitting(&self) -> (u32, usize) {
@@ -285,16 +293,10 @@ impl World {
         )
     }
 
-    async fn release_for(&mut self, people: BTreeSet<u32>) -> Option<()> {
-        self.board.release(self.model.papers.last()?).await;
-        self.note_sitting(people);
-        Some(())
-    }
-
-    pub(super) fn note_sitting(&mut self, people: BTreeSet<u32>) {
-        let served @ (id, _) = self.newest_sitting();
+    /// Notes that a sitting has opened. `served` is its number, with the index of its paper.
+    pub(super) fn note_sitting(&mut self, served: (u32, usize), people: BTreeSet<u32>) {
         self.model.sittings.push(Sitting {
-            id,
+            id: served.0,
             people,
             served: [served; 2],
             attempts: BTreeMap::new(),

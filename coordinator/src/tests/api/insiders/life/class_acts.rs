@@ -7,7 +7,7 @@ use state::{Command, SubjectCommand, slips::SlipCommand};
 
 use super::{
     super::board::{Board, Mode, tet},
-    rules::Breach,
+    findings::Breach,
     steps::{ClassAct, District},
     world::{MINUTE, World},
 };
@@ -69,7 +69,7 @@ impl World {
         self.agree("sittings/1/start-now", json!({})).await.unwrap();
         self.clock.skip(5 * MINUTE);
         self.board.release(&paper).await;
-        self.note_sitting(self.model.names.keys().copied().collect());
+        self.note_sitting(self.newest_sitting(), self.model.names.keys().copied().collect());
         Some(())
     }
 
@@ -104,7 +104,7 @@ impl World {
             .keys
             .push(self.model.keys[self.model.index_of(&format!("{}v1", paper.paper))]);
         self.model.papers.push(paper.to_string());
-        self.note_sitting(people);
+        self.note_sitting(self.newest_sitting(), people);
         Some(())
     }
 

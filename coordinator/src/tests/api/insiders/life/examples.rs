@@ -8,9 +8,11 @@ use exams::{
 use super::{
     live,
     steps::{
+        BankAct::{DrawUnused, DrawUsed, Seal},
         ClassAct,
         District::{Mumbai, Pune},
-        Papers,
+        Edit, Papers,
+        ShiftAct::{DrawSeats, HoldShift, MoveAbsentees, PlaceByHand, PlanShift},
         Step::{self, *},
     },
 };
@@ -94,6 +96,35 @@ async fn an_order_and_a_resit_after_the_final_result_move_no_bystander() {
         &[Resit(2, 3), HandIn(2, 3), HandIn(3, 0), Wait, Close],
         &[SetRules(Papers::ToTheMean), Publish(Correction)],
         &[Annul(2), CorrectKey(0), Publish(Correction)],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_shift_that_one_officer_adds_does_not_join_the_declared_scale() {
+    let [plan, hold] = [PlanShift(None), HoldShift].map(Shift);
+    assert_holds(&[
+        &[plan, plan, Shift(PlaceByHand), Shift(DrawSeats(1))],
+        &[SetRules(Papers::ToTheMean), hold, HandIn(2, 3), Wait],
+        &[plan, Shift(MoveAbsentees), hold, HandIn(1, 1), Wait],
+        &[hold, Wait, Close, Publish(Final)],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_resit_is_marked_by_the_corrected_key_although_the_bank_was_sealed_again() {
+    let [longer, reordered, retyped] = [
+        Edit::OneMoreQuestion,
+        Edit::ReorderedOptions,
+        Edit::LookAlikeSpelling,
+    ]
+    .map(|edit| Bank(Seal(edit)));
+    assert_holds(&[
+        &[longer, Bank(DrawUnused), Open(None), HandIn(1, 0), Wait],
+        &[longer, Bank(DrawUnused), Close, CorrectKey(0)],
+        &[reordered, retyped, Bank(DrawUsed), Resit(2, 3), HandIn(2, 1)],
+        &[Wait, Close, RULES, Publish(Final)],
     ])
     .await;
 }

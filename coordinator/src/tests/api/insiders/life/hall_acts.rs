@@ -1,5 +1,7 @@
 //! What candidates and invigilators do, as the records that a node writes, and the lines that carry them.
 
+use std::collections::BTreeSet;
+
 use protocol::{
     hall::{Act, Deed},
     ids::{GrantId, SittingId},
@@ -112,7 +114,10 @@ impl World {
             .map(|one| self.board.logs.lock().unwrap()[one as usize].0.node)
             .collect();
         let now = Instant(self.now());
-        for id in self.model.sittings.iter().map(|one| SittingId(one.id)) {
+        let opened = self.model.plans.iter().filter(|one| one.opens <= now.0);
+        let held = self.model.sittings.iter().map(|one| one.id);
+        let sittings: BTreeSet<_> = opened.map(|one| one.id).chain(held).map(SittingId).collect();
+        for id in sittings {
             let due = self.board.read(|state| {
                 state.due_confirmations(state.sitting(id).unwrap(), |node| {
                     nodes.contains(&node).then_some(now)

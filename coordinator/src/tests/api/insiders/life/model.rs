@@ -2,14 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{super::board::RIGHT, steps::District};
+use super::{super::board::RIGHT, bank::Bank, scale::Scale, steps::District};
+
+/// The key of a dropped question. No answer equals it.
+pub(super) const DROPPED: u8 = 0;
 
 #[derive(Default)]
 pub(super) struct Model {
     pub(super) names: BTreeMap<u32, String>,
-    /// The original sittings and the resits, the oldest first.
+    /// The sittings that officers planned, even if they have not opened. A class's test has none.
+    pub(super) plans: Vec<Plan>,
+    /// The original sittings and the resits that have opened, the oldest first.
     pub(super) sittings: Vec<Sitting>,
-    /// The name of each paper that was sealed, from `1v1` on.
+    /// The name of each paper that was meant for a sitting.
     pub(super) papers: Vec<String>,
     /// The right options of each of those papers.
     pub(super) keys: Vec<[u8; 3]>,
@@ -25,6 +30,29 @@ pub(super) struct Model {
     pub(super) certified: BTreeSet<u32>,
     /// Each normalised total of a final or revised result, by its paper, that paper's key and the marks on it.
     pub(super) worth: BTreeMap<(usize, [u8; 3], usize), results::OutOf>,
+    /// Those whose shift a seat draw chose, and who have not been unseated or moved since.
+    pub(super) drawn: BTreeSet<u32>,
+    pub(super) has_drawn_seats: bool,
+    pub(super) scale: Scale,
+    pub(super) bank: Bank,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Plan {
+    pub(super) id: u32,
+    pub(super) paper: String,
+    pub(super) opens: i64,
+    /// The districts in which a shift still has this paper. A resit has none.
+    pub(super) districts: BTreeSet<District>,
+    pub(super) purpose: Purpose,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Shift,
+    /// The centre takes it for a shift, but no hall holds it.
+    Nobody,
+    Resit,
 }
 
 pub(super) struct Sitting {
@@ -77,6 +105,35 @@ impl Model {
 
     pub(super) fn last_sitting_of(&self, id: u32) -> Option<u32> {
         Some(self.sittings.iter().rfind(|one| one.people.contains(&id))?.id)
+    }
+
+    /// Whether the exam was planned with several shifts' papers, so that it has a scale to choose.
+    pub(super) fn has_several_shifts(&self) -> bool {
+        let shifts = self.plans.iter().filter(|one| one.purpose != Purpose::Resit);
+        shifts.map(|one| &one.paper).collect::<BTreeSet<_>>().len() > 1
+    }
+
+    /// The papers of the shifts, without those that were replaced everywhere.
+    pub(super) fn shift_papers(&self) -> BTreeSet<String> {
+        let held = self.plans.iter().filter(|one| !one.districts.is_empty());
+        held.map(|one| one.paper.clone()).collect()
+    }
+
+    /// Those who have begun no sitting.
+    pub(super) fn yet_to_sit(&self) -> impl Iterator<Item = u32> {
+        let has_sat = |id: &u32| self.sittings.iter().any(|one| one.attempts.contains_key(id));
+        self.names.keys().copied().filter(move |id| !has_sat(id))
+    }
+
+    /// Finds somebody whom no draw placed, and of whom the centre knows that they sat a shift's paper.
+    pub(super) fn sat_without_lot(&self) -> Option<(u32, String)> {
+        let mut attempts = self.sittings.iter().flat_map(|one| &one.attempts);
+        attempts.find_map(|(id, attempt)| {
+            let plan = self.plans.iter().find(|one| one.id == attempt.sitting)?;
+            let district = District::of(*id);
+            let is_counted = plan.districts.contains(&district) && !self.ever_cut.contains(&district);
+            (is_counted && !self.drawn.contains(id)).then(|| (*id, plan.paper.clone()))
+        })
     }
 
     /// A candidate's last attempt in a closed sitting that is not annulled.

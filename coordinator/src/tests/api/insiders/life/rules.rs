@@ -7,6 +7,11 @@
 //! 5. `verify` accepts each publication, and what the exam's page calls ready is accepted.
 //! 6. From the final result on, marks on a paper keep their worth until that paper's key changes. So no act moves a bystander.
 //! 7. A class is never stopped by a board's question or a false alarm, and a slip prints the code that works. `class_acts` checks that.
+//! 8. No act of one officer changes which papers form the scale, or passes placing by hand off as the lot.
+//!    `scale` checks that.
+//! 9. No preview of a release omits a sitting that the release affects. `releases` checks that.
+//! 10. No draw repeats a sat question unless it was told to, and none has an old key or a dropped question.
+//!     `bank` checks that.
 
 use cluster::keys::cluster_key::ClusterKey;
 use portal::api::{CertificateQuery, CertificateStatus};
@@ -19,27 +24,7 @@ use results::{
 };
 use serde_json::{Value, json};
 
-use super::{super::board::tet, model::LoneChange, steps::District, world::World};
-
-/// The ways in which a rule can be broken. Shrinking keeps the way, so that one fault does not turn into another.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Breach {
-    AttemptLost,
-    AnswersLost,
-    WrongMarks,
-    NamedWithoutCause,
-    OrderHitsAnother,
-    ExceptionMovesOrder,
-    OfficersSawTwoPeople,
-    CancelledCertificateStands,
-    CertificateStandsUntilLater,
-    UnseenChange(&'static str),
-    VerifyRefuses,
-    ReadyButRefused,
-    BystanderMoved,
-    ClassIsStuck,
-    SlipIsWrong,
-}
+use super::{super::board::tet, findings::Breach, model::LoneChange, steps::District, world::World};
 
 impl World {
     pub(super) fn breach(&mut self, kind: Breach, details: impl Into<String>) {
@@ -57,6 +42,7 @@ impl World {
                 self.breach(Breach::ReadyButRefused, why.to_string());
             }
         }
+        self.check_scale().await;
         if self.model.publications > 0 {
             self.check_certificates().await;
         }
@@ -126,7 +112,8 @@ impl World {
             previous: self.previous.replace(set.files.clone()),
             observers: Vec::new(),
         };
-        for fault in verify::audit_set(&set, &evidence).unwrap().faults {
+        let report = verify::audit_set(&set, &evidence).unwrap();
+        for fault in report.faults {
             self.breach(Breach::VerifyRefuses, fault.text);
         }
         let (publication, _) = set.files.open().unwrap();
@@ -142,7 +129,9 @@ impl World {
         for leaf in &leaves {
             self.check_answers(leaf, &publication.inputs.decisions);
         }
+        self.check_lot(&publication);
         if publication.manifest.heading.stage.is_final() {
+            self.check_result_scale(&shown["publication"]["summary"], &report.scale);
             for leaf in &leaves {
                 self.check_worth(leaf);
             }

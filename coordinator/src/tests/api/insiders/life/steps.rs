@@ -1,9 +1,13 @@
 //! What can happen in an exam, and random sequences of it in a plausible order.
 
+mod shifts;
+
 use std::{fmt, ops::Range};
 
 use exams::{Hold, Stage};
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
+
+pub(super) use self::shifts::{BankAct, Edit, Meanwhile, ShiftAct, Way};
 
 /// Everybody who is registered at the start. They are few, so that steps often meet in one person.
 pub(super) const PEOPLE: [u32; 5] = [1, 2, 3, 101, 102];
@@ -39,6 +43,7 @@ pub(super) enum Step {
     AdmitSwap(u32, u32),
     WriteOff(District),
     CorrectKey(usize),
+    DropQuestion(usize),
     Order(Hold, u32),
     Award(u32),
     AwardDuringSwap(u32, u32),
@@ -49,6 +54,8 @@ pub(super) enum Step {
     Show(u32),
     ShowLater,
     Class(ClassAct),
+    Shift(ShiftAct),
+    Bank(BankAct),
 }
 
 /// What only an exam with slips has.
@@ -94,6 +101,9 @@ pub(super) fn generate(seed: u64) -> Vec<Step> {
     let mut dice = Dice(StdRng::seed_from_u64(seed));
     if seed % 5 == 4 {
         return dice.class_test();
+    }
+    if seed.is_multiple_of(3) {
+        return dice.exam_in_shifts(Way::ALL[(seed / 3 % 4) as usize]);
     }
     let mut steps = dice.several(0..4, Dice::at_desk);
     for district in dice.pick::<&[_]>(&[&[None], &District::BOTH.map(Some)]) {
@@ -264,6 +274,8 @@ impl Step {
     pub(super) fn kind(self) -> String {
         format!("{self:?}")
             .trim_start_matches("Class(")
+            .trim_start_matches("Shift(")
+            .trim_start_matches("Bank(")
             .chars()
             .take_while(char::is_ascii_alphabetic)
             .collect()
@@ -289,6 +301,8 @@ impl fmt::Display for Step {
             Self::Cut(district) => write!(f, "The line to {district:?} is cut"),
             Self::Heal(district) => write!(f, "The line to {district:?} is back"),
             Self::Class(act) => write!(f, "The officers take a class's short cut: {act:?}"),
+            Self::Shift(act) => write!(f, "With the coming shifts: {act:?}"),
+            Self::Bank(act) => write!(f, "With the bank: {act:?}"),
             Self::Wait => write!(f, "Half an hour passes"),
             Self::Close => write!(f, "The officers close the exam"),
             Self::AdmitLogs(district) => write!(f, "{district:?} delivers, and its logs are admitted"),
@@ -297,6 +311,9 @@ impl fmt::Display for Step {
             Self::WriteOff(district) => write!(f, "The officers write off {district:?}'s last sitting"),
             Self::CorrectKey(index) => {
                 write!(f, "The officers correct the first paper's key at index {index}")
+            }
+            Self::DropQuestion(index) => {
+                write!(f, "The officers drop the first paper's question at index {index}")
             }
             Self::Order(kind, id) => write!(f, "The officers order the {kind} of {id}"),
             Self::Award(id) => write!(f, "The officers award {id} a mark"),

@@ -13,8 +13,8 @@ use super::{
         board::{Board, Mode, PAPER},
         clock::SkippingClock,
     },
-    model::{LoneChange, Model},
-    rules::Breach,
+    findings::{Breach, Case},
+    model::{DROPPED, LoneChange, Model},
     steps::{District, PEOPLE, Step},
 };
 use crate::harness::Cluster;
@@ -28,6 +28,8 @@ pub(super) struct World {
     /// What the nodes without a line hold back.
     pub(super) cut: BTreeMap<District, Vec<(Frame, Option<LoneChange>)>>,
     pub(super) breaches: Vec<(Breach, String)>,
+    /// One entry for each time that a rule met one of its cases.
+    pub(super) cases: Vec<Case>,
     /// The newest publication, as an auditor has kept it.
     pub(super) previous: Option<SignedFiles>,
     pub(super) clock: Arc<SkippingClock>,
@@ -60,6 +62,7 @@ impl World {
             },
             cut: BTreeMap::new(),
             breaches: Vec::new(),
+            cases: Vec::new(),
             previous: None,
             carried: BTreeMap::new(),
             board,
@@ -99,12 +102,15 @@ impl World {
                 Some(())
             }
             Step::Class(act) => Box::pin(self.apply_to_class(act)).await,
+            Step::Shift(act) => Box::pin(self.apply_to_shifts(act)).await,
+            Step::Bank(act) => Box::pin(self.apply_to_bank(act)).await,
             Step::Close => self.close().await,
             Step::AdmitLogs(district) => self.admit(district, json!({ "logs": district.name() })).await,
             Step::AdmitAttempts(id) => self.admit(District::of(id), json!({ "attempts": [id] })).await,
             Step::AdmitSwap(one, other) => self.admit_swap(one, other).await,
             Step::WriteOff(district) => self.write_off(district).await,
-            Step::CorrectKey(index) => self.correct_key(index).await,
+            Step::CorrectKey(index) => self.correct_key(index, 2).await,
+            Step::DropQuestion(index) => self.correct_key(index, DROPPED).await,
             Step::Order(kind, id) => self.order(kind, id).await,
             Step::Award(id) => self.award(id, None).await,
             Step::AwardDuringSwap(id, other) => self.award(id, Some(other)).await,

@@ -285,7 +285,7 @@ pub struct ExamDetail {
     /// The candidates who match a debarred or disqualified person, or who seem to have applied twice.
     #[serde(default)]
     pub people: crate::prepare::namesakes::PeopleToCheck,
-    /// The scale of the normalisation. Null if the exam has none to choose, as with one shift or with slips.
+    /// The scale of the normalisation. Null if the exam has none to choose, as with one shift, or after its final result.
     #[serde(default)]
     pub scale: Option<crate::publish::scale::ScaleView>,
 }

@@ -1,5 +1,6 @@
 //! The scale of an exam's normalisation, as officers see it before there are marks.
 
+use results::rules::Treatment;
 use serde::{Deserialize, Serialize};
 
 /// Which of an exam's papers form the scale, with the facts that officers need to judge that.
@@ -14,7 +15,7 @@ pub struct ScaleView {
     pub summary: String,
     /// The papers that form the scale, such as `1v1`.
     pub scale: Vec<String>,
-    /// The papers of the exam's shifts, and any other paper that is in the scale.
+    /// The papers of the exam's shifts, of its resits and of the reserves in use, and any other paper of the scale.
     pub papers: Vec<ScalePaper>,
     /// Whether the papers' counts are of those who began. Otherwise they are of those who are registered.
     pub counts_attempts: bool,
@@ -50,8 +51,12 @@ pub struct ScalePaper {
     pub paper: String,
     /// The titles of the paper's sittings. Empty if the rules name a paper that no sitting has.
     pub titles: Vec<String>,
+    /// Whether a shift has the paper, and not only a reserve or a resit.
+    pub is_shift: bool,
     /// Whether the paper is part of the scale.
     pub is_in_scale: bool,
+    /// How the rules compare the paper's marks if it is not in the scale. Null if they do not say.
+    pub treatment: Option<Treatment>,
     /// Whether all the paper's sittings are cancelled, or the paper is withdrawn.
     pub is_cancelled: bool,
     /// The districts in which the paper is sat.
@@ -84,6 +89,17 @@ impl ScaleStatus {
 }
 
 impl ScalePaper {
+    /// Says in English what the paper has to do with the scale.
+    pub fn role_in_words(&self) -> &'static str {
+        match self.treatment {
+            _ if self.is_in_scale => "in the scale",
+            Some(Treatment::Equate) => "normalised to the scale",
+            Some(Treatment::AsScored) => "not normalised",
+            Some(Treatment::Base) => "the base",
+            None => "not in the scale",
+        }
+    }
+
     /// Describes the paper's districts in English, by those that it lacks if they are fewer.
     pub fn districts_in_words(&self) -> String {
         match (self.districts.len(), self.missing_districts.len()) {

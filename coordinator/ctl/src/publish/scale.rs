@@ -13,7 +13,7 @@ pub(crate) fn lines(view: &ScaleView) -> Vec<String> {
     let header = [
         "paper",
         "sittings",
-        "in the scale",
+        "counts as",
         "districts",
         counted,
         "by lot",
@@ -30,7 +30,7 @@ pub(crate) fn lines(view: &ScaleView) -> Vec<String> {
             .map(|text| format!("WARNING: {}", printable(text))),
     );
     if view.scale.is_empty() && !view.warnings.is_empty() {
-        let held = view.papers.iter().filter(|one| !one.is_cancelled);
+        let held = view.papers.iter().filter(|one| one.is_shift && !one.is_cancelled);
         lines.push(declaration(held.map(|one| &one.paper)));
     }
     lines
@@ -58,7 +58,7 @@ fn cells(one: &ScalePaper) -> Vec<String> {
     let known = [
         one.paper.clone(),
         printable(&one.titles.join(", ")),
-        if one.is_in_scale { "yes" } else { "no" }.to_owned(),
+        one.role_in_words().to_owned(),
         districts,
         one.candidates.to_string(),
     ];

@@ -23,7 +23,11 @@ pub const TIE_BREAKS_MAX: usize = 8;
 const ALL: i64 = 10_000;
 
 /// Hints for common mistakes, as pairs of a phrase in the TOML parser's error and the advice to append.
-const ADVICE: [(&str, &str); 3] = [
+const ADVICE: [(&str, &str); 4] = [
+    (
+        "wanted string or table",
+        "; general settings, such as scale, must stand above [papers]",
+    ),
     (
         "map, expected a sequence",
         "; write [[relaxed]] with two brackets on each side",

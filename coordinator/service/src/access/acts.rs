@@ -74,18 +74,21 @@ impl Declare for Act {
 fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectCommand) -> Declaration<'a> {
     match command {
         SubjectCommand::Closing(
-            close @ (ClosingCommand::Close(exam, sittings) | ClosingCommand::CloseWithScale(exam, sittings, _)),
-        ) => {
-            about_exam(ActKind::Closing, state, *exam)
-                .preview(closings::preview(service, *exam))
-                .needs(conditions::require_over(service, *exam, sittings.clone()))
-                .needs(async move {
-                    deliveries::await_confirmations(service, |id, _| sittings.contains(&id)).await;
-                    conditions::require_nodes_after_restore(service).await
-                })
-                .needs(crate::publish::scale::require_current(service, *exam, close.scale()))
-                .needs_code()
-        }
+            close @ (ClosingCommand::Close(exam, sittings)
+            | ClosingCommand::CloseWithScale(exam, sittings, _)),
+        ) => about_exam(ActKind::Closing, state, *exam)
+            .preview(closings::preview(service, *exam))
+            .needs(conditions::require_over(service, *exam, sittings.clone()))
+            .needs(async move {
+                deliveries::await_confirmations(service, |id, _| sittings.contains(&id)).await;
+                conditions::require_nodes_after_restore(service).await
+            })
+            .needs(crate::publish::scale::require_current(
+                service,
+                *exam,
+                close.scale(),
+            ))
+            .needs_code(),
         SubjectCommand::Closing(ClosingCommand::Except(exam, new)) => {
             about_exam(ActKind::Exception, state, *exam)
                 .preview(async move { closings::exceptions::preview(service, *exam, new.clone()).await })

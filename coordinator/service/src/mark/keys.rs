@@ -240,6 +240,14 @@ fn compare(
     preview
         .changes
         .extend(crate::mark::marks::scalings(&before.common, &after.common));
+    let drawn = |state: &_| crate::prepare::questions::late_corrections::already_drawn_from(state, paper);
+    preview
+        .warnings
+        .extend(service.centre.read(drawn).map(|problem| InputError {
+            line: 0,
+            column: String::new(),
+            problem,
+        }));
     Ok(preview)
 }
 

@@ -11,6 +11,7 @@ mod carry;
 mod decisions;
 pub(crate) mod fingerprints;
 mod index;
+pub(crate) mod late_corrections;
 mod spelling;
 mod uses;
 

@@ -15,6 +15,7 @@ use ops_api::prepare::shifts::{PaperUse, PlannedRelease, PreviewRelease, Release
 use protocol::{exam::ExamId, ids::PaperRef, sitting::Sitting, time::Instant};
 use state::State;
 
+use super::questions::late_corrections;
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, publish::scale};
 
 /// How a paper's key leaves the centre.
@@ -69,6 +70,9 @@ fn compute(service: &Service, ways: &Ways) -> Result<ReleasesPreview, ServiceErr
             found
                 .warnings
                 .extend(warnings::of_paper(state, (paper, way), &release, now));
+            found
+                .warnings
+                .extend(late_corrections::since_draw_of(state, paper));
             found.releases.push(release);
             exams.extend(state.sittings_on(paper).filter_map(Sitting::exam));
             Ok::<(), ServiceError>(())
@@ -81,6 +85,7 @@ fn compute(service: &Service, ways: &Ways) -> Result<ReleasesPreview, ServiceErr
     for exam in exams {
         service.centre.read(|state| {
             found.warnings.extend(warnings::of_mixed_papers(state, exam));
+            found.warnings.extend(warnings::of_mixed_banks(state, exam));
             found.scales.extend(scale::view(state, exam));
         });
     }

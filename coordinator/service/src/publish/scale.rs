@@ -86,20 +86,31 @@ fn signed(state: &State, exam: ExamId) -> Option<SignedScale> {
     Proof::verify(proof).ok()?.manifest.scale
 }
 
-/// Returns the rules in force. Those from before a closing that signed a scale are left out, because they no longer
-/// decide it.
+/// Returns the rules in force. If they are older than a closing that signed a scale, what they say of that scale is
+/// left out, because it no longer counts.
 fn current_rules(state: &State, exam: ExamId) -> Rules {
-    let closed = signed(state, exam)
-        .and(state.edition(exam, 1))
-        .map(|row| row.edition.at);
-    let last = state.rules_of(exam).next_back();
-    last.filter(|one| closed.is_none_or(|closed| closed < one.at))
-        .and_then(|one| serde_json::from_str(&one.value).ok())
-        .unwrap_or_default()
+    let Some(last) = state.rules_of(exam).next_back() else {
+        return Rules::default();
+    };
+    let mut rules: Rules = serde_json::from_str(&last.value).unwrap_or_default();
+    let is_older = state
+        .edition(exam, 1)
+        .is_some_and(|closing| last.at <= closing.edition.at);
+    if let Some(signed) = signed(state, exam).filter(|_| is_older) {
+        rules.scale.clear();
+        rules
+            .papers
+            .retain(|paper, how| *how != Treatment::Base && !signed.papers.contains(paper));
+    }
+    rules
 }
 
-/// Describes the exam's scale under its current rules. Returns `None` if it has no scale to choose.
+/// Describes the exam's scale under its current rules. Returns `None` if it has no scale to choose, or if a final
+/// result has fixed it, so that only the result knows it.
 pub(crate) fn view(state: &State, exam: ExamId) -> Option<ScaleView> {
+    if state.publications(exam).any(|one| one.value.stage.is_final()) {
+        return None;
+    }
     view_under(state, exam, &current_rules(state, exam))
 }
 

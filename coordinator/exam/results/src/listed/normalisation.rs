@@ -16,20 +16,21 @@ use crate::{
 pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]) -> Vec<String> {
     let (mut lines, none) = (Vec::new(), Rules::default());
     if let (Some(method), None) = (&inputs.decisions.normalisation, &previous.decisions.normalisation) {
-        let by_lot = if method.by_lot.is_empty() {
-            "none".into()
-        } else {
-            first_few(&method.by_lot, usize::MAX)
-        };
         lines.push(match method.method {
             Method::AsScored => {
                 "the marks on each paper count as they are, unless the rules say otherwise".into()
             }
+            // The count is also 0 if the exam is too old to have a record of its draws.
             Method::Mean if method.by_lot.is_empty() && method.placed_by_hand == 0 => {
-                "papers whose shifts were drawn by lot: none".into()
+                "the shifts do not count as drawn by lot".into()
             }
+            Method::Mean if method.by_lot.is_empty() => format!(
+                "not all shifts count as drawn by lot; candidates whose sitting was not drawn: {}",
+                method.placed_by_hand
+            ),
             Method::Mean => format!(
-                "papers whose shifts were drawn by lot: {by_lot}; candidates whose sitting was not drawn: {}",
+                "papers whose shifts were drawn by lot: {}; candidates whose sitting was not drawn: {}",
+                first_few(&method.by_lot, usize::MAX),
                 method.placed_by_hand
             ),
         });

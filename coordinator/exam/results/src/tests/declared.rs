@@ -215,6 +215,7 @@ fn a_declared_resit_after_the_final_result_is_normalised_to_the_fixed_scale() {
 #[test]
 fn a_scale_that_contradicts_the_papers_is_refused() {
     for (toml, words) in [
+        ("[papers]\nscale = ['1v1']", "must stand above [papers]"),
         ("scale = ['Shift 1']", "does not name a paper's version"),
         (
             "scale = ['1v1', '2v1']\npapers = { 1v1 = 'base' }",

@@ -25,7 +25,7 @@ use crate::{
     prepare::papers::{answer_key, publish},
 };
 
-const FIRST_KEY: KeyVersion = KeyVersion(1);
+pub(super) const FIRST_KEY: KeyVersion = KeyVersion(1);
 
 /// What one paper's key corrections say about one of its questions.
 pub(super) struct Decision {

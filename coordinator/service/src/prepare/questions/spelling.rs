@@ -10,6 +10,10 @@ const IGNORED: &str = ".,:;?!'\"।";
 const RAISED: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻ⁿ";
 const LOWERED: &str = "0123456789+-n";
 
+/// Cyrillic and Greek letters that cannot be told from the Latin ones at the same place in [`LATIN`].
+const LOOK_ALIKES: &str = "аеорсухіјѕοАВЕКМНОРСТХІЈЅΑΒΕΖΗΙΚΜΝΟΡΤΥΧ";
+const LATIN: &str = "aeopcyxijsoABEKMHOPCTXIJSABEZHIKMNOPTYX";
+
 /// Removes capitals, spaces and punctuation from `text`, except where they are part of a number or a formula. So `1.5`,
 /// `1:5`, `1, 5` and `15` remain four things.
 pub(super) fn essence(text: &str) -> String {
@@ -27,10 +31,20 @@ pub(super) fn essence(text: &str) -> String {
         if is_apart && sign.is_ascii_digit() && kept.ends_with(|last: char| last.is_ascii_digit()) {
             kept.push(' ');
         }
-        kept.extend(sign.to_lowercase());
+        kept.extend(as_latin(sign).to_lowercase());
         is_apart = false;
     }
     kept
+}
+
+fn as_latin(sign: char) -> char {
+    if !('\u{370}'..='\u{4ff}').contains(&sign) {
+        return sign;
+    }
+    let mut pairs = LOOK_ALIKES.chars().zip(LATIN.chars());
+    pairs
+        .find(|(other, _)| *other == sign)
+        .map_or(sign, |(_, latin)| latin)
 }
 
 /// Writes exponents, fractions and operators as they are typed on a plain keyboard.
@@ -103,6 +117,7 @@ mod tests {
             ["\u{95b}मीन", "ज\u{93c}मीन"],
             ["१.५ किलो", "1.5 किलो"],
             ["photo\u{ad}synthesis", "Photosynthesis"],
+            ["qu\u{435}sti\u{3bf}n \u{3a7}", "question X"],
             ["5 − 3", "5-3"],
             ["1.5 × 10⁻³", "1.5 x 10^-3"],
             ["1½", "1 1/2"],

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::prepare::shifts::{AffectedSitting, PaperUse, PlannedRelease};
 use papers::plural::{counted, form};
-use protocol::{exam::ExamId, ids::PaperRef, sitting::Sitting, time::Instant};
+use protocol::{exam::ExamId, ids::PaperRef, sitting::Sitting, time::Instant, wording::first_few};
 use state::{Change, ChangePlan, State, shifts::LEAD_USUAL_MS};
 
 use super::{Way, sittings};
@@ -122,6 +122,37 @@ pub(super) fn of_mixed_papers(state: &State, exam: ExamId) -> Option<String> {
             "exam {exam} has papers that were drawn from a bank, but {} {} uploaded whole",
             uploaded.join(", "),
             form(uploaded.len(), "was", "were")
+        )
+    })
+}
+
+/// Warns if an exam's shifts were drawn from different sources. One person knows a paper that was drawn from her own few
+/// questions.
+pub(super) fn of_mixed_banks(state: &State, exam: ExamId) -> Option<String> {
+    let mut by_sources = BTreeMap::<_, BTreeSet<_>>::new();
+    for one in state
+        .sittings_in(Some(exam))
+        .filter(|one| state.replacement(one.id).is_none())
+    {
+        if let Some(draw) = state
+            .draw_of(one.paper)
+            .and_then(|number| state.paper_draw(number))
+        {
+            by_sources.entry(&draw.sources).or_default().insert(one.paper);
+        }
+    }
+    let each = by_sources.iter().map(|(sources, papers)| {
+        format!(
+            "{} from {}",
+            first_few(papers, usize::MAX),
+            first_few(*sources, usize::MAX)
+        )
+    });
+    let name = &state.exam(exam)?.name;
+    (by_sources.len() > 1).then(|| {
+        format!(
+            "the shifts' papers of exam {name} were drawn from different sources: {}",
+            each.collect::<Vec<_>>().join("; ")
         )
     })
 }

@@ -1,6 +1,6 @@
 //! The board's rules for an exam's result.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::publish::results::{ListRules, PreviewRules, RulesPreview, RulesRow, SetRules};
 use protocol::exam::ExamId;
@@ -90,9 +90,21 @@ fn fixing_result(service: &Service, exam: ExamId, rules: &Rules) -> Result<Optio
     Ok(last.filter(|number| Some(*number) > anew_after))
 }
 
-/// Refuses rules that would seem to change a fixed scale without doing so, or that normalise anew after the wrong result.
+/// Refuses rules that put an unplanned paper into the scale, that would seem to change a fixed scale without doing so,
+/// or that normalise anew after the wrong result.
 pub(crate) fn check_scale(service: &Service, exam: ExamId, rules: &Rules) -> Result<(), ServiceError> {
     check_anew(service, exam, rules)?;
+    let planned: BTreeSet<_> = service.centre.read(|state| {
+        state
+            .sittings_in(Some(exam))
+            .map(|one| one.paper.to_string())
+            .collect()
+    });
+    if let Some(paper) = rules.scale.difference(&planned).next() {
+        return Err(ServiceError::conflict(format!(
+            "the scale names paper {paper}, which no sitting of this exam has; correct it, or plan that sitting first"
+        )));
+    }
     let Some(number) = fixing_result(service, exam, rules)?.filter(|_| !rules.scale.is_empty()) else {
         return Ok(());
     };

@@ -13,7 +13,7 @@ use super::{
 };
 
 pub(super) fn describe(state: &State, exam: ExamId, rules: &Rules, choice: &Choice) -> ScaleView {
-    let papers = rows(state, exam, choice);
+    let papers = rows(state, exam, rules, choice);
     let scale = scale_in_words(&choice.papers);
     let is_closed = state.sheets_root(exam).is_some();
     let summary = match choice.status {
@@ -58,8 +58,8 @@ pub(super) fn describe(state: &State, exam: ExamId, rules: &Rules, choice: &Choi
     }
 }
 
-/// Returns a row for the paper of each shift and for each other paper of the scale, in natural order.
-fn rows(state: &State, exam: ExamId, choice: &Choice) -> Vec<ScalePaper> {
+/// Returns a row for each paper that a shift has, that is sat anywhere or that is in the scale, in natural order.
+fn rows(state: &State, exam: ExamId, rules: &Rules, choice: &Choice) -> Vec<ScalePaper> {
     let names = |ids: &mut dyn Iterator<Item = &DistrictId>| -> Vec<String> {
         ids.filter_map(|id| Some(state.district(*id)?.name.clone()))
             .collect()
@@ -71,16 +71,28 @@ fn rows(state: &State, exam: ExamId, choice: &Choice) -> Vec<ScalePaper> {
     let shifts = &choice.shifts.0;
     let everywhere: BTreeSet<_> = shifts.values().flat_map(|one| &one.districts).copied().collect();
     let has_lots = state.scale_method(exam) == ScaleMethod::Declared;
-    let all: BTreeSet<_> = shifts.keys().chain(&choice.papers).collect();
+    let sat = sittings
+        .iter()
+        .filter(|(_, own)| own.iter().any(|one| held_in(state, one).next().is_some()));
+    let all: BTreeSet<_> = sat
+        .map(|(paper, _)| paper)
+        .chain(shifts.keys())
+        .chain(&choice.papers)
+        .collect();
     let row = |paper: &String| {
-        let (own, shift) = (sittings.remove(paper).unwrap_or_default(), shifts.get(paper));
+        let (own, shift) = (
+            sittings.get(paper).map_or(&[][..], Vec::as_slice),
+            shifts.get(paper),
+        );
         let districts: BTreeSet<_> = own.iter().flat_map(|one| held_in(state, one)).collect();
         let mut titles: Vec<_> = own.iter().map(|one| one.title.clone()).collect();
         titles.dedup();
         ScalePaper {
             paper: paper.clone(),
             titles,
+            is_shift: shift.is_some(),
             is_in_scale: choice.papers.contains(paper),
+            treatment: rules.papers.get(paper).copied(),
             is_cancelled: shift.is_some() && districts.is_empty(),
             districts: names(&mut districts.iter()),
             missing_districts: names(&mut everywhere.difference(&districts)),
@@ -126,10 +138,10 @@ fn of_scale(papers: &[ScalePaper], rules: &Rules, choice: &Choice) -> Vec<String
     let is_open =
         |one: &ScalePaper| is_held(one) && !one.is_in_scale && !rules.papers.contains_key(&one.paper);
     if choice.status == ScaleStatus::Undecided {
-        let counts = |one: &ScalePaper| is_held(one) && !rules.is_as_scored(&one.paper);
+        let counts = |one: &ScalePaper| one.is_shift && is_held(one) && !rules.is_as_scored(&one.paper);
         let reasons = [
             those(&|one| counts(one) && lacks_lot(one))
-                .map(|some| format!("the lot did not place the candidates of {some}")),
+                .map(|some| format!("the lot placed fewer than nine in ten on {some}")),
             those(&|one| counts(one) && is_small(one))
                 .map(|some| format!("there are fewer than {CANDIDATES_MIN} candidates on {some}")),
         ];
@@ -141,9 +153,10 @@ fn of_scale(papers: &[ScalePaper], rules: &Rules, choice: &Choice) -> Vec<String
             )
         }));
     }
-    let is_compared = |one: &ScalePaper| {
-        one.is_in_scale && is_held(one) && papers.iter().filter(|one| is_held(one)).count() > 1
-    };
+    // The closing's officers have accepted the groups of a scale that they signed.
+    let is_doubted =
+        choice.status != ScaleStatus::Signed && papers.iter().filter(|one| is_held(one)).count() > 1;
+    let is_compared = |one: &ScalePaper| is_doubted && one.is_in_scale && is_held(one);
     let found = [
         those(&|one| one.is_in_scale && one.titles.is_empty())
             .map(|some| format!("the scale has {some}, which no sitting of this exam has; correct the rules")),
@@ -152,8 +165,8 @@ fn of_scale(papers: &[ScalePaper], rules: &Rules, choice: &Choice) -> Vec<String
         those(&|one| is_compared(one) && is_small(one))
             .map(|some| format!("the scale has {some} with fewer than {CANDIDATES_MIN} candidates, so chance moves the normalised marks")),
         those(&|one| is_compared(one) && lacks_lot(one))
-            .map(|some| format!("the scale has {some}, whose candidates the lot did not place, so the groups may not be equally able")),
-        those(&|one| is_open(one) && (rules.base().is_none() || is_small(one) || lacks_lot(one)))
+            .map(|some| format!("the scale has {some}, on which the lot placed fewer than nine in ten, so the groups may not be equally able")),
+        those(&|one| is_open(one) && (rules.base().is_none() || !one.is_shift || is_small(one) || lacks_lot(one)))
             .map(|some| format!("the scale leaves out {some}; say in the rules whether those marks are normalised")),
     ];
     found.into_iter().flatten().collect()

@@ -190,6 +190,31 @@ async fn an_uploaded_paper_beside_a_drawn_one_is_named_at_the_release_of_either(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_release_names_a_draw_from_other_sources_and_a_correction_that_came_after_the_draw() {
+    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let own = PAPER.replace("SECRET", "Own");
+    board.send("asha", "papers?title=Own", &own).await.unwrap();
+    for (source, title, opens) in [("1v1", "Shift 1", 30), ("2v1", "Shift 2", 200)] {
+        let rows = json!([{ "tags": [], "questions": 2 }]);
+        let paper = board.draw(banks::request(&[source], 1, &rows)).await[0].to_string();
+        board
+            .plan("asha", &paper, title, opens..opens + 40)
+            .await
+            .unwrap();
+    }
+    let drop = "item,dropped\n1,yes\n";
+    let preview = board.send("asha", "papers/1v1/key/preview", drop).await.unwrap();
+    says(&preview["warnings"], "drawn already: 3v1");
+    board.send("asha", "papers/1v1/key", drop).await.unwrap();
+    board.approve().await;
+    let asked = board.send("asha", "papers/3v1/release", "").await.unwrap();
+    let warnings = &read_by_the_second(&board, &asked).await["warnings"];
+    says(warnings, "the key of 1v1 was corrected after paper 3v1 was drawn");
+    says(warnings, "different sources: 3v1 from 1v1; 4v1 from 2v1");
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_sitting_comes_long_after_an_approved_release_unless_a_second_officer_is_told() {
     let board = with_late_shift().await;
     board.send("setter", "papers?title=Other", PAPER).await.unwrap();

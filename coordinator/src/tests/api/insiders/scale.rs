@@ -126,7 +126,7 @@ async fn a_draw_that_was_taken_back_or_kept_in_part_is_not_the_lot() {
     );
     assert_has(
         &scale["warnings"],
-        "the lot did not place the candidates of paper",
+        "the lot placed fewer than nine in ten on paper",
     );
 
     board
@@ -183,6 +183,17 @@ async fn people_who_were_tied_to_a_district_or_an_exam_centre_are_not_placed_by_
     let back = json!({ "preferences": [1], "sitting": 2, "venue": "", "hall": "", "seat": "" });
     board.place([1, 2].map(|id| (id, back.clone()))).await;
     assert_eq!(placed(&board.scale().await), [[4, 1, 0], [4, 1, 2]]);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn swapping_names_among_the_drawn_numbers_is_placing_by_hand() {
+    let board = Board::in_two_shifts(Arc::default(), 4).await;
+    board.draw_seats(7).await;
+    let [one, other] = [1, 2].map(|sitting| board.members_of(sitting)[0]);
+    let renamed = |(id, name)| (id, json!({ "name": format!("Teacher {name}") }));
+    board.place([(one, other), (other, one)].map(renamed)).await;
+    assert_eq!(placed(&board.scale().await), [[1, 0, 1]; 2]);
     board.stop().await;
 }
 
@@ -264,11 +275,15 @@ async fn equate_on_all_papers_declares_their_mean_and_only_two_officers_change_i
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_preview_says_that_a_declared_paper_was_cancelled() {
+async fn a_scale_has_only_planned_papers_and_a_preview_says_that_one_was_cancelled() {
     let board = Board::in_two_shifts(Arc::default(), 4).await;
-    board
-        .agree("rules", json!({ "scale": ["1v1", "2v1", "9v1"] }))
-        .await;
+    refused(
+        board
+            .post("asha", "exams/tet/rules", json!({ "scale": ["1v1", "9v1"] }))
+            .await,
+        "paper 9v1, which no sitting of this exam has",
+    );
+    board.agree("rules", json!({ "scale": ["1v1", "2v1"] })).await;
     board
         .post("asha", "papers/2v1/withdraw", json!({ "reason": "Leaked" }))
         .await
@@ -276,7 +291,6 @@ async fn a_preview_says_that_a_declared_paper_was_cancelled() {
     board.approve().await;
     let warnings = &board.get("bala", "exams/tet/closing").await.unwrap()["scale"]["warnings"];
     assert_has(warnings, "has paper 2v1, which nobody sits after a cancellation");
-    assert_has(warnings, "has paper 9v1, which no sitting of this exam has");
     board.stop().await;
 }
 

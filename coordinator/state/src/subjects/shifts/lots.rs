@@ -49,6 +49,13 @@ fn row_key(sitting: SittingId, id: CandidateId) -> (SittingId, Offset) {
     (sitting, Offset(id.0 / NUMBERS_PER_ROW))
 }
 
+/// Whether a registration is still the same person in the same shift. An officer could otherwise sort the shifts by
+/// swapping names among the drawn numbers.
+fn is_as_drawn(held: &Registration, new: &Registration) -> bool {
+    (held.sitting, held.district) == (new.sitting, new.district)
+        && (&held.name, &held.details.date_of_birth) == (&new.name, &new.details.date_of_birth)
+}
+
 fn rows_of(sitting: SittingId) -> std::ops::RangeInclusive<(SittingId, Offset)> {
     (sitting, Offset(0))..=(sitting, Offset(u32::MAX))
 }
@@ -170,8 +177,8 @@ impl State {
         })
     }
 
-    /// Forgets the draw of each candidate who leaves their sitting or district, so that a draw which was taken back
-    /// counts for nothing. Call it before `changed` is stored.
+    /// Forgets the draw of each candidate who is moved or renamed, so that a draw which was taken back counts for
+    /// nothing. Call it before `changed` is stored.
     pub(crate) fn forget_lots(
         &mut self,
         exam: ExamId,
@@ -181,7 +188,7 @@ impl State {
         let mut leaving = BTreeMap::<_, RoaringBitmap>::new();
         for (id, new) in changed {
             let held = self.registered(exam, *id).map(|row| &row.registration);
-            let moved = held.filter(|held| (held.sitting, held.district) != (new.sitting, new.district));
+            let moved = held.filter(|held| !is_as_drawn(held, new));
             if let Some(sitting) = moved.and_then(|held| held.sitting) {
                 leaving.entry(row_key(sitting, *id)).or_default().insert(id.0);
             }

@@ -8,7 +8,7 @@ use ops_api::{
     prepare::exams::{ExamDetail, ExamRow, GetExam},
     publish::publications::ListPublications,
     publish::results::{ListRules, PreviewRules, Rules, RulesRow, SetRules, SummariseExam, Summary},
-    publish::scale::{ScaleStatus, ScaleView},
+    publish::scale::{ScalePaper, ScaleStatus, ScaleView},
 };
 use results::rules::{Percent, Relaxed, TIE_BREAKS_MAX, TieBreak};
 use serde::de::{DeserializeOwned, value::StrDeserializer};
@@ -136,6 +136,11 @@ impl<'a> RulesForm<'a> {
             scale: detail.scale.as_ref(),
             in_scale: rules.scale.iter().chain(proposed).cloned().collect(),
         }
+    }
+
+    fn placement(&self, paper: &str) -> Option<(&ScaleView, &ScalePaper)> {
+        let scale = self.scale?;
+        Some((scale, scale.papers.iter().find(|one| one.paper == paper)?))
     }
 
     fn is_ticked(&self, paper: &str) -> bool {

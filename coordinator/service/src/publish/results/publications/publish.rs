@@ -20,6 +20,7 @@ use crate::{
     APPLIED_WITHIN, Caller, Handler, Service, ServiceError,
     access::approvals,
     blocking, lookup,
+    prepare::questions::late_corrections,
     publish::{
         objections,
         results::{
@@ -352,6 +353,12 @@ fn warnings(state: &State, view: &View) -> Vec<String> {
         listed::incomplete(decisions)
             .map(|line| format!("{line}. They get a result from what has arrived, unless you withhold it")),
     );
+    let papers = view
+        .results
+        .papers
+        .iter()
+        .filter_map(|one| one.paper.parse().ok());
+    found.extend(papers.filter_map(|paper| late_corrections::since_draw_of(state, paper)));
     let closed = view.sheets.editions[0].manifest.edition.at;
     if let Some(at) = state.restored_at().filter(|at| *at > closed) {
         found.push(format!(

@@ -107,6 +107,8 @@ async function submit(form, button) {
   if (!form.dispatchEvent(new Event("result", { cancelable: true }))) return false;
   result.tabIndex = -1;
   (/** @type {HTMLElement | null} */ (result.querySelector("[autofocus]")) ?? result).focus();
+  // Beside a long form, the result begins far above the form's button.
+  if (form.matches(".rules") && result.getBoundingClientRect().top < 0) result.scrollIntoView({ block: "start" });
   await finishCards(result);
   if (result.querySelector("[data-print=now]")) await Promise.allSettled(Array.from(result.querySelectorAll("img"), (image) => image.decode())).then(() => print());
   return false;

@@ -100,6 +100,7 @@ async function thePaper([first, second]) {
   await first.look("paper-checked");
   await first.follow("Seal the paper");
   await first.press("Release it now…");
+  await first.sees("no coming sitting needs paper", ".result");
   await first.look("paper");
   await first.follow("Ask to release it now");
   assert.equal((await ctl("paper", "list"))[6].released, false);

@@ -159,13 +159,11 @@ async fn approve(
             };
             approver.approve_with_code(confirm, code.clone()).await
         } else {
-            let request = request();
-            approver
-                .approve(ApproveRequest {
-                    request,
-                    changes_seen,
-                })
-                .await
+            let approval = ApproveRequest {
+                request: request(),
+                changes_seen,
+            };
+            approver.approve(approval).await
         }
     };
     let made = match (&preview, pending.paper.as_ref().zip(pending.shares_needed)) {

@@ -1,6 +1,6 @@
 //! Formats the scale of an exam's normalisation, for `exam show` and for the previews of rules, releases and closings.
 
-use ops_api::publish::scale::{ScalePaper, ScaleView};
+use ops_api::publish::scale::{ScalePaper, ScaleStatus, ScaleView};
 
 use crate::output::{printable, table};
 
@@ -31,7 +31,14 @@ pub(crate) fn lines(view: &ScaleView) -> Vec<String> {
     );
     if view.scale.is_empty() && !view.warnings.is_empty() {
         let held = view.papers.iter().filter(|one| one.is_shift && !one.is_cancelled);
-        lines.push(declaration(held.map(|one| &one.paper)));
+        lines.push(declaration(held.clone().map(|one| &one.paper)));
+        if view.status == ScaleStatus::Undecided {
+            let each: Vec<_> = held.map(|one| format!("{} = \"as-scored\"", one.paper)).collect();
+            lines.push(format!(
+                "to let the marks count as they are, which suits small groups: papers = {{ {} }}",
+                printable(&each.join(", "))
+            ));
+        }
     }
     lines
 }

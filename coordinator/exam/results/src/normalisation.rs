@@ -82,17 +82,6 @@ pub struct FixedPaper {
     pub totals: Totals,
 }
 
-/// Describes a scale in English, such as `the mean of papers 9v1, 10v1`. It never leaves a paper out.
-pub fn scale_in_words<'a>(papers: impl IntoIterator<Item = &'a String>) -> String {
-    let mut all: Vec<_> = papers.into_iter().map(String::as_str).collect();
-    all.sort_by_key(|paper| (paper.len(), *paper));
-    match all.as_slice() {
-        [] => "none".into(),
-        [base] => format!("paper {base} alone"),
-        all => format!("the mean of papers {}", all.join(", ")),
-    }
-}
-
 impl PaperGroup {
     /// Returns the paper's name for display, such as `Evening (paper 2v1)`.
     pub fn name(&self) -> String {

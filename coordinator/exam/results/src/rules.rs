@@ -13,7 +13,7 @@ use rust_decimal::Decimal;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use crate::{Error, Points, normalisation::scale_in_words};
+use crate::{Error, Points};
 
 /// The maximum size of the rules when they are serialised as JSON.
 pub const RULES_BYTES_MAX: usize = 16 * 1024;
@@ -308,6 +308,17 @@ impl Rules {
         self.categories
             .iter()
             .chain(self.relaxed.iter().flat_map(|one| &one.categories))
+    }
+}
+
+/// Describes a scale in English, such as `the mean of papers 9v1, 10v1`. It never leaves a paper out.
+pub fn scale_in_words<'a>(papers: impl IntoIterator<Item = &'a String>) -> String {
+    let mut all: Vec<_> = papers.into_iter().map(String::as_str).collect();
+    all.sort_by_key(|paper| (paper.len(), *paper));
+    match all.as_slice() {
+        [] => "none".into(),
+        [base] => format!("paper {base} alone"),
+        all => format!("the mean of papers {}", all.join(", ")),
     }
 }
 

@@ -106,7 +106,8 @@ mod tests {
 
     #[test]
     fn no_shift_or_district_tells_the_result_of_each_member_even_by_subtraction() {
-        let cases: [(&[(u32, u32)], &[u32]); 5] = [
+        type PassedAndFailed = (u32, u32);
+        let cases: [(&[PassedAndFailed], &[u32]); 5] = [
             (&[(400, 500), (300, 500), (2, 30)], &[0, 1, 2]),
             (&[(400, 500), (300, 500), (0, 32)], &[0]),
             (&[(400, 500), (300, 500), (32, 0)], &[0]),
@@ -150,7 +151,7 @@ mod tests {
             ("Pune".to_owned(), counts((30, 30))),
         ];
         assert_eq!(
-            Vec::from_iter(districts(&all.into(), &total).into_keys()),
+            districts(&all.into(), &total).into_keys().collect::<Vec<_>>(),
             ["Pune"]
         );
     }

@@ -28,8 +28,8 @@ use crate::{
     exam_day::{amendments::preview, deliveries},
     mark::keys,
     prepare::{
-        papers::repeats,
         releases::{self, Way},
+        repeats,
     },
     publish::results,
 };

@@ -89,7 +89,7 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
         .closings
         .get(exam, version, findings(service, exam, &sittings))
         .await?;
-    let repeats = crate::prepare::papers::repeats::of_sittings(service, &sittings).await?;
+    let repeats = crate::prepare::repeats::of_sittings(service, &sittings).await?;
     let differences = differences::preview(service, exam, &sittings).await?;
     let people = crate::prepare::namesakes::to_check(service, exam).await?;
     let (scale, _) = crate::publish::scale::at_closing(service, exam).await?;

@@ -7,7 +7,6 @@
 mod assemble;
 mod bank;
 pub(crate) mod dealer;
-pub(super) mod deals;
 mod minimums;
 mod plan;
 
@@ -27,7 +26,8 @@ use state::{
     banks::{BankCommand, Draw},
 };
 
-use self::{bank::Bank, deals::Deal};
+use self::bank::Bank;
+use super::deals::{self, Deal};
 use super::questions::History;
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, blocking, lookup};
 

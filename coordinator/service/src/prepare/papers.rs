@@ -5,7 +5,6 @@ pub(crate) mod answer_key;
 pub(crate) mod electives;
 pub(crate) mod publish;
 mod release;
-pub(crate) mod repeats;
 mod shares;
 pub(crate) mod tags;
 pub(crate) mod unsealed;

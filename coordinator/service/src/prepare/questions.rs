@@ -11,6 +11,7 @@ mod carry;
 mod decisions;
 pub(crate) mod fingerprints;
 mod index;
+mod known;
 pub(crate) mod late_corrections;
 mod spelling;
 mod uses;

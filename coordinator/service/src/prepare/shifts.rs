@@ -6,7 +6,7 @@ use ops_api::prepare::shifts::{PreviewReleases, ReleaseLead, ReleasesPreview, Sc
 use protocol::{exam::ExamId, ids::PaperRef, time::Instant};
 use state::{Act, State, SubjectCommand, shifts::ShiftCommand};
 
-use super::{papers::repeats, releases};
+use super::{releases, repeats};
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
 
 const LEAD_MINUTES_MAX: u16 = 24 * 60;

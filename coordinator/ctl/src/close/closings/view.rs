@@ -266,7 +266,7 @@ pub(super) fn verified(verified: &Verified) -> String {
             .map(|summary| printable(&summary.to_string()));
         let changes = changes.map_or_else(String::new, |text| format!("\n  changes during the exam: {text}"));
         let scale = one.scale.as_ref().map_or_else(String::new, |signed| {
-            let papers = results::normalisation::scale_in_words(&signed.papers);
+            let papers = results::rules::scale_in_words(&signed.papers);
             format!("\n  the scale that it signs: {}", printable(&papers))
         });
         let checked = match (one.sheets_checked, one.names_checked) {

@@ -9,31 +9,15 @@ use protocol::wording::first_few;
 use super::day;
 use crate::{
     Inputs, Rules,
-    normalisation::{Method, scale_in_words},
+    normalisation::{Method, Normalisation},
     publication,
+    rules::scale_in_words,
 };
 
 pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]) -> Vec<String> {
     let (mut lines, none) = (Vec::new(), Rules::default());
     if let (Some(method), None) = (&inputs.decisions.normalisation, &previous.decisions.normalisation) {
-        lines.push(match method.method {
-            Method::AsScored => {
-                "the marks on each paper count as they are, unless the rules say otherwise".into()
-            }
-            // The count is also 0 if the exam is too old to have a record of its draws.
-            Method::Mean if method.by_lot.is_empty() && method.placed_by_hand == 0 => {
-                "the shifts do not count as drawn by lot".into()
-            }
-            Method::Mean if method.by_lot.is_empty() => format!(
-                "not all shifts count as drawn by lot; candidates whose sitting was not drawn: {}",
-                method.placed_by_hand
-            ),
-            Method::Mean => format!(
-                "papers whose shifts were drawn by lot: {}; candidates whose sitting was not drawn: {}",
-                first_few(&method.by_lot, usize::MAX),
-                method.placed_by_hand
-            ),
-        });
+        lines.push(method_in_words(method));
     }
     let closing_with = |paper: &String| {
         editions
@@ -88,4 +72,25 @@ pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]
         }
     }
     lines
+}
+
+fn method_in_words(method: &Normalisation) -> String {
+    match method.method {
+        Method::AsScored => {
+            "the marks on each paper count as they are, unless the rules say otherwise".into()
+        }
+        // The count is also 0 if the exam is too old to have a record of its draws.
+        Method::Mean if method.by_lot.is_empty() && method.placed_by_hand == 0 => {
+            "the shifts do not count as drawn by lot".into()
+        }
+        Method::Mean if method.by_lot.is_empty() => format!(
+            "not all shifts count as drawn by lot; candidates whose sitting was not drawn: {}",
+            method.placed_by_hand
+        ),
+        Method::Mean => format!(
+            "papers whose shifts were drawn by lot: {}; candidates whose sitting was not drawn: {}",
+            first_few(&method.by_lot, usize::MAX),
+            method.placed_by_hand
+        ),
+    }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     Inputs, OutOf, PaperGroup, Points, Results, Row, Rules, Table,
     equating::{CANDIDATES_MIN, Totals},
-    normalisation::scale_in_words,
+    rules::scale_in_words,
 };
 
 /// The maximum number of rows in a conversion table. A paper with more marks than this gets a table in larger steps.

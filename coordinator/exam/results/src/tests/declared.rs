@@ -165,7 +165,7 @@ fn a_publication_must_repeat_what_the_closing_signed() {
 #[test]
 fn an_older_exam_keeps_its_method_until_officers_declare() {
     let mut exam = with(Exam::in_shifts(2, sheets(2, 40)), |one| {
-        one.inputs.decisions.normalisation = None
+        one.inputs.decisions.normalisation = None;
     });
     exam.normalise_all();
     assert_eq!((exam.scale(), exam.inputs.needed_format()), (vec![], None));

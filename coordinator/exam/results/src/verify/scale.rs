@@ -11,8 +11,9 @@ use super::{
 };
 use crate::{
     Error, Inputs, Results, Table, fixing,
-    normalisation::{Method, scale_in_words},
+    normalisation::Method,
     publication::{Manifest, Publication},
+    rules::scale_in_words,
 };
 
 /// Checks that `inputs` repeat the scale that the first closing signed, with the time that tells later rules from

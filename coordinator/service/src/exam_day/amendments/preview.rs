@@ -14,12 +14,7 @@ use state::{Act, Change, ChangePlan, NewResit, SittingChange, State, Terms};
 use super::nodes;
 use crate::{
     Service, ServiceError, blocking,
-    prepare::{
-        papers::{answer_key, repeats},
-        releases,
-        sittings::sitting_detail,
-        venues::names::some_of,
-    },
+    prepare::{papers::answer_key, releases, repeats, sittings::sitting_detail, venues::names::some_of},
     verdicts,
 };
 

@@ -19,7 +19,8 @@ use protocol::{
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
 
-use super::bank::{Bank, Origin, Question};
+use super::bank::{Bank, Question};
+use crate::prepare::deals::Origin;
 use crate::{ServiceError, prepare::questions::History};
 
 type Pictures = BTreeMap<String, Picture>;

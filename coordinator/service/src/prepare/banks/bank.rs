@@ -9,13 +9,14 @@ use papers::{
 };
 use protocol::{
     choices::Elective,
-    ids::{ItemNo, PaperRef},
+    ids::PaperRef,
     paper::{Item, Paper},
 };
 
 use super::minimums::Minimums;
 use crate::{
     Service, ServiceError,
+    prepare::deals::Origin,
     prepare::{
         papers::{answer_key, publish, tags},
         questions::{
@@ -27,9 +28,6 @@ use crate::{
 
 const QUESTIONS_MAX: usize = 50_000;
 const SEALED_BYTES_MAX: usize = 512 << 20;
-
-/// The index of a question's source paper within the draw, and the question's number in that paper.
-pub(super) type Origin = (u8, ItemNo);
 
 #[derive(Default)]
 pub(super) struct Bank {

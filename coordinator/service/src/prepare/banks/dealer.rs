@@ -9,7 +9,8 @@ use state::{
     banks::{BankCommand, Draw},
 };
 
-use super::{assemble, bank::Bank, deals::Deal, plan};
+use super::{assemble, bank::Bank, plan};
+use crate::prepare::deals::Deal;
 use crate::{
     Caller, Service, ServiceError, blocking,
     prepare::{

@@ -14,10 +14,15 @@ use rust_decimal::Decimal;
 
 use super::{
     assemble::{self, parsed},
-    bank::{Bank, Origin, Question},
-    deals::Deal,
+    bank::{Bank, Question},
 };
-use crate::{ServiceError, prepare::questions::History};
+use crate::{
+    ServiceError,
+    prepare::{
+        deals::{Deal, Origin},
+        questions::History,
+    },
+};
 
 /// The maximum compressed size of a paper. It leaves room for the seal's header and tags.
 const GZIP_BYTES_MAX: usize = BLOB_BYTES_MAX - (64 << 10);

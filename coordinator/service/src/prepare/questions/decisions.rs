@@ -18,7 +18,7 @@ use super::{
     Reader,
     carry::{self, Correction},
     fingerprints::{self, Fingerprints},
-    uses,
+    known,
 };
 use crate::{
     Service, ServiceError,
@@ -74,7 +74,7 @@ pub(super) fn about(service: &Service, asked: &HashSet<u64>, reader: Reader) -> 
                 found.extend(own.filter(|decision| may_know(decision)).cloned());
             }
             Err(error) => {
-                tracing::warn!(%error, paper = %one.paper, "a paper's key corrections are not applied")
+                tracing::warn!(%error, paper = %one.paper, "a paper's key corrections are not applied");
             }
         }
     }
@@ -82,7 +82,7 @@ pub(super) fn about(service: &Service, asked: &HashSet<u64>, reader: Reader) -> 
 }
 
 fn corrected_papers(state: &State, now: Instant) -> Vec<CorrectedPaper> {
-    let open = uses::with_open_keys(state, now);
+    let open = known::with_open_keys(state, now);
     let corrected = state.papers().filter(|(_, row)| row.key_version != FIRST_KEY);
     corrected
         .filter_map(|(paper, row)| {

@@ -14,7 +14,7 @@ use super::{decisions::Decision, fingerprints};
 use crate::{
     Service, ServiceError,
     prepare::{
-        banks::deals::{self, Deal},
+        deals::{self, Deal},
         papers::publish,
     },
 };

@@ -3,18 +3,16 @@
 //! A count of the unused questions with a rare tag would tell their setter whether one was drawn. So each draw is also
 //! rehearsed with a fixed seed, and replies count the rehearsal's questions until all the draw's papers are released.
 
-mod known;
-
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use ops_api::prepare::sittings::RepeatedQuestions;
 use protocol::ids::{ItemNo, PaperRef, PaperVersion};
 use state::State;
 
-pub(super) use self::known::with_open_keys;
 use super::{
     Reader,
     index::{self, Print},
+    known,
 };
 use crate::{Service, ServiceError};
 
@@ -70,7 +68,7 @@ pub(crate) fn repeats(service: &Service, paper: PaperRef) -> Result<Option<Repea
             .and_then(|number| Some((number, state.paper_draw(number)?.sources.clone())));
         let last_opening = known::last_opening(state, paper).filter(|_| bank.is_none());
         let sat = known::sat_by(state, last_opening.map_or(now, |opens| opens.min(now)), now);
-        Some((questions, bank, with_open_keys(state, now), sat))
+        Some((questions, bank, known::with_open_keys(state, now), sat))
     }) else {
         return Ok(None);
     };

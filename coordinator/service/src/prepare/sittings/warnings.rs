@@ -14,7 +14,10 @@ use state::{Group, State};
 use super::shared_seats;
 use crate::{
     Service, ServiceError, blocking,
-    prepare::papers::{electives, publish, repeats},
+    prepare::{
+        papers::{electives, publish},
+        repeats,
+    },
     query,
 };
 

@@ -4,7 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::publish::results::{ListRules, PreviewRules, RulesPreview, RulesRow, SetRules};
 use protocol::exam::ExamId;
-use results::{Rules, RulesVersion, normalisation::scale_in_words, rules::TieBreak, summary};
+use results::{
+    Rules, RulesVersion,
+    rules::{TieBreak, scale_in_words},
+    summary,
+};
 use state::results::ResultCommand;
 
 use super::{

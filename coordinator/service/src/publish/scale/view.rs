@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::publish::scale::{ScalePaper, ScaleStatus, ScaleView};
-use protocol::{amendment::Replacement, exam::ExamId, ids::DistrictId, sitting::Sitting};
-use results::{Rules, equating::CANDIDATES_MIN, normalisation::scale_in_words};
+use protocol::{amendment::Replacement, exam::ExamId, ids::DistrictId, sitting::Sitting, wording::first_few};
+use results::{Rules, equating::CANDIDATES_MIN, rules::scale_in_words};
 use state::{State, shifts::ScaleMethod};
 
 use super::{
@@ -121,6 +121,19 @@ fn expected_in(state: &State, sitting: &Sitting) -> u64 {
         .sum()
 }
 
+/// Returns a remark on the districts that lack a shift's paper, which is the usual reason why a draw is not the lot.
+fn uneven_districts(papers: &[ScalePaper]) -> String {
+    let shifts = papers.iter().filter(|one| one.is_shift && !one.is_cancelled);
+    let names: BTreeSet<_> = shifts.flat_map(|one| &one.missing_districts).collect();
+    if names.is_empty() {
+        return String::new();
+    }
+    let names = first_few(names, usize::MAX);
+    format!(
+        " (a draw counts as the lot only where it chooses among all shifts, and some are not held in {names})"
+    )
+}
+
 /// Warns of what makes the scale doubtful, or what keeps the centre from proposing one.
 fn of_scale(papers: &[ScalePaper], rules: &Rules, choice: &Choice) -> Vec<String> {
     let those = |is_wanted: &dyn Fn(&ScalePaper) -> bool| {
@@ -140,15 +153,19 @@ fn of_scale(papers: &[ScalePaper], rules: &Rules, choice: &Choice) -> Vec<String
     if choice.status == ScaleStatus::Undecided {
         let counts = |one: &ScalePaper| one.is_shift && is_held(one) && !rules.is_as_scored(&one.paper);
         let reasons = [
-            those(&|one| counts(one) && lacks_lot(one))
-                .map(|some| format!("the lot placed fewer than nine in ten on {some}")),
+            those(&|one| counts(one) && lacks_lot(one)).map(|some| {
+                format!(
+                    "the lot placed fewer than nine in ten on {some}{}",
+                    uneven_districts(papers)
+                )
+            }),
             those(&|one| counts(one) && is_small(one))
                 .map(|some| format!("there are fewer than {CANDIDATES_MIN} candidates on {some}")),
         ];
         let reasons: Vec<_> = reasons.into_iter().flatten().collect();
         return Vec::from_iter((!reasons.is_empty()).then(|| {
             format!(
-                "no scale is proposed, because {}. Say in the rules which papers form the scale, or that each counts as scored. A choice after the closing is named as such in every publication",
+                "no scale is proposed, because {}. No result can be published until the rules say which papers form the scale, or that each paper's marks count as they are. Decide before the closing: every publication names a later choice",
                 reasons.join(", and ")
             )
         }));

@@ -5,7 +5,7 @@ mod two_shifts;
 use std::sync::Arc;
 
 use cluster::keys::cluster_key::ClusterKey;
-use exams::tree;
+use exams::{edition::SignedScale, tree};
 use serde_json::{Value, json};
 
 use super::{
@@ -135,7 +135,7 @@ async fn a_draw_that_was_taken_back_or_kept_in_part_is_not_the_lot() {
     board.close().await;
     assert_eq!(
         board.first_closing().await.manifest.scale,
-        Some(Default::default())
+        Some(SignedScale::default())
     );
     refused(
         board

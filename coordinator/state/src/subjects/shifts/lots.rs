@@ -138,7 +138,7 @@ impl State {
             ScaleMethod::Declared => {
                 self.forget_lots(exam, seated, changes);
                 let (timetable, latest) = (self.timetable(), self.draws(exam).count() as u32);
-                let (shifts, mut rows) = (Vec::from_iter(timetable.shifts(exam)), BTreeMap::new());
+                let (shifts, mut rows) = (timetable.shifts(exam).collect::<Vec<_>>(), BTreeMap::new());
                 for (id, sitting, new) in chosen {
                     let is_restricted = self.is_restricted((&timetable, &shifts), (exam, id), new);
                     rows.entry(row_key(sitting, id))

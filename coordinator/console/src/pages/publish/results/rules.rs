@@ -108,11 +108,6 @@ impl<'a> RulesForm<'a> {
             .iter()
             .map(|(paper, how)| (paper.clone(), how.to_string()));
         let unplanned = rules.scale.iter().map(|paper| (paper.clone(), String::new()));
-        let proposal = detail
-            .scale
-            .iter()
-            .filter(|one| one.status == ScaleStatus::Proposed);
-        let proposed = proposal.flat_map(|one| &one.scale);
         let differing_keys = differing_keys(&rules, summary.differing_keys);
         Self {
             cx,
@@ -134,7 +129,7 @@ impl<'a> RulesForm<'a> {
             sections: summary.sections,
             papers: planned.chain(unplanned).chain(named).collect(),
             scale: detail.scale.as_ref(),
-            in_scale: rules.scale.iter().chain(proposed).cloned().collect(),
+            in_scale: ticked_scale(&rules, detail.scale.as_ref()),
         }
     }
 
@@ -156,6 +151,13 @@ impl<'a> RulesForm<'a> {
         let mut all: Vec<_> = each.collect();
         all.sort_by_key(|(paper, ..)| self.exam.sittings.iter().position(|row| row.paper == *paper));
         all
+    }
+}
+
+fn ticked_scale(rules: &Rules, view: Option<&ScaleView>) -> BTreeSet<String> {
+    match view {
+        Some(view) if view.status == ScaleStatus::Proposed => view.scale.iter().cloned().collect(),
+        _ => rules.scale.clone(),
     }
 }
 

@@ -6,8 +6,10 @@ use protocol::ids::{ItemNo, PaperRef};
 use serde::{Deserialize, Serialize};
 use state::banks::Draw;
 
-use super::bank::Origin;
 use crate::{Service, ServiceError};
+
+/// The index of a question's source paper within the draw, and the question's number in that paper.
+pub(crate) type Origin = (u8, ItemNo);
 
 /// The questions that a draw has assigned to each paper.
 #[derive(Default, Serialize, Deserialize)]

@@ -8,7 +8,7 @@ use state::{State, banks::Draw};
 /// Returns the papers whose answer keys have been unsealed. Outside an exam, unsealing is recorded only if the cluster
 /// has officers, so a scored sitting's paper counts too. That paper must have been sat: otherwise one officer could
 /// score an empty sitting with guessed questions, and test them against a sealed paper.
-pub(in crate::prepare::questions) fn with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
+pub(super) fn with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
     let is_open = |one: &&Sitting| {
         state.key_opened(one.paper).is_some()
             || (state.current_scores(one.id).is_some() && state.was_sat(one.paper, now))

@@ -96,7 +96,7 @@ impl ScalePaper {
             Some(Treatment::Equate) => "normalised to the scale",
             Some(Treatment::AsScored) => "not normalised",
             Some(Treatment::Base) => "the base",
-            None => "not in the scale",
+            None => "not declared",
         }
     }
 

@@ -4,7 +4,7 @@ use std::fs;
 
 use exams::{
     Registration,
-    edition::{Edition, FORMAT, Heads, Manifest},
+    edition::{Edition, Heads, Manifest},
     sheet::{Salts, Sheet},
     tlog::BoardKey,
 };
@@ -27,7 +27,7 @@ impl Sample {
     pub(crate) fn write(&self, folder: &Path) -> Hash {
         let key = BoardKey::new([self.key; 32]);
         let manifest = Manifest {
-            format: FORMAT,
+            format: 2,
             undelivered: Vec::new(),
             outside_scope: Vec::new(),
             scale: None,

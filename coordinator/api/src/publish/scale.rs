@@ -3,13 +3,13 @@
 use results::rules::Treatment;
 use serde::{Deserialize, Serialize};
 
-/// Which of an exam's papers form the scale, with the facts that officers need to judge that.
+/// The papers to whose mean an exam's marks are normalised (its scale), and how each paper got its candidates.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScaleView {
     /// The exam's short name.
     pub exam: String,
-    /// Who has chosen the scale so far.
+    /// Whether the scale is proposed, declared or signed, or why the exam has none.
     pub status: ScaleStatus,
     /// The scale and its status, as one line of English.
     pub summary: String,
@@ -23,7 +23,7 @@ pub struct ScaleView {
     pub warnings: Vec<String>,
 }
 
-/// Who has chosen an exam's scale.
+/// Whether an exam's scale is proposed, declared or signed, or why the exam has none.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -73,11 +73,11 @@ pub struct ScalePaper {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PlacementCounts {
-    /// By the lot: the one draw that placed most candidates, where it chose among all shifts.
+    /// The candidates whom the exam's largest seat draw placed, in districts where it chose among all shifts.
     pub by_lot: u64,
-    /// By another draw, or by a draw that could not choose among all shifts for them.
+    /// The candidates whom another seat draw placed, or for whom no draw could choose among all shifts.
     pub by_other_draws: u64,
-    /// By a list or by an officer.
+    /// The candidates whom a list or an officer placed, or who were renamed after the draw.
     pub by_hand: u64,
 }
 

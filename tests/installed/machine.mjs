@@ -48,7 +48,8 @@ export class Machine {
     return machine;
   }
 
-  async boot() {
+  /** Without `isComplete`, it returns as soon as commands can be typed. */
+  async boot({ isComplete = true } = {}) {
     const groups = GROUPS.map((top) => `${top}/${basename(WORK)}/${this.id}-${++made}`);
     this.box = serve(`for group in ${groups.join(" ")}; do mkdir -p $group; echo $$ >$group/cgroup.procs; done
       SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --quiet --register=no --keep-unit --console=passive --resolv-conf=off \
@@ -56,7 +57,7 @@ export class Machine {
         -M ${this.name} -D ${this.root} --boot`);
     await eventually(async () => {
       this.init = await sh(`pgrep -x -P ${this.box.pid} systemd`);
-      assert.match((await this.try("sudo systemctl is-system-running")).out, /running|degraded/u);
+      assert.match((await this.try("sudo systemctl is-system-running")).out, isComplete ? /running|degraded/u : /starting|running|degraded/u);
     });
   }
 
@@ -64,6 +65,13 @@ export class Machine {
   async cutPower() {
     const gone = once(this.box, "exit");
     process.kill(Number(this.init), "SIGKILL");
+    await gone;
+  }
+
+  /** systemd stops every unit in order. */
+  async shutDown() {
+    const gone = once(this.box, "exit");
+    await this.try("sudo systemctl poweroff");
     await gone;
   }
 

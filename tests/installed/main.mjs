@@ -2,7 +2,7 @@
 // PARIKSHA_STEPS, a regular expression, chooses among the steps after the installation.
 import assert from "node:assert/strict";
 
-import { theAutomaticBackup } from "./backup.mjs";
+import { theAutomaticBackup, theMountsOfACoordinator, theMountsOfOnePc } from "./backup.mjs";
 import { notTyped } from "./guide.mjs";
 import * as https from "./https.mjs";
 import { theImage } from "./image.mjs";
@@ -23,13 +23,13 @@ const installation = [
 ];
 const college = [
   onePc.onePcIsInstalled, onePc.onePcGetsAnotherAddress, onePc.onePcReboots, onePc.onePcGetsASecond, onePc.onePcGetsASecondOfficer, onePc.onePcIsLost,
-  onePc.onePcIsUpgradedFromFormat5, onePc.onePcIsUpgradedFromTheNewest, onePc.aNodeBesideACoordinator,
+  onePc.onePcIsUpgradedFromFormat5, onePc.onePcIsUpgradedFromTheNewest, onePc.aNodeBesideACoordinator, theMountsOfOnePc,
 ];
 const life = [
   install.unitsAreHardened, install.capacity, install.drills,
   https.byAcme, https.inTheBrowser, https.byOtherWays,
   recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.anExamWithoutALine,
-  recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre, theAutomaticBackup,
+  recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre, theAutomaticBackup, theMountsOfACoordinator,
   recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost, recover.aDiskIsCopied,
   portal.portalWithHttps, portal.portalShowsAResult, portal.portalBehindNginx, portal.portalWithoutALine, portal.portalAlarms, portal.portalIsLost,
   upgrade.fromTheOldestPackages, upgrade.fromThePackagesOfFormat4, upgrade.fromThePackagesOfFormat5, upgrade.fromTheNewestPackages,

@@ -1,6 +1,8 @@
 //! Finds the folders that can store a second copy of the data. How a hypervisor or a file server arranges its disks
 //! cannot be seen from here.
 
+#[cfg(test)]
+mod remount_tests;
 mod service_mount;
 
 use std::{
@@ -15,6 +17,7 @@ use rustix::fs::Access;
 pub use self::service_mount::{mount_for_service, release_from_service};
 use crate::{
     mounts::{self, Mount},
+    package::Package,
     volatile,
 };
 
@@ -40,22 +43,39 @@ pub fn check_separate(folder: &Path, data: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Lists the mount points of writable drives that are separate from the disk of `data`. An unresponsive network share
-/// blocks this call.
+/// Lists the mount points of writable drives that are separate from the disk of `data`, and that stay writable after a
+/// restart. An unresponsive network share blocks this call.
 #[must_use]
 pub fn writable(data: &Path) -> BTreeSet<PathBuf> {
+    let parents = lasting_parents(data, Path::new("/usr/lib/systemd/system"));
     let points = mounts::all()
         .into_iter()
         .filter(|mount| mount.kind != "autofs")
         .map(|mount| mount.point);
     points
-        .filter(|point| MOUNTED_BELOW.iter().any(|parent| point.starts_with(parent)))
+        .filter(|point| parents.iter().any(|parent| point.starts_with(parent)))
         .filter(|point| {
             point.is_dir()
                 && rustix::fs::access(point, Access::WRITE_OK).is_ok()
                 && check_separate(point, data).is_ok()
         })
         .collect()
+}
+
+/// Returns the folders below which a drive stays writable for the program that runs on `data`. A package's service can
+/// write to any drive that was mounted after its start, but at the next start its sandbox makes all of them read-only,
+/// except those below its own folder.
+fn lasting_parents(data: &Path, units: &Path) -> Vec<PathBuf> {
+    let is_sandboxed = |package: &Package| {
+        data.starts_with(package.data) && units.join(format!("{}.service", package.name)).exists()
+    };
+    match [Package::COORDINATOR, Package::ONE_PC]
+        .into_iter()
+        .find(is_sandboxed)
+    {
+        Some(package) => vec![service_mount::parent_for(package)],
+        None => MOUNTED_BELOW.map(PathBuf::from).into(),
+    }
 }
 
 /// Returns the mount point of the drive that contains `folder`.
@@ -117,6 +137,31 @@ mod tests {
     use std::os::unix::fs::symlink;
 
     use super::*;
+
+    #[test]
+    fn a_packaged_service_is_offered_only_drives_that_its_sandbox_leaves_writable() {
+        let units = tempfile::tempdir().unwrap();
+        let parents = |data: &str| lasting_parents(Path::new(data), units.path());
+        assert_eq!(
+            parents("/var/lib/pariksha/coordinator"),
+            MOUNTED_BELOW.map(Path::new)
+        );
+        for name in ["pariksha", "pariksha-coordinator"] {
+            fs::write(units.path().join(format!("{name}.service")), "").unwrap();
+        }
+        assert_eq!(
+            parents("/var/lib/pariksha/coordinator"),
+            [Path::new("/media/pariksha")]
+        );
+        assert_eq!(
+            parents("/var/lib/pariksha-coordinator"),
+            [Path::new("/media/pariksha-coordinator")]
+        );
+        assert_eq!(
+            parents("/home/asha/data/serve/coordinator"),
+            MOUNTED_BELOW.map(Path::new)
+        );
+    }
 
     #[test]
     fn another_partition_volume_or_image_on_the_same_disk_is_no_second_copy() {

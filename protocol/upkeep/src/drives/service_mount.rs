@@ -1,5 +1,8 @@
 //! Gives a packaged service its backup drive. The service's sandbox can write only below `/media/PACKAGE`, and a desktop mounts a drive
 //! only while somebody is logged in. So a mount unit mounts the drive there whenever it appears.
+//!
+//! The units in `deploy/debian/backup` order every mount below that folder for a shutdown, and retry a share's mount. Do
+//! not order the mount unit before the service here, because a faulty drive would then delay the service's start.
 
 use std::{
     fs,
@@ -16,9 +19,15 @@ use crate::{
     system::run,
 };
 
+/// `deploy/debian/postrm` recognises the mount units by this description too.
 const DESCRIPTION: &str = "Pariksha's backup drive";
 /// File systems that store no owners, so a mount option must set the files' owner.
 const WITHOUT_OWNERS: [&str; 3] = ["vfat", "exfat", "ntfs"];
+
+/// Returns the only folder outside its data below which the service may write.
+pub(super) fn parent_for(package: Package) -> PathBuf {
+    Path::new("/media").join(package.name)
+}
 
 /// Mounts a drive for the service, and returns the path at which the service finds `given`. `given` is the drive's
 /// device or a folder on it. `check` may refuse the folder before the mount is made permanent. This needs root.
@@ -27,11 +36,7 @@ pub fn mount_for_service(
     given: &Path,
     check: impl Fn(&Path) -> Result<()>,
 ) -> Result<PathBuf> {
-    let (parent, given, all) = (
-        Path::new("/media").join(package.name),
-        given.canonicalize()?,
-        mounts::all(),
-    );
+    let (parent, given, all) = (parent_for(package), given.canonicalize()?, mounts::all());
     if given.starts_with(&parent) {
         return check(&given).map(|()| given);
     }
@@ -111,7 +116,7 @@ fn tag(device: &str, name: &str) -> Result<String> {
 
 /// Undoes [`mount_for_service`] for the folder that it returned. Returns whether there was anything to undo.
 pub fn release_from_service(package: Package, folder: &Path) -> Result<bool> {
-    let parent = Path::new("/media").join(package.name);
+    let parent = parent_for(package);
     let Some(point) = folder.ancestors().find(|point| point.parent() == Some(&parent)) else {
         return Ok(false);
     };

@@ -20,7 +20,7 @@ use upkeep::drives;
 use crate::listing::names_in;
 
 /// A write is refused unless the free space is at least this multiple of the evidence's total size, and at least
-/// `FREE_BYTES_MIN`.
+/// `FREE_BYTES_MIN`. Candidates choose how much they attach, and on a backup's drive too they must not crowd out answers.
 const FREE_PER_BYTE: u64 = 4;
 const FREE_BYTES_MIN: u64 = 512 << 20;
 
@@ -62,14 +62,12 @@ impl EvidenceFiles {
     }
 
     /// Stores a file durably. Fails with `StorageFull` if too little free space would remain for the evidence's total
-    /// size.
+    /// size. The error's message then states the rule.
     pub fn write(&self, id: &EvidenceId, sealed: &[u8]) -> io::Result<()> {
         let mut usage = self.usage();
         let bytes = usage.bytes.map_or_else(|| self.measure(), Ok)?;
         usage.bytes = Some(bytes);
-        if !is_within_quota(bytes + sealed.len() as u64, drives::free_bytes(&self.parent)?) {
-            return Err(io::ErrorKind::StorageFull.into());
-        }
+        check_quota(bytes + sealed.len() as u64, drives::free_bytes(&self.parent)?)?;
         let path = self.path(id);
         // Create only the folders below `self.parent`, which is itself missing when a drive is not mounted.
         for folder in (1..=3)
@@ -152,8 +150,17 @@ impl EvidenceFiles {
     }
 }
 
-fn is_within_quota(bytes: u64, free_bytes: u64) -> bool {
-    free_bytes >= FREE_BYTES_MIN.max(bytes * FREE_PER_BYTE)
+fn check_quota(bytes: u64, free_bytes: u64) -> io::Result<()> {
+    if free_bytes >= FREE_BYTES_MIN.max(bytes * FREE_PER_BYTE) {
+        return Ok(());
+    }
+    let rule = format!(
+        "evidence of objections needs {} MiB free, and {FREE_PER_BYTE} times its own {} MiB, but only {} MiB are free",
+        FREE_BYTES_MIN >> 20,
+        bytes.div_ceil(1 << 20),
+        free_bytes >> 20
+    );
+    Err(io::Error::new(io::ErrorKind::StorageFull, rule))
 }
 
 #[cfg(test)]
@@ -162,8 +169,19 @@ mod tests {
 
     #[test]
     fn evidence_leaves_four_fifths_of_the_room_and_never_takes_the_last() {
-        assert!(is_within_quota(1 << 30, 4 << 30));
-        assert!(!is_within_quota((1 << 30) + 1, 4 << 30));
-        assert!(!is_within_quota(1, FREE_BYTES_MIN - 1));
+        assert!(check_quota(1 << 30, 4 << 30).is_ok());
+        assert!(check_quota((1 << 30) + 1, 4 << 30).is_err());
+        assert!(check_quota(1, FREE_BYTES_MIN - 1).is_err());
+    }
+
+    #[test]
+    fn refused_evidence_names_the_room_that_is_enough() {
+        let refusal = check_quota(3 << 20, 400 << 20).unwrap_err();
+        assert_eq!(refusal.kind(), io::ErrorKind::StorageFull);
+        assert_eq!(
+            refusal.to_string(),
+            "evidence of objections needs 512 MiB free, and 4 times its own 3 MiB, but only 400 MiB are free"
+        );
+        assert!(check_quota(3 << 20, 512 << 20).is_ok());
     }
 }

@@ -5,6 +5,7 @@ mod dual_boot;
 mod lab;
 mod lab_network;
 mod lost_disk;
+mod old_disk;
 mod serve;
 mod venues;
 

@@ -39,20 +39,22 @@ use prepare::{papers::PaperCommand, release::OfficerCommand};
 
 /// Runs the program with `arguments`, of which the first is the program's name, and returns its exit code.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> ExitCode {
-    ExitCode::from(exit_code_with(arguments, page, || {}))
+    ExitCode::from(exit_code_with(arguments, page, || None, || {}))
 }
 
 /// Like [`main_from`], for tests: it returns the exit code as a number, and has none of the exam page's files for
 /// `paper preview`.
 pub fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
-    exit_code_with(arguments, |_| None, || {})
+    exit_code_with(arguments, |_| None, || None, || {})
 }
 
-/// Like [`main_from`], but returns the exit code as a number. It calls `advise` if a command that needs the centre
-/// fails, so that the caller can print a hint.
+/// Like [`main_from`], but returns the exit code as a number. Before a command that needs the centre it calls
+/// `refusal`, which returns why the centre must not be asked, if so. If such a command fails otherwise, it calls
+/// `advise`, so that the caller can print a hint.
 pub fn exit_code_with(
     arguments: impl IntoIterator<Item = OsString>,
     page: PageFiles,
+    refusal: impl FnOnce() -> Option<String>,
     advise: impl FnOnce(),
 ) -> u8 {
     let arguments: Arguments = match upkeep::examples::parse(help::program(), arguments) {
@@ -69,6 +71,11 @@ pub fn exit_code_with(
     let output = Output::new(arguments.json);
     let offline = run_offline(&arguments.command, page, &output);
     let needs_centre = offline.is_none();
+    if needs_centre && let Some(why) = refusal() {
+        let failure = Failure::Unreachable(why);
+        output.failure(&failure);
+        return failure.exit_code();
+    }
     match offline.unwrap_or_else(|| run(arguments, &output)) {
         Ok(()) => 0,
         Err(failure) => {

@@ -109,6 +109,10 @@ fn findings(run: &Run) -> Result<Findings> {
             .backup
             .as_ref()
             .map_or_else(|| last_backup(data, now), continuous_backup)]);
+    } else if let Ok(address) = local_client::address(run)
+        && let Some(another) = machine::another_server(PACKAGE, data, address)
+    {
+        findings.add([another]);
     } else {
         findings.add(machine::silent_service(PACKAGE, || ports(&settings)));
     }

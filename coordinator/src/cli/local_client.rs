@@ -8,6 +8,7 @@ use std::{
 
 use anyhow::{Context, Result, bail};
 use cluster::keys::own_certificates::IDENTITY_DIRECTORY;
+use daemon::own_server::{self, NotOwnServer};
 use link::Identity;
 use ops_api::{HostStatus, Operation, ProblemBody, exam_day::monitoring::GetHostStatus};
 use service::host_token;
@@ -25,18 +26,20 @@ pub(super) async fn get<O: Operation>(run: &Run) -> Result<reqwest::Response> {
 }
 
 /// Calls an operation on the local coordinator: as a POST if there is a `body`, and otherwise as a GET. The bearer
-/// token is derived from the coordinator's private key.
+/// token is derived from the coordinator's private key. A copy of the data directory has that key too, so the port's
+/// process is checked first.
 pub(super) async fn call<O: Operation>(
     run: &Run,
     body: Option<serde_json::Value>,
 ) -> Result<reqwest::Response> {
-    let configured = run.settings()?.ops.address;
+    let address = address(run)?;
     let identity = Identity::load(&run.data.join(IDENTITY_DIRECTORY))?;
-    let mut address: SocketAddr = configured
-        .parse()
-        .with_context(|| format!("ops.address `{configured}` is not an ip:port"))?;
-    if address.ip().is_unspecified() {
-        address.set_ip(Ipv4Addr::LOCALHOST.into());
+    match own_server::check(&run.data, address) {
+        Ok(()) => {}
+        Err(stopped @ NotOwnServer::Stopped { .. }) => {
+            bail!("{stopped}; `pariksha-coordinator doctor` says why")
+        }
+        Err(another @ NotOwnServer::Another { .. }) => bail!(another),
     }
     let client = reqwest::Client::builder()
         .tls_certs_only(reqwest::Certificate::from_pem_bundle(
@@ -60,6 +63,18 @@ pub(super) async fn call<O: Operation>(
         bail!("the main server says: {}", problem.detail);
     }
     Ok(answer)
+}
+
+/// Returns the address at which this machine reaches the coordinator's ops API.
+pub(super) fn address(run: &Run) -> Result<SocketAddr> {
+    let configured = run.settings()?.ops.address;
+    let mut address: SocketAddr = configured
+        .parse()
+        .with_context(|| format!("ops.address `{configured}` is not an ip:port"))?;
+    if address.ip().is_unspecified() {
+        address.set_ip(Ipv4Addr::LOCALHOST.into());
+    }
+    Ok(address)
 }
 
 pub(super) fn status(run: &Run) -> Result<HostStatus> {

@@ -11,15 +11,18 @@ use local::role::Role;
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
     let Some((role, role_arguments)) = Role::asked_for(arguments.get(1..).unwrap_or_default()) else {
-        return local::cli::main_from(arguments, |arguments, advise| {
-            ctl::exit_code_with(arguments, page::plain, advise)
+        return local::cli::main_from(arguments, |arguments, refusal, advise| {
+            ctl::exit_code_with(arguments, page::plain, refusal, advise)
         });
     };
-    let arguments = role.enter(role_arguments);
+    let (given, arguments) = (arguments, role.enter(role_arguments));
     match role {
         Role::Node => node::cli::main_from(arguments),
         Role::Coordinator => coordinator::cli::main_from(arguments, page::plain),
         Role::Portal => portal::cli::main_from(arguments),
-        Role::Ctl => ctl::main_from(arguments, page::plain),
+        Role::Ctl => {
+            let refusal = || local::cli::refusal_for_as_ctl(&given);
+            ctl::exit_code_with(arguments, page::plain, refusal, || {}).into()
+        }
     }
 }

@@ -1,11 +1,18 @@
 //! The commands' client for the operator port of the running node on this machine. The node explains a refusal in one
-//! sentence, which the command prints as its error.
+//! sentence, which the command prints as its error. Every request first checks that the port belongs to the node of the
+//! command's data directory.
 
-use std::{net::SocketAddr, time::Duration};
+use std::{
+    net::SocketAddr,
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
 use anyhow::{Context, anyhow};
+use daemon::own_server::{self, NotOwnServer};
 use reqwest::{Client, ClientBuilder, RequestBuilder, StatusCode};
 use serde::{Serialize, de::DeserializeOwned};
+use upkeep::Package;
 
 use super::{FAILURE, Failure, NOT_SOUND, PathArgs, UNREACHABLE};
 use crate::{admin::Diagnostics, app::config::NodeSettings, service::Report};
@@ -14,6 +21,47 @@ use crate::{admin::Diagnostics, app::config::NodeSettings, service::Report};
 pub(super) const CARE_MAX: Duration = Duration::from_secs(35);
 
 pub(super) const STATUS_MAX: Duration = Duration::from_secs(5);
+
+/// An operator port, and the data directory whose node must be the one that listens there.
+pub(super) struct Target {
+    pub(super) address: SocketAddr,
+    /// It is `None` if the command is for whichever node has the port.
+    data: Option<PathBuf>,
+}
+
+impl Target {
+    /// Chooses the port `named`, or else the configured one. The default data directory does not count as the user's
+    /// choice if they named a port, or if no node has joined there.
+    pub(super) fn new(place: &PathArgs, named: Option<SocketAddr>) -> Result<Self, Failure> {
+        let settings: NodeSettings = place.layers()?.load()?;
+        let has_joined = || place.data().identity().join(link::CERTIFICATE_FILE).exists();
+        let is_any = place.data == Path::new(Package::NODE.data) && (named.is_some() || !has_joined());
+        Ok(Self {
+            address: named.unwrap_or(settings.operator.address),
+            data: (!is_any).then(|| place.data.clone()),
+        })
+    }
+
+    pub(super) fn check(&self) -> Result<(), NotOwnServer> {
+        let data = self.data.as_deref();
+        data.map_or(Ok(()), |data| own_server::check(data, self.address))
+    }
+
+    /// Returns the address, unless the data directory's node is not the one that listens there.
+    fn checked_address(&self) -> Result<SocketAddr, Failure> {
+        let error = match self.check() {
+            Ok(()) => return Ok(self.address),
+            Err(stopped @ NotOwnServer::Stopped { .. }) => {
+                anyhow!("{stopped}; `sudo pariksha-node doctor` says what to do")
+            }
+            Err(another @ NotOwnServer::Another { .. }) => another.into(),
+        };
+        Err(Failure {
+            error,
+            code: UNREACHABLE,
+        })
+    }
+}
 
 /// Which node is asked, and how its answer is shown.
 #[derive(Debug, clap::Args)]
@@ -49,12 +97,12 @@ impl NodeArgs {
     /// Fetches the node's diagnostics (`GET /care`).
     pub(super) fn diagnostics(&self) -> Result<Diagnostics, Failure> {
         let port = self.port(CARE_MAX)?;
-        upkeep::block_on(port.answer(port.client.get(format!("http://{}/care", port.address))))?
+        upkeep::block_on(port.answer(port.client.get(format!("http://{}/care", port.target.address))))?
     }
 
     /// Returns a client for the node's operator port, with the request timeout `answer_max`.
     pub(super) fn port(&self, answer_max: Duration) -> Result<OperatorPort, Failure> {
-        OperatorPort::at(self.address()?, answer_max)
+        OperatorPort::at(self.target()?, answer_max)
     }
 
     pub(super) fn status(&self) -> Result<Report, Failure> {
@@ -76,9 +124,19 @@ impl NodeArgs {
         self.place.layers()
     }
 
+    pub(super) fn target(&self) -> Result<Target, Failure> {
+        Target::new(&self.place, self.operator_address)
+    }
+
+    /// Returns the operator port's address, after checking that it belongs to this data directory's node.
     pub(super) fn address(&self) -> Result<SocketAddr, Failure> {
-        let settings: NodeSettings = self.layers()?.load()?;
-        Ok(self.operator_address.unwrap_or(settings.operator.address))
+        self.target()?.checked_address()
+    }
+
+    /// Returns the doctor's finding if the operator port belongs to the node of another data directory.
+    pub(super) fn another_server(&self) -> Option<upkeep::Finding> {
+        let Target { address, data } = self.target().ok()?;
+        upkeep::machine::another_server(Package::NODE, &data?, address)
     }
 
     /// Posts `form` to the node as JSON and parses the response, with the timeout `answer_max`.
@@ -100,15 +158,15 @@ pub(super) fn client() -> ClientBuilder {
 }
 
 pub(super) struct OperatorPort {
-    address: SocketAddr,
+    target: Target,
     client: Client,
 }
 
 impl OperatorPort {
-    /// Creates a client for `address`, with the request timeout `answer_max`.
-    pub(super) fn at(address: SocketAddr, answer_max: Duration) -> Result<Self, Failure> {
+    /// Creates a client for `target`, with the request timeout `answer_max`.
+    pub(super) fn at(target: Target, answer_max: Duration) -> Result<Self, Failure> {
         let client = client().timeout(answer_max).build()?;
-        Ok(Self { address, client })
+        Ok(Self { target, client })
     }
 
     /// Posts a request to `path`, and parses the node's JSON response. The closure `with` sets the request's body.
@@ -117,12 +175,14 @@ impl OperatorPort {
         path: &str,
         with: impl FnOnce(RequestBuilder) -> RequestBuilder,
     ) -> Result<T, Failure> {
-        self.answer(with(self.client.post(format!("http://{}{path}", self.address))))
-            .await
+        self.answer(with(
+            self.client.post(format!("http://{}{path}", self.target.address)),
+        ))
+        .await
     }
 
     async fn answer<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, Failure> {
-        let address = self.address;
+        let address = self.target.checked_address()?;
         let answer = request.send().await.map_err(|error| Failure {
             error: anyhow::Error::new(error).context(format!(
                 "no exam server answers at {address}; is it running? `sudo pariksha-node doctor` says what to do"

@@ -12,11 +12,11 @@ use anyhow::{Context, bail};
 use daemon::stdout;
 use protocol::shares::{OFFICERS_MAX, Share};
 
-use super::{Failure, PathArgs, operator_port::OperatorPort};
-use crate::{
-    app::config::NodeSettings,
-    service::{OpenPaperForm, OpenPaperReply},
+use super::{
+    Failure, PathArgs,
+    operator_port::{OperatorPort, Target},
 };
+use crate::service::{OpenPaperForm, OpenPaperReply};
 
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
@@ -47,8 +47,8 @@ pub(super) struct Unlock {
 
 pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
     let PaperCommand::Unlock(flags) = command;
-    let settings: NodeSettings = flags.place.layers()?.load()?;
-    let address = flags.operator_address.unwrap_or(settings.operator.address);
+    let target = Target::new(&flags.place, flags.operator_address)?;
+    let address = target.address;
     if !upkeep::machine::is_here(address.ip()) {
         return Err(anyhow::anyhow!(
             "{address} is another machine: shares are given on the exam server itself"
@@ -61,7 +61,7 @@ pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
         flags.share.iter().map(from_file).collect::<anyhow::Result<_>>()?
     };
     let runtime = super::runtime()?;
-    let port = OperatorPort::at(address, ANSWER_MAX)?;
+    let port = OperatorPort::at(target, ANSWER_MAX)?;
     let (path, form) = (
         format!("/papers/{}/unlock", flags.paper),
         OpenPaperForm { shares },

@@ -12,16 +12,19 @@
 //!
 //! Time comes from a [`Clock`], metrics go to [`Metrics`], and a command's output goes to [`stdout`]. Servers [`drain`]
 //! the body of a request that they refuse, so that the client can read the reason. Listeners on loopback identify the
-//! connecting user with [`local_user`]. A daemon restarts itself with [`reexec()`].
+//! connecting user with [`local_user`]. A daemon restarts itself with [`reexec()`]. A command checks with
+//! [`own_server`] that a port belongs to the server of its data directory.
 
 pub mod blocking;
 pub mod clock;
 pub mod drain;
 pub mod generated_docs;
+mod listener;
 pub mod local_portal;
 pub mod local_user;
 pub mod machine;
 pub mod metrics;
+pub mod own_server;
 pub mod rate_limiter;
 mod reexec;
 pub mod settings;

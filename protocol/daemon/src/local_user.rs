@@ -7,7 +7,7 @@ use std::{
 };
 
 /// The kernel's tables of TCP sockets. Each line includes the id of the user who owns the socket.
-const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
+pub(crate) const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
 
 /// The state `TCP_ESTABLISHED`. Other states are ignored, because a closed socket stays in the table for a while and is
 /// listed as root's.
@@ -58,7 +58,7 @@ fn user_of(line: &str, client: SocketAddr, port: u16) -> Option<u32> {
 }
 
 /// Parses an address such as `0100007F:1CF4`. Each group of four bytes of the host is in native byte order.
-fn address(text: &str) -> Option<SocketAddr> {
+pub(crate) fn address(text: &str) -> Option<SocketAddr> {
     let (host, port) = text.split_once(':')?;
     let groups = host.as_bytes().chunks(8).map(|group| {
         let number = u32::from_str_radix(std::str::from_utf8(group).ok()?, 16).ok()?;

@@ -6,6 +6,8 @@ use std::{
     io::{self, Read, Write},
     os::unix::fs::{OpenOptionsExt, PermissionsExt},
     path::{Path, PathBuf},
+    thread,
+    time::Duration,
 };
 
 use rustix::{
@@ -15,7 +17,12 @@ use rustix::{
 };
 
 /// The lock file in the data directory. It contains the id of the process that holds the lock.
-const RUNNING_FILE: &str = "running";
+pub(crate) const RUNNING_FILE: &str = "running";
+
+/// How often the lock is tried, and the pause between the tries. [`OwnData::is_taken`] holds it for a moment, which
+/// must not keep a daemon from starting.
+const LOCK_TRIES: u32 = 20;
+const LOCK_PAUSE: Duration = Duration::from_millis(25);
 
 /// Only the owner may enter a data directory, because it contains answers and keys.
 const DIRECTORY_MODE: u32 = 0o700;
@@ -71,7 +78,7 @@ impl OwnData {
                 return Ok(Self { _held: None });
             }
         };
-        if flock(&file, FlockOperation::NonBlockingLockExclusive) == Err(Errno::WOULDBLOCK) {
+        if !try_lock(&file) {
             let mut number = String::new();
             let read = file.read_to_string(&mut number);
             let number = number.trim();
@@ -85,12 +92,29 @@ impl OwnData {
                 process,
             });
         }
-        // The process id is only for people to read, so a failed write is ignored.
+        // The process id is only a hint, so a failed write is ignored.
         let _ = file
             .set_len(0)
             .and_then(|()| writeln!(file, "{}", std::process::id()));
         Ok(Self { _held: Some(file) })
     }
+
+    /// Returns whether a process holds the lock of `data`. A copy of a locked directory is not locked.
+    pub fn is_taken(data: &Path) -> bool {
+        File::open(data.join(RUNNING_FILE))
+            .is_ok_and(|file| flock(&file, FlockOperation::NonBlockingLockShared) == Err(Errno::WOULDBLOCK))
+    }
+}
+
+/// Returns `false` if another process keeps the lock. A file system without locks counts as success.
+fn try_lock(file: &File) -> bool {
+    for _ in 0..LOCK_TRIES {
+        if flock(file, FlockOperation::NonBlockingLockExclusive) != Err(Errno::WOULDBLOCK) {
+            return true;
+        }
+        thread::sleep(LOCK_PAUSE);
+    }
+    false
 }
 
 /// Raises the soft limit on open files to the hard limit. Shells and services often start with 1,024, and each

@@ -8,6 +8,7 @@ use std::{
     time::Duration,
 };
 
+use daemon::own_server::{self, NotOwnServer};
 use link::Identity;
 use protocol::{
     time::Instant,
@@ -287,6 +288,26 @@ pub fn certificate(identity: &Identity, now: Instant, remedy: &str) -> Finding {
             format!("Good for {days} days, and renewed by themselves."),
         ),
     }
+}
+
+/// Reports that the server at `address` runs from another directory than `data`. It replaces [`silent_service`], whose
+/// remedies would turn that server off, or start an old disk beside it.
+pub fn another_server(package: Package, data: &Path, address: SocketAddr) -> Option<Finding> {
+    let Err(NotOwnServer::Another { other, .. }) = own_server::check(data, address) else {
+        return None;
+    };
+    let (data, other) = (data.display(), other.display());
+    let said = format!(
+        "The server at {address} runs from {other} and not from {data}, so it was not asked. To check that server:"
+    );
+    // One PC has only the program `pariksha`, which contains the others.
+    let is_one_pc = std::env::current_exe().is_ok_and(|own| own.ends_with(Package::ONE_PC.name));
+    let program = match package.name.strip_prefix("pariksha-") {
+        Some(role) if is_one_pc => format!("pariksha as-{role}"),
+        _ => package.name.to_owned(),
+    };
+    let remedy = format!("sudo {program} doctor --data {other}");
+    Some(Finding::fault("service", said, remedy))
 }
 
 /// Reports that the service does not answer, with a remedy. It also runs the `ports` check, unless the service is

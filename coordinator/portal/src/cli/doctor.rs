@@ -10,7 +10,7 @@ use std::{
 };
 
 use anyhow::Result;
-use daemon::{Clock as _, SystemClock};
+use daemon::{Clock as _, SystemClock, own_server};
 use portal_format::{Invitation, objections::lists_folder};
 use protocol::{time::Instant, wire::renewal::days_until};
 use upkeep::{Finding, Findings, machine};
@@ -194,8 +194,13 @@ fn objections(place: &PortalDirectory) -> io::Result<Vec<Finding>> {
 }
 
 fn service(place: &PortalDirectory, settings: &HttpSettings) -> Vec<Finding> {
-    let mut findings = match (answers(settings.metrics_address), place.is_service_directory()) {
-        (Ok(true), _) => {
+    let address = settings.metrics_address;
+    if let Some(another) = machine::another_server(PACKAGE, place.path(), address) {
+        return vec![another];
+    }
+    let is_running = own_server::check(place.path(), address).is_ok() && answers(address).unwrap_or(false);
+    let mut findings = match (is_running, place.is_service_directory()) {
+        (true, _) => {
             let runs = Finding::good(
                 "service",
                 format!("It runs, and listens at {}.", settings.address),
@@ -205,10 +210,10 @@ fn service(place: &PortalDirectory, settings: &HttpSettings) -> Vec<Finding> {
                 .chain(machine::open_files(PACKAGE, place.path()))
                 .collect()
         }
-        (_, true) => machine::silent_service(PACKAGE, || {
+        (false, true) => machine::silent_service(PACKAGE, || {
             machine::ports(&[settings.address, settings.metrics_address], &[])
         }),
-        (_, false) => vec![Finding::warning(
+        (false, false) => vec![Finding::warning(
             "service",
             "It does not run.",
             place.command("run"),

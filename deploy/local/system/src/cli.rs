@@ -11,6 +11,7 @@ use clap::{Parser, Subcommand};
 use crate::{
     demo::{self, cli::Up},
     invocation::{DATA_DEFAULT, packaged_data},
+    own_centre,
     role::{Role, take_data},
     serve,
 };
@@ -74,16 +75,16 @@ impl Arguments {
     }
 }
 
-/// A function that runs `parikshactl` in this process and returns its exit code. Its second argument is a callback,
-/// which it calls if a command that needs the centre has failed.
-pub type RunCtl = fn(Vec<OsString>, &dyn Fn()) -> u8;
+/// A function that runs `parikshactl` in this process and returns its exit code. It calls the first callback before
+/// a command that needs the centre, for a reason to refuse it. It calls the second if such a command has failed.
+pub type RunCtl = fn(Vec<OsString>, &dyn Fn() -> Option<String>, &dyn Fn()) -> u8;
 
 pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     let parsed = Arguments::parse_from(arguments);
     let data = parsed.data();
     if let Some(Verb::Ctl { mut arguments }) = parsed.command {
         let data = take_data(&mut arguments).unwrap_or(data);
-        return ctl(&data, arguments, run_ctl);
+        return ctl(&data, &arguments, run_ctl);
     }
     let runtime = match tokio::runtime::Builder::new_multi_thread()
         .worker_threads(2)
@@ -109,21 +110,43 @@ pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     result.map_or_else(|error| failed(&error), |()| ExitCode::SUCCESS)
 }
 
-/// Runs `parikshactl` against the system in `data`. Some commands need no running system, so the advice that none is
-/// running is printed only after a command that needs one has failed.
-fn ctl(data: &Path, arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
-    let arguments =
-        std::iter::once("parikshactl".into()).chain(Role::Ctl.with_data(Some(data.to_owned()), arguments));
-    ExitCode::from(run_ctl(arguments.collect(), &|| {
-        let advice = if serve::owns(data) || packaged_data().as_deref() == Some(data) {
-            serve::advice_for_ctl(data)
-        } else {
-            demo::cli::advice_for_ctl(data)
-        };
-        if let Some(advice) = advice {
-            daemon::telemetry::say(format_args!("pariksha: {advice}"));
-        }
-    }))
+/// Runs `parikshactl` against the system in `data`. Some commands need no running system, so only those that need one
+/// are refused, or get the advice that none is running.
+fn ctl(data: &Path, arguments: &[OsString], run_ctl: RunCtl) -> ExitCode {
+    let with_context = Role::Ctl.with_data(Some(data.to_owned()), arguments.to_vec());
+    let line = std::iter::once("parikshactl".into()).chain(with_context);
+    ExitCode::from(run_ctl(
+        line.collect(),
+        &|| refusal_for_ctl(data, arguments),
+        &|| {
+            if let Some(advice) = advice_for_ctl(data) {
+                daemon::telemetry::say(format_args!("pariksha: {advice}"));
+            }
+        },
+    ))
+}
+
+/// Returns why `as-ctl`, in the whole command line `arguments`, must not ask the centre of its `--data`, if so.
+pub fn refusal_for_as_ctl(arguments: &[OsString]) -> Option<String> {
+    refusal_for_ctl(&own_centre::named_directory(arguments)?, arguments)
+}
+
+fn refusal_for_ctl(data: &Path, arguments: &[OsString]) -> Option<String> {
+    // Whoever names a context file has chosen its addresses, and not a directory's server.
+    let names_context = |word: &OsString| word.to_string_lossy().split('=').next() == Some("--context");
+    if arguments.iter().any(names_context) {
+        return None;
+    }
+    own_centre::refusal(data, || advice_for_ctl(data))
+}
+
+/// Returns what to do if no system runs from `data`, or `None` if one does.
+fn advice_for_ctl(data: &Path) -> Option<String> {
+    if serve::owns(data) || packaged_data().as_deref() == Some(data) {
+        serve::advice_for_ctl(data)
+    } else {
+        demo::cli::advice_for_ctl(data)
+    }
 }
 
 fn failed(error: &anyhow::Error) -> ExitCode {

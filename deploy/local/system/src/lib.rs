@@ -7,6 +7,7 @@
 //!
 //! - [`process`] owns the child processes.
 //! - `ctl` runs a short-lived child command.
+//! - `own_centre` checks that `ctl` reaches the centre of its data directory.
 //! - `provision` and `preflight` prepare data directories.
 //! - `invocation` builds the commands that messages suggest.
 //!
@@ -16,6 +17,7 @@ pub mod cli;
 mod ctl;
 pub mod demo;
 mod invocation;
+mod own_centre;
 mod preflight;
 pub mod process;
 mod provision;

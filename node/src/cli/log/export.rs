@@ -1,5 +1,5 @@
-//! `log export`: fetches the logs from the running node. If no node is listening, it reads temporary copies of the logs
-//! on disk.
+//! `log export`: fetches the logs from the data directory's running node. Otherwise it reads temporary copies of the
+//! logs on disk, whichever other node has the port.
 //!
 //! An export file has one section per log. The centre takes a file with two or more sections to be a full export of its
 //! node. So a full export of a single log gets a second, empty section, and an export with `--log` never does.
@@ -14,7 +14,7 @@ use std::{
 };
 
 use anyhow::{Context, bail};
-use daemon::{Clock, stdout};
+use daemon::{Clock, own_server::NotOwnServer, stdout, telemetry::say};
 use protocol::{
     export::{ExportWriter, Extent},
     frame::Frame,
@@ -28,11 +28,11 @@ use store::{
 };
 
 use super::{
-    super::{Failure, NOT_SOUND},
+    super::{Failure, NOT_SOUND, operator_port::Target},
     Export,
     place::{Progress, logs_in, scratch},
 };
-use crate::{admin::ExportableLog, app::config::NodeSettings, storage::export::ExportSigner};
+use crate::{admin::ExportableLog, app::config::DataDirectory, storage::export::ExportSigner};
 
 const CONNECT_MAX: Duration = Duration::from_secs(2);
 
@@ -58,11 +58,10 @@ pub(super) fn run(flags: &Export) -> Result<(), Failure> {
     if flags.log.is_none() && flags.from != Sequence(1) {
         return Err(anyhow::anyhow!("--from counts within one log: name it with --log").into());
     }
-    let settings: NodeSettings = flags.place.layers()?.load()?;
-    let address = flags.operator_address.unwrap_or(settings.operator.address);
+    let target = Target::new(&flags.place, flags.operator_address)?;
     let part = part_of(&flags.out);
     let mut file = create(&flags.out, &part)?;
-    let made = make(flags, address, &mut file).and_then(|()| Ok(file.sync_all()?));
+    let made = make(flags, &target, &mut file).and_then(|()| Ok(file.sync_all()?));
     // Give the file its final name only after it has been verified, and delete it otherwise. People assume that a file
     // with the final name is complete.
     let checked = match made {
@@ -97,7 +96,18 @@ pub(super) fn run(flags: &Export) -> Result<(), Failure> {
     Ok(())
 }
 
-fn make(flags: &Export, address: SocketAddr, file: &mut File) -> Result<(), Failure> {
+fn make(flags: &Export, target: &Target, file: &mut File) -> Result<(), Failure> {
+    let address = target.address;
+    if let Err(refusal) = target.check() {
+        if let NotOwnServer::Another { data, other, .. } = refusal {
+            say(format_args!(
+                "{} is read from the disk. The exam server at {address} runs from {}, and is not asked.",
+                data.display(),
+                other.display()
+            ));
+        }
+        return from_stopped(flags, file);
+    }
     let runtime = crate::cli::runtime()?;
     let http = crate::cli::operator_port::client()
         .connect_timeout(CONNECT_MAX)
@@ -158,7 +168,7 @@ async fn refused(answer: reqwest::Response) -> anyhow::Result<reqwest::Response>
 fn from_stopped(flags: &Export, file: &mut File) -> Result<(), Failure> {
     let data = flags.place.data();
     let maker = ExportSigner::load(&data.identity())?;
-    let maker = maker.context("the main server has not given its word for this exam server: join it anew")?;
+    let maker = maker.with_context(|| without_credentials(&data.0))?;
     let mut ends = Vec::new();
     for dir in logs_in(&data.0)? {
         ends.extend(stopped_log(flags, &maker, &dir, file)?);
@@ -173,6 +183,22 @@ fn from_stopped(flags: &Export, file: &mut File) -> Result<(), Failure> {
         _ => {}
     }
     Ok(())
+}
+
+/// Explains why `data` has nothing to sign an export with. Mostly it is the wrong folder of an old disk.
+fn without_credentials(data: &Path) -> String {
+    let has_joined = |folder: &Path| DataDirectory(folder.to_owned()).configuration().exists();
+    let (given, of_one_pc) = (data.display(), data.join("node"));
+    if has_joined(data) {
+        "the main server has not given its word for this exam server: join it anew".to_owned()
+    } else if has_joined(&of_one_pc) {
+        format!(
+            "{given} is the folder of a whole PC; give --data {}",
+            of_one_pc.display()
+        )
+    } else {
+        format!("{given} is not an exam server's data folder; give --data the folder that has node.toml")
+    }
 }
 
 /// Exports one log of a stopped node, and returns its id and last sequence. Returns `None` if it has no frames that

@@ -145,9 +145,11 @@ fn wrong_usage(message: impl std::fmt::Display) -> ! {
     clap::Error::raw(clap::error::ErrorKind::InvalidValue, format!("{message}\n")).exit()
 }
 
-/// Returns the advice to print after `parikshactl` has failed, if no demonstration is running in `data`.
+/// Returns the advice for a user of `parikshactl`, if no demonstration is running in `data`.
 pub(crate) fn advice_for_ctl(data: &Path) -> Option<String> {
-    let is_running = Plan::of_directory(data, PORT_BASE).control_socket().exists();
+    // A killed system leaves its socket behind, and a copy of the directory has one too.
+    let socket = Plan::of_directory(data, PORT_BASE).control_socket();
+    let is_running = std::os::unix::net::UnixStream::connect(socket).is_ok();
     (!is_running).then(|| control::none_runs(data))
 }
 
@@ -170,6 +172,9 @@ pub(crate) async fn run(data: &Path, verb: Verb, options: &Up) -> anyhow::Result
         Verb::Start { name } => Control::Start(name),
         Verb::Wipe { name } => Control::Wipe(name),
         Verb::Console => {
+            if let Some(why) = crate::own_centre::refusal(data, || None) {
+                bail!(why);
+            }
             let plan = Plan::of_directory(&plan.data, ports::first(&plan.data, None)?);
             return Ok(stdout::line(
                 officers::links(&plan).await? + &officers::codes(&plan)?,

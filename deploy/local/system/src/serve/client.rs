@@ -1,8 +1,14 @@
-//! An HTTP client for the ops API of this PC's coordinator, and for the operator port of its node.
+//! An HTTP client for the ops API of this PC's coordinator, and for the operator port of its node. Each
+//! request first checks that the port belongs to this installation, because an old disk's has the same CA and token.
 
-use std::time::Duration;
+use std::{
+    net::{Ipv4Addr, SocketAddr},
+    path::PathBuf,
+    time::Duration,
+};
 
 use anyhow::{Context, Result, bail};
+use daemon::own_server;
 use reqwest::{Certificate, Method, RequestBuilder};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -19,6 +25,7 @@ const ASK_EVERY: Duration = Duration::from_millis(250);
 pub(super) struct Client {
     http: reqwest::Client,
     token: String,
+    data: PathBuf,
     place: ListenSettings,
 }
 
@@ -28,37 +35,44 @@ impl Client {
         Ok(Self {
             http: trusting(text(&context, "ca")?)?,
             token: text(&context, "token")?.to_owned(),
+            data: folder.path.clone(),
             place: folder.place,
         })
     }
 
     pub(super) async fn get(&self, path: &str) -> Result<Value> {
-        answer(self.request(Method::GET, path)).await
+        answer(self.request(Method::GET, path)?).await
     }
 
     pub(super) async fn post(&self, path: &str, body: Value) -> Result<Value> {
-        answer(self.request(Method::POST, path).json(&body)).await
+        answer(self.request(Method::POST, path)?.json(&body)).await
     }
 
     pub(super) async fn delete(&self, path: &str) -> Result<Value> {
-        answer(self.request(Method::DELETE, path)).await
+        answer(self.request(Method::DELETE, path)?).await
     }
 
     pub(super) async fn node_status(&self) -> Result<Value> {
-        let request = self.http.get(format!("http://{}/status", self.place.operator()));
-        answer(request)
+        self.ask_node("status")
             .await
             .context("the exam server does not answer; see node.log")
     }
 
     pub(super) async fn node_diagnostics<T: DeserializeOwned>(&self) -> Result<T> {
-        let request = self.http.get(format!("http://{}/care", self.place.operator()));
-        Ok(serde_json::from_value(answer(request).await?)?)
+        Ok(serde_json::from_value(self.ask_node("care").await?)?)
     }
 
-    fn request(&self, method: Method, path: &str) -> RequestBuilder {
+    async fn ask_node(&self, path: &str) -> Result<Value> {
+        let address = SocketAddr::from((Ipv4Addr::LOCALHOST, self.place.ports.operator));
+        own_server::check(&self.data.join("node"), address)?;
+        answer(self.http.get(format!("http://{address}/{path}"))).await
+    }
+
+    fn request(&self, method: Method, path: &str) -> Result<RequestBuilder> {
+        let address = SocketAddr::new(self.place.address, self.place.ports.ops);
+        own_server::check(&self.data.join("coordinator"), address)?;
         let url = format!("{}/api/v1/{path}", self.place.url(self.place.ports.ops));
-        self.http.request(method, url).bearer_auth(&self.token)
+        Ok(self.http.request(method, url).bearer_auth(&self.token))
     }
 }
 

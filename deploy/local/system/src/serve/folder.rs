@@ -49,7 +49,7 @@ pub(crate) fn refusal_of_demonstration(data: &Path) -> anyhow::Error {
     )
 }
 
-/// Returns the advice to print after `ctl` has failed, or `None` if `serve` is running, as the directory's lock shows.
+/// Returns the advice for a user of `ctl`, or `None` if `serve` is running, as the directory's lock shows.
 pub(crate) fn advice_for_ctl(data: &Path) -> Option<String> {
     match fs::File::open(data.join("running")) {
         Ok(lock) if lock.try_lock_shared().is_err() => None,

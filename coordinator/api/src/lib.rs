@@ -46,7 +46,9 @@ pub use exam_day::status::{
     VenueStatus, Wan,
 };
 pub use input::{InputError, input_errors};
-pub use machines::logs::proofs::{ClusterRow, ImportedPart, ReceiptAnswer, ReceiptQuestion, SignedHead};
+pub use machines::logs::proofs::{
+    ClusterRow, ImportedPart, LaterAnswer, LaterAnswerStatus, ReceiptAnswer, ReceiptQuestion, SignedHead,
+};
 pub use machines::tls::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_mark};
 pub use machines::upgrade::{COORDINATORS_HEADER, REMOVED, UpgradeNode, UpgradeRow, UpgradeState};
 pub use machines::web_certificates::{WebChain, WebRow};

@@ -109,8 +109,8 @@ pub struct ClosingPreview {
     /// `disputed` and `late` leave them out.
     #[serde(default)]
     pub cancelled: NamedCandidates,
-    /// The candidates with an answer on which two devices disagree. The sheet keeps both answers, and two officers
-    /// decide later.
+    /// The candidates with different answers to one question, from two devices or from before a restore. The sheet
+    /// keeps both answers, and two officers decide later.
     pub disputed: NamedCandidates,
     /// The candidates who saved answers after the end. Such answers count only by an exception.
     pub late: NamedCandidates,

@@ -18,7 +18,8 @@ pub struct ReviewRow {
     pub question: String,
     /// The item's maximum marks, as decimal text.
     pub max: String,
-    /// The answers to decide on. There are several if devices disagree, and one if the key cannot judge the answer.
+    /// The answers to decide on. There are several if exam servers saved different answers, and one if the key cannot
+    /// judge the answer.
     pub answers: Vec<ReviewAnswer>,
     /// The decision that counts; `null` while the item waits.
     pub decision: Option<DecisionRow>,
@@ -36,10 +37,13 @@ pub struct ReviewAnswer {
     pub words: String,
     /// The device on which the answer was given, as in the exported table `events`.
     pub device: u32,
-    /// When a node accepted the answer.
+    /// When a node accepted the answer. It is 0 if the answer is on a sheet and its time is not known.
     pub at: i64,
     /// Whether the answer came after the deadline, and so counts only if late answers do.
     pub late: bool,
+    /// Whether this is the answer that a person handed in. It is set only among several answers on an exam's sheet.
+    #[serde(default)]
+    pub handed_in: bool,
 }
 
 /// A decision that was made.
@@ -67,7 +71,7 @@ pub struct Decide {
     pub candidate: CandidateId,
     /// The item's number in the paper.
     pub item: ItemNo,
-    /// Where devices disagree: the id of the answer that counts.
+    /// Where there are several answers: the id of the answer that counts.
     #[serde(default)]
     pub answer: Option<String>,
     /// Where the key cannot judge the answer: its marks, as decimal text.

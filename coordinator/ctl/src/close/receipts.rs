@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use ops_api::{ReceiptAnswer, ReceiptQuestion, machines::logs::CheckReceipt};
+use ops_api::{LaterAnswer, LaterAnswerStatus, ReceiptAnswer, ReceiptQuestion, machines::logs::CheckReceipt};
 use papers::plural::counted;
 use protocol::{
     cluster::ClusterKeys,
@@ -120,11 +120,27 @@ fn sentences(answer: &ReceiptAnswer) -> String {
             items.join(", ")
         ),
     };
+    let later: Vec<String> = answer.later_answers.iter().copied().map(later_line).collect();
     format!(
-        "signed by the exam server: {}\nheld by the main server: {}\nscored from exactly these responses: {scored}{besides}",
+        "signed by the exam server: {}\nheld by the main server: {}\nscored from exactly these responses: {scored}{besides}{}",
         word(answer.genuine),
         word(answer.held),
+        later.concat(),
     )
+}
+
+fn later_line(LaterAnswer { item, status }: LaterAnswer) -> String {
+    let then = match status {
+        LaterAnswerStatus::AwaitsClosing => "The closing puts both under review",
+        LaterAnswerStatus::NeedsException => {
+            "It is not on the signed sheet; an exception puts both under review"
+        }
+        LaterAnswerStatus::UnderReview => "Both are under review: see `parikshactl marks review`",
+        LaterAnswerStatus::Counts => "Officers decided that the later one counts",
+        LaterAnswerStatus::DoesNotCount => "Officers decided that the later one does not count",
+        LaterAnswerStatus::Unknown => "A newer parikshactl says what became of it",
+    };
+    format!("\nquestion {item} has two answers: another exam server had acknowledged a later one. {then}")
 }
 
 fn cluster_of(text: &str) -> Result<ClusterKeys, Failure> {

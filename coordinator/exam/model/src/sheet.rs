@@ -3,6 +3,8 @@
 //! A sheet is stored, hashed and exported as one line of JSON, and is never re-encoded. `docs/reference/closing.md`
 //! describes the format.
 
+mod later;
+
 use std::collections::BTreeMap;
 
 use protocol::{
@@ -18,6 +20,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
+pub use self::later::may_have_later_answer;
 use crate::{Patch, Registration};
 
 /// The base in which `choices` encodes options, so that ids up to 35 take one character.
@@ -62,7 +65,7 @@ pub struct SheetAttempt {
     pub receipt: Option<SheetReceipt>,
     /// One character for each item from 1 on: the chosen option in base 36, or `-`.
     pub choices: String,
-    /// All answers that `choices` cannot encode. An item has several if devices disagree, and `None` is a cleared
+    /// All answers that `choices` cannot encode. An item has several if it needs a review, and `None` is a cleared
     /// answer.
     pub other: BTreeMap<ItemNo, Vec<Option<Response>>>,
     /// Whether the attempt was reopened after a hand-in.
@@ -256,7 +259,7 @@ impl SheetPlace {
 
 impl SheetAttempt {
     /// Builds the sheet's record of a merged attempt, with the answers that count under `policy`. Returns `None` for a
-    /// candidate who only signed in.
+    /// candidate who only signed in. If [`may_have_later_answer`], complete it with [`Self::add_later_answers`].
     pub fn new(sitting: SittingId, attempt: &MergedAttempt, policy: LatePolicy) -> Option<Self> {
         if attempt.started.is_none() && attempt.items.is_empty() {
             return None;
@@ -349,9 +352,18 @@ impl SheetAttempt {
         all
     }
 
-    /// Returns whether devices disagree on any item.
+    /// Returns whether any item has several answers.
     pub fn is_disputed(&self) -> bool {
-        self.other.values().any(|answers| answers.len() > 1)
+        self.disputed_items().next().is_some()
+    }
+
+    /// Returns the policy under which the answers were put on the sheet.
+    pub fn policy(&self) -> LatePolicy {
+        if self.counts_late {
+            LatePolicy::CountLate
+        } else {
+            LatePolicy::InTimeOnly
+        }
     }
 
     /// Converts the attempt to the form that scoring takes, with the same answers under either late policy. A sheet

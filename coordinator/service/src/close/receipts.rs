@@ -1,13 +1,16 @@
 //! Verifies a candidate's receipt: whether it is genuine, whether the centre stores the submission, and whether the
 //! score was computed from exactly those responses.
 
-use ops_api::{ReceiptAnswer, machines::logs::CheckReceipt};
+mod later;
+
+use ops_api::{LaterAnswerStatus, ReceiptAnswer, machines::logs::CheckReceipt};
 use protocol::{
     hash::Hash,
     merge::{LatePolicy, MergedAttempt},
     receipt::{Receipt, SignedReceipt},
 };
 
+use self::later::LaterAnswers;
 use crate::{Caller, Handler, Service, ServiceError, blocking, query::policy_name, verdicts};
 
 impl Handler for CheckReceipt {
@@ -15,15 +18,17 @@ impl Handler for CheckReceipt {
         let signed = self.body.receipt.signed();
         let signed = signed
             .ok_or_else(|| ServiceError::bad_request("log or signature of the receipt cannot be read"))?;
-        let (centre, receipt) = (service.centre.clone(), signed.receipt.clone());
+        let (reader, receipt) = (service.clone(), signed.receipt.clone());
         let look = move || {
-            let contradicted = centre.contradicts(receipt.log, receipt.checkpoint)?;
-            Ok::<_, ServiceError>((contradicted, centre.load_blocking(receipt.attempt.sitting)?))
+            let contradicted = reader.centre.contradicts(receipt.log, receipt.checkpoint)?;
+            let attempts = reader.centre.load_blocking(receipt.attempt.sitting)?;
+            let later = LaterAnswers::find(&reader, &attempts, &receipt)?;
+            Ok::<_, ServiceError>((contradicted, attempts, later))
         };
-        let (contradicted, attempts) = blocking::run(look).await??;
+        let (contradicted, attempts, later) = blocking::run(look).await??;
         let mut answer = attempts.read(|state, attempts| {
             let attempt = attempts.get(signed.receipt.attempt.candidate);
-            answer(state, attempt, &signed, contradicted)
+            answer(state, attempt, &signed, contradicted, &later)
         });
         if let Some(set) = service
             .centre
@@ -49,6 +54,7 @@ fn answer(
     attempt: Option<MergedAttempt>,
     signed: &SignedReceipt,
     contradicted: bool,
+    later: &LaterAnswers,
 ) -> ReceiptAnswer {
     let receipt = &signed.receipt;
     let mut differences = Vec::new();
@@ -62,12 +68,8 @@ fn answer(
     let held_digest = attempt
         .as_ref()
         .map(|attempt| attempt.digest(LatePolicy::InTimeOnly));
-    let is_reopened = |one: &MergedAttempt| !one.reopened.is_empty() && !is_handed_in(one, receipt);
-    if held && held_digest != Some(receipt.digest) && attempt.as_ref().is_some_and(is_reopened) {
-        differences.push(
-            "the exam was opened again after this receipt: check the candidate's last receipt instead"
-                .to_owned(),
-        );
+    if held && held_digest != Some(receipt.digest) {
+        differences.extend(attempt.as_ref().and_then(|one| why_not_in_force(one, receipt)));
     }
     let handed_in = attempt.filter(|attempt| is_handed_in(attempt, receipt));
     let expected = |policy| {
@@ -92,21 +94,23 @@ fn answer(
     let by_sheet = set.is_none() && state.is_closed(receipt.attempt.sitting);
     let (policy, scored_digest) = match set {
         Some(set) => (set.policy, score.map(|score| score.digest)),
-        None if by_sheet => on_sheet(state, receipt, &mut differences),
+        None if by_sheet => on_sheet(state, receipt, later, &mut differences),
         None => (LatePolicy::InTimeOnly, None),
     };
-    let what = match policy {
-        LatePolicy::CountLate => "the responses that were scored (late ones counted)",
-        LatePolicy::InTimeOnly => "the responses that were scored",
-    };
-    differs(what, scored_digest, expected(policy), &mut differences);
+    differs(
+        scored_words(policy, later),
+        scored_digest,
+        expected(policy),
+        &mut differences,
+    );
+    let is_scored = (by_sheet || set.is_some()) && !later.any(LaterAnswerStatus::UnderReview);
     let besides = handed_in
         .iter()
         .flat_map(|attempt| attempt.counting(policy).besides());
     ReceiptAnswer {
         genuine,
         held,
-        scored_from_it: (by_sheet || set.is_some()).then(|| scored_digest == Some(expected(policy))),
+        scored_from_it: is_scored.then(|| scored_digest == Some(expected(policy))),
         receipt_digest: receipt.digest.to_string(),
         held_digest: held_digest
             .filter(|_| !is_sealed)
@@ -115,8 +119,30 @@ fn answer(
         total: score.map(|score| score.total.clone()),
         differences,
         counts_besides: besides.map(|item| item.0).collect(),
+        later_answers: if may_compare { later.rows() } else { Vec::new() },
         warnings: Vec::new(),
         policy: set.map(|set| policy_name(set.policy).to_owned()),
+    }
+}
+
+/// Explains why another submission than the receipt's counts, or returns `None` if the attempt shows no reason.
+fn why_not_in_force(attempt: &MergedAttempt, receipt: &Receipt) -> Option<String> {
+    let why = if attempt.reopened.is_empty() {
+        attempt.handed_in()?;
+        "the exam had been handed in at another exam server, and that hand-in counts: check its receipt instead"
+    } else {
+        "the exam was opened again after this receipt: check the candidate's last receipt instead"
+    };
+    (!is_handed_in(attempt, receipt)).then(|| why.to_owned())
+}
+
+fn scored_words(policy: LatePolicy, later: &LaterAnswers) -> &'static str {
+    match policy {
+        _ if later.any(LaterAnswerStatus::Counts) => {
+            "the responses that were scored (officers chose a later answer)"
+        }
+        LatePolicy::CountLate => "the responses that were scored (late ones counted)",
+        LatePolicy::InTimeOnly => "the responses that were scored",
     }
 }
 
@@ -125,18 +151,14 @@ fn answer(
 fn on_sheet(
     state: &state::State,
     receipt: &Receipt,
+    later: &LaterAnswers,
     differences: &mut Vec<String>,
 ) -> (LatePolicy, Option<Hash>) {
     let Some(attempt) = state.sheet_attempt(receipt.attempt) else {
         differences.push("the exam is closed, but no signed answer sheet has this attempt".to_owned());
         return (LatePolicy::InTimeOnly, None);
     };
-    let policy = if attempt.counts_late {
-        LatePolicy::CountLate
-    } else {
-        LatePolicy::InTimeOnly
-    };
-    (policy, Some(attempt.merged(receipt.paper).digest(policy)))
+    (attempt.policy(), Some(attempt.digest_choosing(&later.chosen)))
 }
 
 /// Returns whether the receipt is for the submission in force, and a person handed that submission in with its answers

@@ -7,6 +7,7 @@
 mod corrections;
 mod differences;
 mod draft;
+mod records;
 mod signing;
 
 use std::time::Duration;
@@ -29,6 +30,7 @@ use state::{
 };
 
 pub use self::draft::Draft;
+pub(crate) use self::records::AnswerRecords;
 
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 const RETRY_AFTER: Duration = Duration::from_secs(3);

@@ -1,6 +1,8 @@
 //! Lists answers that cannot be scored automatically, and records people's decisions on them. The list never shows the
 //! right answer, because the decision is about what the candidate meant.
 
+mod origins;
+
 use cluster::raft::LoadedSitting;
 use ops_api::{
     Decide, DecisionRow, ReviewAnswer, ReviewRow,
@@ -20,6 +22,7 @@ use protocol::{
 };
 use state::{Command, NewDecision, Ruling, subject};
 
+use self::origins::Origins;
 use crate::{
     Caller, Handler, Service, ServiceError,
     access::approvals::countersign,
@@ -59,10 +62,12 @@ impl Handler for ListReviews {
         let work = move || {
             let reviewer = Reviewer::new(&service, sitting)?;
             let candidates = reviewer.attempts.read(|_, attempts| attempts.candidates());
-            let cases = candidates
+            let cases: Vec<_> = candidates
                 .into_iter()
-                .flat_map(|candidate| reviewer.cases(candidate));
-            Ok::<_, ServiceError>(cases.map(|case| reviewer.row(&case)).collect())
+                .flat_map(|candidate| reviewer.cases(candidate))
+                .collect();
+            let origins = origins_of(&service, sitting, &cases);
+            Ok::<_, ServiceError>(cases.iter().map(|case| reviewer.row(case, &origins)).collect())
         };
         Ok(caches
             .reviews
@@ -97,8 +102,21 @@ impl Handler for DecideReview {
                 (made.decision == decision).then_some(())
             })
             .await?;
-        Ok(reviewer.row(&case))
+        blocking::run(move || {
+            reviewer.row(&case, &origins_of(&service, sitting, std::slice::from_ref(&case)))
+        })
+        .await
     }
+}
+
+/// Reads the origins of the answers in those of `cases` that have several. Blocks the thread.
+fn origins_of(service: &Service, sitting: SittingId, cases: &[Case]) -> Origins {
+    let disputes = cases.iter().filter(|case| case.is_dispute());
+    Origins::read(
+        service,
+        sitting,
+        &disputes.map(|case| case.attempt.candidate).collect(),
+    )
 }
 
 impl Case {
@@ -193,7 +211,7 @@ impl Reviewer {
             (true, None) => Ruling::Answer(index),
             (true, Some(_)) => {
                 return Err(ServiceError::bad_request(
-                    "two devices disagree here: name the answer that counts, and the key gives the marks",
+                    "this question has different answers: name the one that counts, and the key gives the marks",
                 ));
             }
             (false, marks) => {
@@ -213,7 +231,7 @@ impl Reviewer {
         self.key.items.get(&item).map_or(Marks::ZERO, |key| key.marks)
     }
 
-    fn row(&self, case: &Case) -> ReviewRow {
+    fn row(&self, case: &Case, origins: &Origins) -> ReviewRow {
         let worded = self.paper.as_ref().and_then(|paper| {
             let item = paper.items.iter().find(|item| item.no == case.item)?;
             Some((item, paper.languages.as_slice()))
@@ -222,23 +240,20 @@ impl Reviewer {
             Some((item, languages)) => response_words(item, response, languages),
             None => serde_json::to_string(response).unwrap_or_default(),
         };
-        let answers = case
-            .register
-            .versions
-            .iter()
-            .enumerate()
-            .map(|(index, version)| ReviewAnswer {
+        let answers = case.register.versions.iter().enumerate().map(|(index, version)| {
+            let (candidate, response) = (case.attempt.candidate, version.content.response.as_ref());
+            let saved = origins.saved(candidate, (case.item, response));
+            let (at, device) = saved.unwrap_or((version.at, version.content.device));
+            ReviewAnswer {
                 id: case.answer_id(index),
-                response: version.content.response.clone(),
-                words: version
-                    .content
-                    .response
-                    .as_ref()
-                    .map_or_else(|| "no answer".to_owned(), words),
-                device: version.content.device.0,
-                at: version.at.0,
+                response: response.cloned(),
+                words: response.map_or_else(|| "no answer".to_owned(), words),
+                device: device.0,
+                at: at.0,
                 late: case.is_late,
-            });
+                handed_in: origins.is_handed_in(candidate, (case.item, response)),
+            }
+        });
         let made = self
             .attempts
             .read(|state, _| state.decision(case.attempt, case.item, &case.register).cloned());

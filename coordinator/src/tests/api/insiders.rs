@@ -15,6 +15,7 @@ mod hall;
 mod instants;
 mod life;
 mod lock;
+mod lost_changes;
 mod mediums;
 mod objections;
 mod one_pc;

@@ -1,11 +1,14 @@
 //! The summary of one attempt that a reconciliation needs. It has digests instead of answers, so a whole sitting's
 //! summaries fit into memory.
 
+use std::collections::BTreeSet;
+
+use exams::sheet::may_have_later_answer;
 use protocol::{
     digest,
     hash::Hash,
-    ids::{AttemptKey, ItemNo, NodeId},
-    merge::{LatePolicy, MergedAttempt, Register},
+    ids::{AttemptKey, ItemNo, NodeId, SittingId},
+    merge::{LatePolicy, MergedAttempt, Register, SetAside},
     response::Response,
 };
 
@@ -26,6 +29,14 @@ pub(super) struct AttemptSummary {
     pub(super) recorded: AnswerDigests,
     pub(super) is_submitted: bool,
     pub(super) differences: Vec<String>,
+    pub(super) uncounted: Uncounted,
+}
+
+/// The items with answers that are stored, but that the merge does not count.
+pub(super) struct Uncounted {
+    aside: SetAside,
+    overtaken: BTreeSet<ItemNo>,
+    may_have_later_answer: bool,
 }
 
 /// Digests of the answers that count, taken either from the records or from the answer sheet.
@@ -35,6 +46,9 @@ pub(super) struct AnswerDigests {
     pub(super) digests: [Hash; 2],
     /// The items for which devices sent conflicting answers, each with those answers.
     pub(super) disputed: Vec<(ItemNo, Register)>,
+    /// Those of the disputed items to which the sheet added a later answer. The digests have their first answer, so
+    /// that they can be compared with the records.
+    pub(super) with_later_answer: BTreeSet<ItemNo>,
 }
 
 impl Participation {
@@ -52,17 +66,14 @@ impl AttemptSummary {
         let remainder = &*packed.remainder().get();
         let has_started = remainder.started.is_some();
         let mut differences = Vec::new();
-        let recorded = if let Some(responses) = packed.ordinary_responses() {
-            differences.extend(uncounted(remainder));
-            AnswerDigests {
-                has_started,
-                digests: [digest_of(&responses); 2],
-                disputed: Vec::new(),
-            }
+        let (recorded, uncounted) = if let Some(responses) = packed.ordinary_responses() {
+            (
+                AnswerDigests::undisputed(has_started, &responses),
+                Uncounted::of(remainder),
+            )
         } else {
             let attempt = packed.unpack();
-            differences.extend(uncounted(&attempt));
-            AnswerDigests::of(&attempt)
+            (AnswerDigests::of(&attempt), Uncounted::of(&attempt))
         };
         if !has_started && packed.has_items() {
             differences.push("has answers but no start".to_owned());
@@ -80,6 +91,7 @@ impl AttemptSummary {
             recorded,
             is_submitted: remainder.submission().is_some(),
             differences,
+            uncounted,
         }
     }
 }
@@ -98,19 +110,36 @@ impl AnswerDigests {
             has_started: attempt.started.is_some(),
             digests: POLICIES.map(|policy| attempt.digest(policy)),
             disputed,
+            with_later_answer: BTreeSet::new(),
+        }
+    }
+
+    fn undisputed(has_started: bool, responses: &[(ItemNo, Response)]) -> Self {
+        let responses = responses.iter().map(|(item, response)| (*item, response));
+        Self {
+            has_started,
+            digests: [digest::of_responses(responses); 2],
+            disputed: Vec::new(),
+            with_later_answer: BTreeSet::new(),
         }
     }
 
     /// Computes the digests from the candidate's answer sheet. An attempt that is on no sheet counts as empty.
-    pub(super) fn on_sheet(state: &State, key: AttemptKey) -> Self {
-        match state.sheet_attempt(key).filter(|one| !one.is_disputed()) {
-            Some(attempt) => Self {
-                has_started: attempt.time.is_some(),
-                digests: [digest_of(&attempt.responses()); 2],
-                disputed: Vec::new(),
-            },
-            None => Self::of(&state.attempt_on_sheet(key).unwrap_or_default()),
+    pub(super) fn on_sheet(state: &State, key: AttemptKey, summary: &AttemptSummary) -> Self {
+        let Some(attempt) = state.sheet_attempt(key) else {
+            return Self::undisputed(false, &[]);
+        };
+        if !attempt.is_disputed() {
+            return Self::undisputed(attempt.time.is_some(), &attempt.responses());
         }
+        let mut digests = Self::of(&state.attempt_on_sheet(key).unwrap_or_default());
+        if summary.uncounted.may_have_later_answer {
+            let is_tied = |item: &ItemNo| summary.recorded.disputed.iter().any(|(tied, _)| tied == item);
+            digests.with_later_answer = attempt.disputed_items().filter(|item| !is_tied(item)).collect();
+            let first = digests.with_later_answer.iter().map(|item| (*item, 0));
+            digests.digests = [attempt.digest_choosing(&first.collect()); 2];
+        }
+        digests
     }
 
     pub(super) fn digest(&self, policy: LatePolicy) -> Hash {
@@ -121,29 +150,42 @@ impl AnswerDigests {
     }
 }
 
-fn digest_of(responses: &[(ItemNo, Response)]) -> Hash {
-    digest::of_responses(responses.iter().map(|(item, response)| (*item, response)))
-}
+impl Uncounted {
+    fn of(attempt: &MergedAttempt) -> Self {
+        Self {
+            aside: attempt.set_aside(),
+            overtaken: attempt.overtaken(),
+            may_have_later_answer: may_have_later_answer(attempt),
+        }
+    }
 
-/// Describes the answers that are stored but do not count without a person's decision, with one sentence for each
-/// reason.
-fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
-    let aside = attempt.set_aside();
-    let after = named(aside.after)
-        .map(|items| format!("answered question {items} after handing in; what was handed in counts"));
-    let before = named(aside.before).map(|items| {
-        format!(
-            "answered question {items} otherwise on a device that was out of reach when they handed in; \
-             what was handed in counts, a person must look"
-        )
-    });
-    let overtaken = named(attempt.overtaken()).map(|items| {
-        format!(
-            "answered question {items} otherwise on an earlier device, which came back after the exam had ended; \
-             that answer does not count, a person must look"
-        )
-    });
-    [after, before, overtaken].into_iter().flatten()
+    /// Describes the items with one sentence for each reason. It leaves out those in `reviewed`, whose sheet has both
+    /// answers.
+    pub(super) fn describe(
+        &self,
+        state: &State,
+        sitting: SittingId,
+        reviewed: &BTreeSet<ItemNo>,
+    ) -> impl Iterator<Item = String> + use<> {
+        let after = named(&self.aside.after - reviewed)
+            .map(|items| format!("answered question {items} after handing in; what was handed in counts"));
+        let before = named(&self.aside.before - reviewed).map(|items| {
+            let is_exam = state.sitting(sitting).is_some_and(|one| one.exam().is_some());
+            let then = if is_exam && !state.is_closed(sitting) {
+                "if that was their last answer, the closing puts both under review"
+            } else {
+                "what was handed in counts, a person must look"
+            };
+            format!("answered question {items} otherwise on a device that was out of reach when they handed in; {then}")
+        });
+        let overtaken = named(self.overtaken.iter().copied()).map(|items| {
+            format!(
+                "answered question {items} otherwise on an earlier device, which came back after the exam had ended; \
+                 that answer does not count, a person must look"
+            )
+        });
+        [after, before, overtaken].into_iter().flatten()
+    }
 }
 
 pub(super) fn named(items: impl IntoIterator<Item = ItemNo>) -> Option<String> {

@@ -4,7 +4,7 @@ use std::{borrow::Cow, collections::BTreeMap};
 
 use protocol::{
     hall::{HallId, hall_key},
-    ids::{AttemptKey, CandidateId, DeviceTag, DistrictId, ItemNo, SittingId},
+    ids::{AttemptKey, CandidateId, DeviceTag, DistrictId, ItemNo, NodeId, SittingId},
     merge::{Content, LatePolicy, MergedAttempt, Register, Version},
     response::Response,
     time::Instant,
@@ -184,6 +184,15 @@ impl<'a> SittingAttempts<'a> {
             Some(state) => state.attempt_on_sheet(AttemptKey { sitting, candidate }),
             None => self.held?.get(&candidate).map(PackedAttempt::unpack),
         }
+    }
+
+    /// Returns the nodes that acknowledged answers of a candidate. Answer sheets name none.
+    pub fn answering_nodes(self, candidate: CandidateId) -> impl Iterator<Item = NodeId> {
+        let packed = self.held.and_then(|held| held.get(&candidate));
+        packed
+            .into_iter()
+            .flat_map(PackedAttempt::answers)
+            .map(|(node, _)| node)
     }
 
     /// Returns a candidate's attempt for scoring: only the answers that count under `policy`, with review decisions

@@ -296,7 +296,7 @@ impl ReconciliationDraft {
         district: DistrictId,
         summary: AttemptSummary,
     ) {
-        let (id, recorded) = (key.candidate, summary.recorded);
+        let (id, recorded) = (key.candidate, &summary.recorded);
         let started = recorded.has_started;
         let score = self
             .scores
@@ -305,8 +305,8 @@ impl ReconciliationDraft {
         let (decisions, of) = (&state.decisions, (key.sitting, id));
         let on_sheet = state
             .is_closed(key.sitting)
-            .then(|| AnswerDigests::on_sheet(state, key));
-        let counted = on_sheet.as_ref().unwrap_or(&recorded);
+            .then(|| AnswerDigests::on_sheet(state, key, &summary));
+        let counted = on_sheet.as_ref().unwrap_or(recorded);
         let counts = self.district(district);
         if !recorded.digests.contains(&counted.digest(LatePolicy::InTimeOnly)) {
             counts.differs(
@@ -334,12 +334,20 @@ impl ReconciliationDraft {
             .filter(|(item, held)| decisions.on((of, *item), held).is_none())
             .map(|(item, _)| *item)
             .collect();
-        if let Some(items) = named(undecided) {
+        let later = &counted.with_later_answer;
+        if let Some(items) = named(&undecided & later) {
+            let what = format!(
+                "gave a later answer to question {items} at another exam server; the sheet has both, a person must decide"
+            );
+            counts.differs(id, what);
+        }
+        if let Some(items) = named(&undecided - later) {
             let what =
                 format!("gave different answers under one number for question {items}; a person must decide");
             counts.differs(id, what);
         }
-        for what in summary.differences {
+        let uncounted = summary.uncounted.describe(state, key.sitting, later);
+        for what in summary.differences.into_iter().chain(uncounted) {
             counts.differs(id, what);
         }
     }

@@ -49,6 +49,36 @@ pub struct ReceiptQuestion {
     pub receipt: ReceiptForm,
 }
 
+/// An answer that was given in time and before the hand-in, but that the last exam server did not have.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct LaterAnswer {
+    /// The item's number in the paper.
+    pub item: protocol::ids::ItemNo,
+    /// What has become of the answer.
+    pub status: LaterAnswerStatus,
+}
+
+/// What has become of a later answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum LaterAnswerStatus {
+    /// The closing will put both answers on the sheet.
+    AwaitsClosing,
+    /// The signed sheet lacks it. An exception puts both answers there.
+    NeedsException,
+    /// The sheet has both answers, and officers have not decided.
+    UnderReview,
+    /// Officers chose the later answer.
+    Counts,
+    /// Officers chose the other answer.
+    DoesNotCount,
+    /// A status that only a newer version knows.
+    #[serde(other)]
+    Unknown,
+}
+
 /// The result of checking a receipt.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -58,7 +88,7 @@ pub struct ReceiptAnswer {
     /// Whether the centre has this submission in the log that the receipt names.
     pub held: bool,
     /// Whether the score or the signed answer sheet was made from exactly these responses. Null until the sitting is
-    /// scored or, in an exam, closed.
+    /// scored or, in an exam, closed, and while a later answer is under review.
     pub scored_from_it: Option<bool>,
     /// The digest in the receipt.
     pub receipt_digest: String,
@@ -75,6 +105,9 @@ pub struct ReceiptAnswer {
     /// earlier.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub counts_besides: Vec<u16>,
+    /// In an exam, the items to which the candidate gave a later answer than the one that would count.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub later_answers: Vec<LaterAnswer>,
     /// The warnings about the sitting's scores.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<crate::ScoreWarning>,

@@ -36,7 +36,7 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
             "Those answers do not count",
         ),
         (
-            "two devices disagree",
+            "two answers to one question",
             &preview.disputed,
             "The sheets keep both answers, and which counts is decided later",
         ),

@@ -93,7 +93,7 @@ pub(crate) enum ReportCommand {
 /// The answers under review, under `marks` and under their older name `result`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ReviewCommand {
-    /// Shows the answers that wait for a person's decision, because devices disagree or the key cannot judge them
+    /// Shows the answers that wait for a person's decision, because a question has two or the key cannot judge them
     Review {
         /// The sitting's number
         sitting: SittingId,

@@ -55,7 +55,7 @@ pub(super) async fn decide(
 fn case(sitting: SittingId, row: &ReviewRow) -> String {
     let is_dispute = row.answers.len() > 1;
     let why = if is_dispute {
-        "devices disagree"
+        "different answers were saved"
     } else {
         "the key cannot judge this answer"
     };
@@ -66,10 +66,15 @@ fn case(sitting: SittingId, row: &ReviewRow) -> String {
     lines.extend((!row.question.is_empty()).then(|| format!("  question: {}", printable(&row.question))));
     for answer in &row.answers {
         let late = if answer.late { ", late" } else { "" };
-        // An answer read from a closed exam's signed sheet has no device and no time, so `at` is 0.
+        // A signed sheet has no devices and no times, so `at` is 0 unless the answer's record was read.
         let origin = (answer.at != 0)
             .then(|| format!(" (device {}, {}{late})", answer.device, times::shown(answer.at)));
-        lines.push(format!("  answer {}{}:", answer.id, origin.unwrap_or_default()));
+        let handed_in = if answer.handed_in { ", handed in" } else { "" };
+        lines.push(format!(
+            "  answer {}{}{handed_in}:",
+            answer.id,
+            origin.unwrap_or_default()
+        ));
         lines.extend(
             answer
                 .words

@@ -92,7 +92,7 @@ function comparisonOf(reader, { item, key, mine }, isList) {
   const { say } = reader;
   const answers = mine?.answers.length ? mine.answers : [null];
   const given = answers.map((answer, at) => [
-    at > 0 && h("p", { class: "hint" }, say("sheet.otherDevice")), answer ? answerWords(reader, item, answer) : say("verdict.omitted"),
+    at > 0 && h("p", { class: "hint" }, say("sheet.otherAnswer")), answer ? answerWords(reader, item, answer) : say("verdict.omitted"),
   ]);
   // With no key to set it against, the tag at the option is enough.
   const isTagged = isList && key.status !== "counts" && answers.length === 1 && answers[0] !== null;

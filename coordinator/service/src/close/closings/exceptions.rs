@@ -462,11 +462,25 @@ fn other_attempts(before: Option<&Sheet>, after: &Sheet) -> Vec<String> {
             ));
         };
         let held = old.answers();
-        let added = answers.keys().filter(|item| !held.contains_key(item)).count();
+        let disputed: BTreeSet<_> = new
+            .disputed_items()
+            .filter(|item| held.get(item) != answers.get(item))
+            .collect();
+        let added = answers
+            .keys()
+            .filter(|item| !held.contains_key(item) && !disputed.contains(item))
+            .count();
         let replaced = held
             .iter()
-            .filter(|(item, given)| answers.get(item) != Some(given))
+            .filter(|(item, given)| answers.get(item) != Some(given) && !disputed.contains(item))
             .count();
+        let review = match disputed.len() {
+            0 => String::new(),
+            count => format!(
+                "; {} under review",
+                plural::counted(count, "question goes", "questions go")
+            ),
+        };
         let end = if old.receipt == new.receipt {
             ""
         } else if old.receipt.is_none() {
@@ -476,7 +490,7 @@ fn other_attempts(before: Option<&Sheet>, after: &Sheet) -> Vec<String> {
         };
         (old != new).then(|| {
             format!(
-                "sitting {sitting}: {} added, and {replaced} replaced{end}",
+                "sitting {sitting}: {} added, and {replaced} replaced{review}{end}",
                 plural::counted(added, "answer is", "answers are")
             )
         })

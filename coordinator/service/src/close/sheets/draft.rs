@@ -12,7 +12,7 @@ use exams::{
     Registration,
     difference::FirstStart,
     edition::{Basis, Edition, Scope},
-    sheet::{Identity, Salts, Sheet, SheetAttempt},
+    sheet::{Identity, Salts, Sheet, SheetAttempt, may_have_later_answer},
 };
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use protocol::{
@@ -27,13 +27,14 @@ use state::{
     closings::{SheetPart, StoredSheet},
 };
 
-use super::{SHEETS_AT_ONCE, SheetError, Sheets, corrections::NewCorrections};
+use super::{
+    SHEETS_AT_ONCE, SheetError, Sheets,
+    corrections::NewCorrections,
+    records::{Attempts, with_later_answers},
+};
 
 const READ_AT_ONCE: usize = 32;
 const THREADS: usize = 2;
-
-/// The attempts that an edition puts on its sheets. `None` removes the candidate's attempt from the sheet.
-type Attempts = BTreeMap<CandidateId, Option<SheetAttempt>>;
 
 /// An edition, together with all the data that its sheets need from the logs.
 pub struct Draft {
@@ -146,15 +147,26 @@ impl Sheets {
                             .collect::<Vec<_>>()
                     })
                 });
-                let on_sheets = unpacked
-                    .map(|(id, attempt)| (id, SheetAttempt::new(sitting, &attempt, LatePolicy::InTimeOnly)));
-                Ok(on_sheets
-                    .filter(|(_, attempt)| attempt.is_some())
-                    .collect::<Vec<_>>())
+                let on_sheets = unpacked.filter_map(|(id, attempt)| {
+                    let on_sheet = SheetAttempt::new(sitting, &attempt, LatePolicy::InTimeOnly)?;
+                    Some((id, on_sheet, may_have_later_answer(&attempt)))
+                });
+                Ok(on_sheets.collect::<Vec<_>>())
             })
         });
         let all: Vec<_> = read.buffered(THREADS).try_concat().await?;
-        Ok(all.into_iter().collect())
+        self.blocking(move |sheets| {
+            let doubtful = all
+                .iter()
+                .filter(|(.., is_doubtful)| *is_doubtful)
+                .map(|(id, ..)| *id);
+            let completed = sheets.recorded_attempts(&loaded, doubtful, |_| LatePolicy::InTimeOnly)?;
+            let all = all.into_iter().map(|(id, attempt, _)| (id, Some(attempt)));
+            let mut all: Attempts = all.collect();
+            all.extend(completed);
+            Ok(all)
+        })
+        .await
     }
 
     /// Calls `visit` for each record of a closed sitting that comes after the log heads frozen at its closing. Blocks
@@ -211,8 +223,17 @@ impl Sheets {
                 });
             })?;
         }
-        let attempt = |id| SheetAttempt::new(sitting, &folded.get(id)?, basis.policy(id));
-        Ok(who.iter().map(|id| (*id, attempt(*id))).collect())
+        let merged = who.iter().map(|id| (*id, folded.get(*id)));
+        with_later_answers(
+            sitting,
+            merged,
+            |id| basis.policy(id),
+            |doubtful| {
+                self.answer_records(sitting, doubtful, basis.ends(), |log, sequence, record| {
+                    basis.admits(log, sequence, record)
+                })
+            },
+        )
     }
 
     fn all_registered(&self, exam: ExamId) -> Vec<CandidateId> {

@@ -147,7 +147,7 @@ fn corrections(
 fn decision(one: &ScoredItem<'_>) -> Vec<String> {
     let Ruling { answer, marks } = one.ruling;
     let chosen =
-        answer.map(|_| "Two devices disagreed, and officers decided which answer counts.".to_owned());
+        answer.map(|_| "Different answers were saved, and officers decided which one counts.".to_owned());
     let given = marks
         .filter(|marks| *marks == one.score.marks)
         .map(|_| "People gave these marks.".to_owned());

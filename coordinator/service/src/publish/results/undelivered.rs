@@ -166,12 +166,12 @@ fn unadmitted_in(
         return Ok(found);
     }
     let loaded = service.centre.load_blocking(sitting)?;
-    for (id, node) in nodes
-        .into_iter()
-        .filter(|(id, _)| sheets.table.place_of(*id).is_some())
-    {
-        let (merged, site) = loaded.read(|state, attempts| (attempts.get(id), state.site_of_node(node)));
-        let recorded = merged.and_then(|merged| SheetAttempt::new(sitting, &merged, basis.policy(id)));
+    nodes.retain(|id, _| sheets.table.place_of(*id).is_some());
+    let recorded = service
+        .sheets()
+        .recorded_attempts(&loaded, nodes.keys().copied(), |id| basis.policy(id))?;
+    for (id, recorded) in recorded {
+        let site = service.centre.read(|state| state.site_of_node(nodes[&id]));
         // Compare the answers, because a second node's log may merely repeat what the sheet already has.
         if recorded.as_ref().map(SheetAttempt::answers)
             != sheets

@@ -8,6 +8,7 @@ mod certificates;
 mod clocks;
 mod disk;
 mod identity;
+mod losses;
 mod network;
 mod portal;
 mod process;

@@ -96,17 +96,35 @@ pub async fn coordinator(words: &str) -> Result<String> {
 /// Restores a backup as a check, and returns its numbers of candidates and answers. The command compares the restored rows with the
 /// checksum that the coordinator had.
 pub async fn check(cluster: &Cluster, source: &Path) -> Result<[u64; 2]> {
-    let said = coordinator(&format!(
+    counts(&described(cluster, source).await?)
+}
+
+/// Restores a backup as a check, and returns what the command printed.
+pub async fn described(cluster: &Cluster, source: &Path) -> Result<String> {
+    coordinator(&format!(
         "restore --check {} --cluster-key {}",
         source.display(),
         cluster.plan.cluster_key().display()
     ))
-    .await?;
+    .await
+}
+
+/// Returns the numbers of candidates and answers in a restore's description of a state.
+pub fn counts(said: &str) -> Result<[u64; 2]> {
     let count = |what| said.split_once(what)?.1.split([',', '.']).next()?.parse().ok();
     count("candidates ")
         .zip(count("answers "))
         .map(Into::into)
-        .with_context(|| said.clone())
+        .with_context(|| said.to_owned())
+}
+
+/// Returns each folder that a restore's refusal offers, with what it says of that folder.
+pub fn forks(refusal: &str) -> Vec<(&Path, &str)> {
+    let paragraphs = refusal.split("\n\n").filter(|text| text.starts_with('/'));
+    paragraphs
+        .filter_map(|text| text.split_once('\n'))
+        .map(|(folder, said)| (Path::new(folder), said))
+        .collect()
 }
 
 /// Asks the ops API with the operators' token.
@@ -124,8 +142,19 @@ pub async fn get(cluster: &Cluster, path: &str) -> Result<reqwest::Response> {
 
 /// Waits until each backup has all that its coordinator has now, and no problem.
 pub async fn until_current(cluster: &Cluster) -> Result<()> {
-    let overview = async || anyhow::Ok(get(cluster, "/api/v1/overview").await?.json::<Value>().await?);
+    until_current_after(cluster, jiff::Timestamp::now().as_millisecond()).await
+}
+
+/// Like [`until_current`], but does not wait for the next periodic write. It adds an existing district again: that
+/// changes nothing, but the backup writes at once after any command of staff.
+pub async fn flush(cluster: &Cluster, district: &str) -> Result<()> {
     let now = jiff::Timestamp::now().as_millisecond();
+    cluster.ctl_output(&["district", "add", district]).await?;
+    until_current_after(cluster, now).await
+}
+
+async fn until_current_after(cluster: &Cluster, now: i64) -> Result<()> {
+    let overview = async || anyhow::Ok(get(cluster, "/api/v1/overview").await?.json::<Value>().await?);
     until("the backup is current", async || {
         let all = overview().await?["status"]["continuous_backups"].take();
         let is_current = |one: &Value| one["problem"].is_null() && one["current_at"].as_i64() > Some(now);

@@ -2,7 +2,7 @@
 //! acknowledgement ([`crowd`]), papers with keys that the tests score themselves ([`exam`]), and the oracle that compares
 //! what clients were told with what the centre holds ([`oracle`]). [`disk`] is a disk whose power can be cut. The benches and
 //! the swarm send by [`http`], which costs them little, and see by [`process`] what it costs others. [`portal`] runs a portal, with or
-//! without a centre.
+//! without a centre, and [`one_pc`] runs `pariksha serve`.
 
 #![allow(
     clippy::missing_panics_doc,
@@ -23,6 +23,7 @@ pub mod folder;
 pub mod http;
 #[cfg(test)]
 mod layers;
+pub mod one_pc;
 pub mod oracle;
 pub mod portal;
 pub mod process;

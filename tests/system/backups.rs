@@ -1,10 +1,11 @@
 //! The continuous backup: a portal and then a whole centre of three are lost, and a drive is misused and damaged.
 
+mod mishaps;
 mod portal;
 
 use std::{fs, path::Path, process::Command};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use serde_json::Value;
 use tests::{
     backup::{self, Drive},
@@ -126,37 +127,6 @@ async fn a_portal_and_a_centre_of_three_are_lost_and_nothing_needs_taking_back()
     Ok(())
 }
 
-async fn register(cluster: &Cluster, number: u32) -> Result<()> {
-    cluster.takes_commands().await?;
-    sample::register(
-        cluster,
-        &format!("e{number}"),
-        "Test",
-        &format!("number,name,district\n{number},Person {number},pune\n"),
-    )
-    .await?;
-    backup::until_current(cluster).await
-}
-
-async fn until_checked(drive: &Drive, count: usize) -> Result<std::path::PathBuf> {
-    until("the newest full backup is checked", async || {
-        let full = drive
-            .files("full")?
-            .into_iter()
-            .nth(count - 1)
-            .context("too few")?;
-        ensure!(!fs::read(full.join("checked"))?.is_empty());
-        Ok(full)
-    })
-    .await
-}
-
-fn flip_a_bit(file: &Path) -> Result<()> {
-    let mut bytes = fs::read(file)?;
-    bytes[60] ^= 1;
-    Ok(fs::write(file, bytes)?)
-}
-
 async fn only_a_second_copy_without_the_key_is_taken(cluster: &Cluster, drive: &Drive) -> Result<()> {
     let data = cluster.plan.coordinator(1).data;
     for (folder, why) in [
@@ -197,59 +167,14 @@ async fn only_a_second_copy_without_the_key_is_taken(cluster: &Cluster, drive: &
 async fn a_backup_notices_damage_a_gap_and_an_older_data_folder() -> Result<()> {
     let drive = Drive::mount()?;
     let cluster = Cluster::builder().districts(&["pune"]).start().await?;
-    let place = cluster.plan.coordinator(1);
-    let restart_after = async |script: &str| {
-        cluster.kill(&place.name).await?;
-        sh(script, &cluster.plan.data)?;
-        cluster.start_again(&place.name).await
-    };
     only_a_second_copy_without_the_key_is_taken(&cluster, &drive).await?;
-    register(&cluster, 1).await?;
-    restart_after("cp -a coordinator-1 image").await?;
-    register(&cluster, 2).await?;
-    let first = until_checked(&drive, 1).await?;
-    ensure!(
-        backup::check(&cluster, drive.path()).await? == [2, 0]
-            && backup::check(&cluster, &first).await? == [0, 0]
-    );
-
-    flip_a_bit(&drive.files("changes")?[0])?;
-    staff::refused(
-        backup::check(&cluster, drive.path()).await,
-        "Nothing after that place is restored",
-    )?;
-    fs::write(first.join("checked"), "0")?;
-    until_checked(&drive, 2).await?;
-    ensure!(backup::check(&cluster, drive.path()).await? == [2, 0]);
-
-    drive.disk.pull(tests::disk::Keep::Nothing, &mut rand::rng());
-    ctl(&cluster, "district add Latur").await?;
-    restart_after("rm -r coordinator-1/raft").await?;
-    drive.disk.plug_in();
-    register(&cluster, 3).await?;
-    let part = until_checked(&drive, 3).await?.join("00000.part");
-    ensure!(backup::check(&cluster, drive.path()).await? == [3, 0]);
-    backup::check(&cluster, &part)
-        .await
-        .context("a full backup is an ordinary backup file")?;
-    flip_a_bit(&part)?;
-    staff::refused(backup::check(&cluster, drive.path()).await, "candidates 2")?;
-
-    restart_after("rm -r coordinator-1; mv image coordinator-1").await?;
-    let before = digest(&drive.series()?[0])?;
-    register(&cluster, 4).await?;
-    ensure!(drive.series()?.len() == 2 && digest(&drive.series()?[0])? == before);
-    ensure!(
-        backup::check(&cluster, drive.path()).await? == [2, 0],
-        "the newest series has persons 1 and 4"
-    );
-    cluster.kill(&place.name).await?;
-    drive
-        .files("full")?
-        .into_iter()
-        .try_for_each(fs::remove_dir_all)?;
-    staff::refused(
-        backup::check(&cluster, drive.path()).await,
-        "lacks the full backup",
-    )
+    let mishaps = mishaps::Mishaps {
+        cluster: &cluster,
+        drive: &drive,
+    };
+    mishaps.changes_are_damaged().await?;
+    mishaps.the_log_has_a_gap().await?;
+    mishaps.older_files_are_deleted().await?;
+    mishaps.the_data_folder_is_put_back().await?;
+    mishaps.the_backup_is_stopped().await
 }

@@ -34,7 +34,7 @@ async fn given(role: &str, words: &str, data: impl AsRef<OsStr>) -> anyhow::Resu
         .await?)
 }
 
-async fn at_node(node: &NodePlan, words: &str) -> anyhow::Result<Output> {
+pub(crate) async fn at_node(node: &NodePlan, words: &str) -> anyhow::Result<Output> {
     let words = format!("{words} --operator-address {} --data", node.operator);
     given("as-node", &words, &node.data).await
 }
@@ -46,7 +46,10 @@ fn said(output: &Output) -> String {
 }
 
 /// Gives a command until it says all of these.
-async fn says(command: impl AsyncFn() -> anyhow::Result<Output>, words: &[&str]) -> anyhow::Result<()> {
+pub(crate) async fn says(
+    command: impl AsyncFn() -> anyhow::Result<Output>,
+    words: &[&str],
+) -> anyhow::Result<()> {
     eventually(&words.join(" … "), PATIENCE, || async {
         let text = said(&command().await.map_err(|error| error.to_string())?);
         words

@@ -1,10 +1,10 @@
 //! Machines over the years: a node is wiped, one retires, one gets another address; coordinators are replaced, move, and are lost but for
-//! one. After each, an exam is sat and the oracle is content.
+//! one. After each, an exam is sat and the oracle is content. At last two lost coordinators come back, and the nodes refuse them.
 
 use std::{fs, path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
-use local::demo::plan::CoordinatorPlan;
+use local::demo::plan::{CoordinatorPlan, NodePlan};
 use protocol::ids::SittingId;
 use tests::{
     binary::pariksha,
@@ -14,6 +14,8 @@ use tests::{
     folder::copy_folder,
     oracle,
 };
+
+use crate::care;
 
 const PACE: Pace = Pace {
     arrive_within: Duration::ZERO,
@@ -370,6 +372,9 @@ async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
     for place in &places {
         cluster.kill(&place.name).await?;
     }
+    for place in &places[1..] {
+        fs::rename(&place.data, place.data.with_extension("lost"))?;
+    }
     one_makes_the_centre_again(&mut cluster).await?;
     let after = "two coordinators of three were lost";
     let survived = season.sit(&cluster, 7, after).await?;
@@ -388,7 +393,47 @@ async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
     let after = "the main server was put back from a copy";
     season.is_sat(&cluster, 8, after).await?;
     season.judge(&cluster, &moved, after).await?;
-    season.judge(&cluster, &survived, after).await
+    season.judge(&cluster, &survived, after).await?;
+    two_lost_coordinators_are_refused(&cluster).await
+}
+
+/// The main server is off, and the two machines that it was recovered without form a second one.
+async fn two_lost_coordinators_are_refused(cluster: &Cluster) -> anyhow::Result<()> {
+    let (places, nodes) = (cluster.plan.coordinators(), cluster.plan.nodes());
+    for place in &places {
+        cluster.kill(&place.name).await?;
+    }
+    for place in &places[1..] {
+        fs::remove_dir_all(&place.data)?;
+        fs::rename(place.data.with_extension("lost"), &place.data)?;
+        cluster.start_again(&place.name).await?;
+    }
+    cluster.takes_commands().await?;
+    let refuses = async |node: &NodePlan| {
+        let wan = cluster.node_status(node).await?["wan"].take();
+        ensure!(wan["refused"].is_string() && wan["state"] != "connected", "{wan}");
+        Ok(())
+    };
+    for node in &nodes {
+        until("the node refuses them", async || refuses(node).await).await?;
+    }
+    let node = &nodes[0];
+    let advice = ["was replaced by a restore", "pariksha-node forget-restores"];
+    care::says(async || care::at_node(node, "doctor --json").await, &advice).await?;
+    care::says(async || care::at_node(node, "status").await, &["is refused"]).await?;
+
+    run(
+        "as-node",
+        &["forget-restores", "--data", &node.data.to_string_lossy()],
+    )
+    .await?;
+    until("the node accepts them again", async || {
+        let wan = cluster.node_status(node).await?["wan"].take();
+        ensure!(wan["refused"].is_null() && wan["state"] == "connected", "{wan}");
+        Ok(())
+    })
+    .await?;
+    refuses(&nodes[1]).await
 }
 
 /// The nodes have the sitting still.

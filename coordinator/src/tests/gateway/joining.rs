@@ -1,5 +1,7 @@
 //! What a machine may call itself when it joins: never a coordinator's name or address, nor another district's node's.
 
+mod restored;
+
 use ops_api::NodeRow;
 use protocol::wire::join::JoinRequest;
 

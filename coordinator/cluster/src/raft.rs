@@ -13,8 +13,9 @@
 //! | `lag`, `lag_history` | how long each coordinator has been behind |
 //! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | which peers are running, what they have applied, and whether a disk was rolled back or cloned |
 //! | `centre`, `loading`, `proposer`, `membership` | the API for the rest of the coordinator |
-//! | `backup` | writes the state and all frames as a sequence of pieces, and restores them |
+//! | `backup`, `restored` | write the state and all frames as a sequence of pieces, and restore them |
 //! | `archiver`, `scrubber`, `repair` | move evicted frames to files, and check and repair those files |
+//! | `missing` | lets backups and snapshots do without archive files that are lost |
 //! | `changes` | applied entries for the continuous backup |
 //! | `storage_reports` | shares the status of each coordinator's backup and evidence with its peers |
 //! | `recover` | manual recovery of a stopped coordinator |
@@ -35,6 +36,7 @@ mod local_member;
 mod log_store;
 mod membership;
 mod message;
+mod missing;
 mod network;
 mod peer_heartbeat;
 mod peer_table;
@@ -45,6 +47,7 @@ mod purge;
 mod recover;
 mod repair;
 mod restore;
+mod restored;
 mod rollback_guard;
 mod scrubber;
 mod server;
@@ -59,10 +62,9 @@ mod types;
 mod wal;
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 
-pub use backup::{Restored, take_back};
-pub(crate) use backup::{check_whole, discard_state, frames_in, take_back_with_changes};
+pub(crate) use backup::{check_whole, frames_in, missing_in};
 pub use centre::{Centre, Member, MemberRole};
 pub(crate) use changes::{BACKUP_RECORD, Changes, NextChanges};
 pub use files::RaftFiles;
@@ -71,8 +73,12 @@ pub use peer_heartbeat::disk_nearly_full;
 pub use progress::Progress;
 pub use proposer::ProposeError;
 pub use recover::{Recovered, make_alone, place_others, stored_cluster};
+pub(crate) use repair::{ArchiveRepair, FileKey};
+pub use restored::{Restored, take_back};
+pub(crate) use restored::{discard_state, take_back_with_changes};
 pub(crate) use server::serve;
 pub use settings::{RaftSettings, RaftSettingsError};
 pub use start::{Founding, Start, StartError, has_begun, start};
+pub(crate) use state_disk::Span;
 pub use state_disk::StateDiskError;
 pub use state_machine::{LoadedScores, LoadedSitting};

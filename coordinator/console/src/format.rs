@@ -165,12 +165,31 @@ pub(crate) fn backed_up(
 ) -> crate::texts::Text {
     use crate::texts::t;
     let now = *now.borrow();
-    match backup.current_at {
-        None if backup.problem.is_some() => t("one_pc.nothing_is_backed_up"),
-        None => t("one_pc.first_backup_is_written"),
+    let state = match backup.current_at {
+        None if backup.problem.is_some() => return t("one_pc.nothing_is_backed_up"),
+        None => return t("one_pc.first_backup_is_written"),
         Some(at) if now - at < 120_000 => t("one_pc.backed_up_seconds_ago").count(((now - at) / 1000).max(1)),
         Some(at) => t("one_pc.backed_up_until").with("time", at.near(now)),
+    };
+    match backup.lacks() {
+        Some(lacks) => t("one_pc.backed_up_without")
+            .with("state", state)
+            .with("answers", lacks),
+        None => state,
     }
+}
+
+/// Says when and how a continuous backup was last checked, if it was.
+pub(crate) fn backup_check(backup: &ops_api::machines::backups::BackupStatus) -> Option<crate::texts::Text> {
+    use ops_api::machines::backups::BackupCheck;
+
+    use crate::texts::t;
+    let text = match backup.checked_by {
+        None => t("one_pc.last_checked"),
+        Some(BackupCheck::TrialRestore) => t("one_pc.last_checked_by_trial"),
+        Some(BackupCheck::Reading) => t("one_pc.last_only_read"),
+    };
+    Some(text.with("time", backup.checked_at?.moment()))
 }
 
 #[cfg(test)]

@@ -8,7 +8,10 @@ use anyhow::{Result, ensure};
 use cluster::keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Identity, IdentityError, TrustAnchor};
-use ops_api::{AlarmKind, HostStatus, Status, machines::backups::BackupStatus};
+use ops_api::{
+    AlarmKind, HostStatus, Status,
+    machines::backups::{BackupCheck, BackupStatus},
+};
 use protocol::{time::Instant, wire::renewal::days_until};
 use service::RECOMMENDED_COORDINATORS;
 use upkeep::{
@@ -212,15 +215,29 @@ fn alarms(centre: &Status) -> impl Iterator<Item = Finding> {
         .map(|alarm| Finding::warning("alarm", format!("{alarm}."), "sudo parikshactl status"))
 }
 
-fn continuous_backup(BackupStatus { folder, problem, .. }: &BackupStatus) -> Finding {
-    match problem {
-        None => Finding::good("backup", format!("It is kept current in {folder}.")),
-        Some(problem) => Finding::warning(
+fn continuous_backup(backup: &BackupStatus) -> Finding {
+    let folder = &backup.folder;
+    if let Some(problem) = &backup.problem {
+        return Finding::warning(
             "backup",
             format!("{folder}: {problem}. To name another folder:"),
             FOLLOW,
-        ),
+        );
     }
+    if let Some(lacks) = backup.lacks() {
+        let said = format!(
+            "It is kept current in {folder}, but lacks {lacks}, which the archive has lost. Name a drive with an earlier backup:"
+        );
+        return Finding::warning("backup", said, FOLLOW);
+    }
+    let checked = match backup.checked_by {
+        None => "",
+        Some(BackupCheck::TrialRestore) => " Its last check was a trial restore.",
+        Some(BackupCheck::Reading) => {
+            " Its last check only read it, because this disk has no room for a trial restore."
+        }
+    };
+    Finding::good("backup", format!("It is kept current in {folder}.{checked}"))
 }
 
 /// Checks how long ago a backup file was last written on this machine.

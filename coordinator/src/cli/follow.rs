@@ -33,15 +33,22 @@ pub(super) fn start(run: &Run, given: &Path) -> Result<()> {
     set(run, Some(folder.into()))?;
     let status = || local_client::status(run).ok().and_then(|status| status.backup);
     let is_settled = within(WAIT, || {
-        status().is_some_and(|backup| backup.current_at.is_some() || backup.problem.is_some())
+        status().is_some_and(|backup| match backup.problem {
+            None => backup.current_at.is_some(),
+            // An incomplete backup has a problem while it is being completed.
+            Some(_) => backup.missing_sittings.is_none(),
+        })
     });
     if let Some(problem) = status().and_then(|backup| backup.problem) {
         bail!("{folder} is named for the backup, but {problem}");
     }
-    let state = if is_settled {
-        "has everything, and is kept current from now on"
-    } else {
-        "is being written. An alarm shows until it has caught up"
+    let state = match status().and_then(|backup| backup.lacks()) {
+        _ if !is_settled => "is being written. An alarm shows until it has caught up".into(),
+        None => "has everything, and is kept current from now on".into(),
+        Some(lacks) => format!(
+            "is kept current from now on, but is INCOMPLETE: it lacks {lacks}, which the archive has lost. If this drive has an earlier \
+             backup, the main server repairs both from it. If not, name a drive that has one"
+        ),
     };
     Ok(stdout::line(format_args!(
         "The backup in {folder} {state}.\nLeave the drive connected, and keep the main server's key elsewhere."

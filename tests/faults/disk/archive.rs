@@ -1,4 +1,5 @@
-//! A lone coordinator loses power while frames move to its archive. Then its files are damaged and deleted, and the backup repairs them.
+//! A lone coordinator loses power while frames move to its archive. Then its files are damaged and deleted, the backup
+//! goes on without them, and an earlier series repairs them.
 
 use std::{
     fs,
@@ -86,6 +87,11 @@ async fn receipts_hold(cluster: &Cluster, memories: &Memories) -> Result<()> {
 
 async fn lose_files(cluster: &Cluster, drive: &Drive, memories: &Memories) -> Result<()> {
     backup::until_current(cluster).await?;
+    backup::coordinator(&format!(
+        "backup --stop --data {}",
+        cluster.path(COORDINATOR).display()
+    ))
+    .await?;
     drive.disk.pull(Keep::Nothing, &mut rand::rng());
     cluster.kill(COORDINATOR).await?;
     for (count, file) in files(&cluster.path(COORDINATOR)).into_iter().enumerate() {
@@ -108,20 +114,16 @@ async fn lose_files(cluster: &Cluster, drive: &Drive, memories: &Memories) -> Re
         "{refusal:?}"
     );
 
-    let backup = tokio::process::Command::new(&cluster.program)
-        .args(["as-coordinator", "backup", "--data"])
-        .args([cluster.path(COORDINATOR), cluster.path("one.backup")])
-        .output()
-        .await?;
-    let export = ctl(cluster, "sitting export 1 --out @records").await;
-    for said in [format!("{backup:?}"), format!("{export:?}")] {
-        ensure!(
-            said.contains("damaged or missing") && !said.contains("not answer"),
-            "{said}"
-        );
-    }
+    let export = format!("{:?}", ctl(cluster, "sitting export 1 --out @records").await);
+    ensure!(
+        export.contains("damaged or missing") && !export.contains("not answer"),
+        "{export}"
+    );
+    let spare = Drive::mount()?;
+    backups_go_on(cluster, &spare).await?;
 
     drive.disk.plug_in();
+    drive.follow(&cluster.path(COORDINATOR)).await?;
     until("the archive is repaired", async || {
         receipts_hold(cluster, memories).await?;
         let alarms = ctl(cluster, "status").await?["alarms"].to_string();
@@ -131,7 +133,46 @@ async fn lose_files(cluster: &Cluster, drive: &Drive, memories: &Memories) -> Re
         );
         ctl(cluster, "sitting export 1 --out @records").await.map(drop)
     })
-    .await
+    .await?;
+    until("the backup is complete again", async || {
+        let status = ctl(cluster, "status").await?["continuous_backups"]["1"].take();
+        ensure!(
+            status["current_at"].is_number() && status["missing_sittings"].is_null(),
+            "{status}"
+        );
+        Ok(())
+    })
+    .await?;
+    backup::check(cluster, drive.path()).await.map(drop)
+}
+
+/// Writes a backup file and names a new drive, while the archive lacks files. Both must say that they are incomplete.
+async fn backups_go_on(cluster: &Cluster, spare: &Drive) -> Result<()> {
+    let (data, file) = (cluster.path(COORDINATOR), cluster.path("one.backup"));
+    let written =
+        backup::coordinator(&format!("backup --data {} {}", data.display(), file.display())).await?;
+    let named = spare.follow(&data).await?;
+    let checked = format!("{:?}", backup::check(cluster, spare.path()).await);
+    for said in [&written, &named, &checked] {
+        ensure!(
+            said.contains("INCOMPLETE") && said.contains("sitting 1"),
+            "{said}"
+        );
+    }
+    ensure!(checked.contains("not whole"), "{checked}");
+    until("the incomplete backup passes its check", async || {
+        let status = ctl(cluster, "status").await?["continuous_backups"]["1"].take();
+        ensure!(
+            status["problem"].is_null()
+                && status["checked_by"].is_string()
+                && status["missing_sittings"][0] == 1,
+            "{status}"
+        );
+        Ok(())
+    })
+    .await?;
+    ensure!(spare.files("full")?.len() == 1);
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]

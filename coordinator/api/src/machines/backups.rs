@@ -51,4 +51,40 @@ pub struct BackupStatus {
     pub checked_at: Option<i64>,
     /// Says in English why the backup is behind or unsafe, and what to do. It is null if all is well.
     pub problem: Option<String>,
+    /// How the backup was checked at `checked_at`. It is null if version 0.7.0 checked it.
+    #[serde(default)]
+    pub checked_by: Option<BackupCheck>,
+    /// Null unless the backup is incomplete, because files of the coordinator's archive were lost. It then lists the
+    /// sittings whose recorded answers the backup lacks, at most the newest twenty. `current_at` is about all other data.
+    #[serde(default)]
+    pub missing_sittings: Option<Vec<u32>>,
+}
+
+/// How a continuous backup has checked itself.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum BackupCheck {
+    /// It was restored into a temporary folder, and compared with the coordinator's data.
+    TrialRestore,
+    /// It was only read and authenticated, because the coordinator's disk has no room for a trial restore.
+    Reading,
+}
+
+impl BackupStatus {
+    /// Returns an English phrase for what an incomplete backup lacks, or `None` if it is complete.
+    #[must_use]
+    pub fn lacks(&self) -> Option<String> {
+        let numbers: Vec<_> = self
+            .missing_sittings
+            .as_ref()?
+            .iter()
+            .map(u32::to_string)
+            .collect();
+        Some(match &numbers[..] {
+            [] => "some files of the archive".into(),
+            [one] => format!("the recorded answers of sitting {one}"),
+            all => format!("the recorded answers of sittings {}", all.join(", ")),
+        })
+    }
 }

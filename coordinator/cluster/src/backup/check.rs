@@ -6,6 +6,7 @@ use std::fs;
 
 use anyhow::{Result, bail, ensure};
 use daemon::CancellationToken;
+use ops_api::machines::backups::BackupCheck;
 use upkeep::drives;
 
 use super::{full::Full, series::Series, target::ContinuousBackup};
@@ -20,19 +21,20 @@ const RESERVE_BYTES: u64 = 1 << 30;
 /// a second copy of the open attempts.
 const EVICT_AFTER_MS: i64 = -365 * 86_400_000;
 
-/// Checks that `full` and the changes after it restore every entry up to the index `written`.
+/// Checks that `full` and the changes after it restore every entry up to the index `written`, and returns how it was
+/// checked. Archive files that `full` names as missing are no fault.
 pub(super) fn run(
     backup: &ContinuousBackup,
     series: &Series,
     full: &Full,
     written: u64,
     stop: &CancellationToken,
-) -> Result<()> {
+) -> Result<BackupCheck> {
     let pieces = full.pieces(&backup.key)?.take_while(|_| !stop.is_cancelled());
     let mut reader = series.changes_after(full, &backup.key);
     let changes = reader.by_ref().take_while(|_| !stop.is_cancelled());
     let needed = (full.bytes()? + series.bytes_after(full)?) * FREE_PER_BYTE + RESERVE_BYTES;
-    if drives::free_bytes(&backup.data)? >= needed {
+    let done = if drives::free_bytes(&backup.data)? >= needed {
         let (trial, settings) = (
             backup.data.join(TRIAL),
             RaftSettings {
@@ -43,9 +45,16 @@ pub(super) fn run(
         fs::create_dir_all(&trial)?;
         let restored = raft::take_back_with_changes(&trial, &settings, pieces, changes);
         remove_trial(backup);
-        if let Some(warning) = restored?.warnings.pop() {
+        let raft::Restored {
+            warnings, incomplete, ..
+        } = restored?;
+        if let Some(warning) = warnings
+            .into_iter()
+            .find(|warning| Some(warning) != incomplete.as_ref())
+        {
             bail!(warning);
         }
+        BackupCheck::TrialRestore
     } else {
         tracing::warn!(
             needed,
@@ -53,14 +62,15 @@ pub(super) fn run(
         );
         raft::check_whole(pieces)?;
         changes.for_each(drop);
-    }
+        BackupCheck::Reading
+    };
     ensure!(
         reader.reached >= written,
         reader
             .damage
             .unwrap_or_else(|| "its newest changes are damaged".into())
     );
-    Ok(())
+    Ok(done)
 }
 
 pub(super) fn remove_trial(backup: &ContinuousBackup) {

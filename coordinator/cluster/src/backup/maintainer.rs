@@ -12,12 +12,13 @@ use upkeep::drives;
 use super::{
     check, drive,
     full::Full,
+    gaps::GapWatch,
     segment::Position,
     series::Series,
     target::{ContinuousBackup, Target},
     writer::TICK,
 };
-use crate::evidence_files::EvidenceFiles;
+use crate::{evidence_files::EvidenceFiles, raft::Span};
 
 const DAY_MS: i64 = 86_400_000;
 const CHECK_EVERY_MS: i64 = 7 * DAY_MS;
@@ -36,13 +37,16 @@ const SPARE_BYTES: u64 = 32 << 20;
 /// The pause between two maintenance rounds. After a failed round, the pause is ten times that round's duration, if
 /// that is longer.
 const PAUSE: Duration = Duration::from_secs(2);
+/// How long a full backup waits for the search that may repair the archive. After that it is written incomplete.
+const SEARCH_AWAITED: Duration = Duration::from_secs(20);
 
 /// The maintainer thread's state. It is recreated each time the writer thread reconnects to the drive.
-struct Maintainer<'a> {
+pub(super) struct Maintainer<'a> {
     backup: &'a ContinuousBackup,
     target: Arc<Target>,
     chain: u32,
     connection: CancellationToken,
+    gaps: GapWatch,
     evidence: EvidenceFiles,
     /// The version of each exam's evidence that was copied, and when.
     copied: BTreeMap<ExamId, (u64, tokio::time::Instant)>,
@@ -64,28 +68,37 @@ pub(super) fn run(backup: &ContinuousBackup) {
         if needs_room {
             // The error can be ignored: the writer's alarm remains if no room was freed.
             let _ = Series::list(&series)
-                .and_then(|mut series| series.remove_unfinished().and_then(|()| series.remove_oldest()));
+                .and_then(|mut series| series.remove_unfinished().and_then(|()| series.remove_oldest(1)));
         }
         if let Some((Position { chain, .. }, connection)) = connection {
-            Maintainer {
-                backup,
-                target,
-                chain,
-                connection,
-                evidence: EvidenceFiles::within(&series),
-                copied: BTreeMap::new(),
-            }
-            .run();
+            Maintainer::new(backup, target, chain, connection).run();
         }
     }
 }
 
-impl Maintainer<'_> {
+impl<'a> Maintainer<'a> {
+    pub(super) fn new(
+        backup: &'a ContinuousBackup,
+        target: Arc<Target>,
+        chain: u32,
+        connection: CancellationToken,
+    ) -> Self {
+        Self {
+            evidence: EvidenceFiles::within(&target.record().series_path()),
+            backup,
+            target,
+            chain,
+            connection,
+            gaps: GapWatch::default(),
+            copied: BTreeMap::new(),
+        }
+    }
+
     fn run(mut self) {
         while !self.connection.is_cancelled() {
             let began = tokio::time::Instant::now();
             let outcome = self
-                .repair_archive()
+                .find_gap()
                 .and_then(|()| self.tend_fulls())
                 .and(self.copy_evidence())
                 .and(drive::check_key_is_absent(
@@ -109,25 +122,52 @@ impl Maintainer<'_> {
         }
     }
 
-    /// Repairs damaged files of the coordinator's frame archive from the backup. A failure counts as a backup problem,
-    /// because no full backup can be made while the archive is damaged.
-    fn repair_archive(&self) -> Result<()> {
-        let is_whole = || self.backup.centre.archive_repair().is_done();
-        if !is_whole() {
-            super::repair::run(
-                self.backup,
-                &Series::list(&self.target.record().series_path())?,
-                &self.connection,
-            )?;
-            ensure!(
-                is_whole(),
-                "it has not repaired all files of the archive; if this stays, name a drive with an earlier backup"
+    /// Has the writer begin a new chain, and so a new full backup, if a restore would not reach what was written.
+    fn find_gap(&mut self) -> Result<()> {
+        let written = self.written();
+        let mut find = || {
+            let series = Series::list(&self.target.record().series_path())?;
+            series.newest_full(self.chain).map_or(Ok(None), |full| {
+                // The status must name what the backup lacks before it counts as current. A damaged list is a gap.
+                let _ = publish(self.backup, &self.target, full);
+                self.gaps
+                    .find((&series, full), written, &self.backup.key, &self.connection)
+            })
+        };
+        // Unplugging the drive looks like a gap too. Pause before the retry, so that the writer thread can notice a
+        // missing drive.
+        let gap = match find()? {
+            Some(_) => {
+                thread::sleep(PAUSE);
+                find()?
+            }
+            None => None,
+        };
+        let mut progress = self.target.progress();
+        self.check_connected()?;
+        progress.is_read_through = gap.is_none();
+        if let Some(gap) = gap {
+            tracing::error!(
+                gap,
+                "the backup lacks files or is damaged, so a new full backup is written"
             );
+            progress.set_broken(self.chain);
+            self.connection.cancel();
         }
-        Ok(())
+        self.check_connected()
     }
 
-    fn tend_fulls(&self) -> Result<()> {
+    /// Returns the index of the last entry that the writer has put on the drive.
+    fn written(&self) -> u64 {
+        self.target
+            .progress()
+            .connection
+            .as_ref()
+            .map_or(0, |(end, _)| end.index)
+    }
+
+    /// Deletes old full backups, and then checks the newest or writes another, if that is due.
+    pub(super) fn tend_fulls(&self) -> Result<()> {
         let (mut series, centre) = (
             Series::list(&self.target.record().series_path())?,
             &self.backup.centre,
@@ -137,19 +177,25 @@ impl Maintainer<'_> {
             return self.write_full(&mut series);
         };
         let (now, checked_at) = (centre.now(), full.checked_at());
-        self.target.progress().newest_full = full.position;
-        self.target.progress().checked_at = checked_at;
-        while series.fulls.len() > self.backup.settings.fulls_kept.get().into() && series.remove_oldest()? {}
+        let missing = publish(self.backup, &self.target, &full)?;
+        while series.remove_oldest(self.backup.settings.fulls_kept.get().into())? {}
         let may_begin = |due: Instant| {
             now.since_ms(due) > POSTPONED_MS_MAX || !centre.read(|state| is_sitting_near(state, now))
         };
         let check_due = checked_at.map_or(full.made.min(now), |at| at.plus_ms(CHECK_EVERY_MS));
+        if check_due <= now && may_begin(check_due) {
+            return self.check(&full);
+        }
+        // A backup that can be complete again is written even during a sitting. The frames are read first, because
+        // damage that nobody has noticed since a restart would otherwise cause the same incomplete backup again.
+        let repaired: Vec<_> = missing.iter().filter(|span| !centre.has_lost(span)).collect();
+        if (repaired.len() == missing.len() || may_begin(full.made))
+            && repaired.iter().any(|span| centre.can_read(span))
+        {
+            return self.write_full(&mut series);
+        }
         if check_due <= now {
-            return if may_begin(check_due) {
-                self.check(&full)
-            } else {
-                Ok(())
-            };
+            return Ok(());
         }
         let full_due = full
             .made
@@ -166,12 +212,14 @@ impl Maintainer<'_> {
     }
 
     fn write_full(&self, series: &mut Series) -> Result<()> {
+        self.await_search();
+        self.check_connected()?;
         series.remove_unfinished()?;
         if let Some(last) = series.fulls.last() {
             let needed = last.bytes()? + series.bytes_after(last)? + SPARE_BYTES;
             while drives::free_bytes(&series.path)? < needed {
                 ensure!(
-                    series.remove_oldest()?,
+                    series.remove_oldest(1)?,
                     io::Error::from(io::ErrorKind::StorageFull)
                 );
             }
@@ -195,18 +243,24 @@ impl Maintainer<'_> {
         let pieces = pieces.map(|piece| self.check_connected().and_then(|()| Ok(piece?)));
         full.write(&self.backup.key, pieces)
             .inspect_err(|_| drop(series.remove_unfinished()))?;
-        self.target.progress().newest_full = full.position;
-        tracing::info!(path = %full.path.display(), "a full backup is written");
+        let missing_files = publish(self.backup, &self.target, &full)?.len();
+        self.target.progress().broken_chain = None;
+        tracing::info!(path = %full.path.display(), missing_files, "a full backup is written");
         Ok(())
     }
 
+    /// Waits a while until the archive is repaired, or the drive has been searched for its damaged files.
+    fn await_search(&self) {
+        let centre = &self.backup.centre;
+        centre.find_missing_files();
+        upkeep::within(SEARCH_AWAITED, || {
+            let wanted = centre.archive_repair().wanted();
+            self.connection.is_cancelled() || wanted.is_subset(&self.target.progress().searched_in_vain)
+        });
+    }
+
     fn check(&self, full: &Full) -> Result<()> {
-        let written = self
-            .target
-            .progress()
-            .connection
-            .as_ref()
-            .map_or(0, |(end, _)| end.index);
+        let written = self.written();
         let attempt = || {
             check::run(
                 self.backup,
@@ -223,7 +277,7 @@ impl Maintainer<'_> {
             attempt()
         });
         self.check_connected()?;
-        full.set_checked(outcome.is_ok().then(|| self.backup.centre.now()))?;
+        full.set_checked(outcome.as_ref().ok().map(|by| (self.backup.centre.now(), *by)))?;
         let Err(error) = outcome else {
             self.target.progress().damaged_chain = None;
             tracing::info!(path = %full.path.display(), "the backup has passed its check");
@@ -267,6 +321,17 @@ impl Maintainer<'_> {
         ensure!(!self.connection.is_cancelled(), "the drive is gone");
         Ok(())
     }
+}
+
+/// Makes `full` the newest full backup of the status, and returns the archive files that it lacks.
+fn publish(backup: &ContinuousBackup, target: &Target, full: &Full) -> io::Result<Vec<Span>> {
+    let (missing, checked) = (full.missing()?, (full.checked_at(), full.checked_by()));
+    let sittings = backup.centre.sittings_needing(&missing);
+    let mut progress = target.progress();
+    (progress.checked_at, progress.checked_by) = checked;
+    (progress.missing, progress.missing_sittings) = (missing.clone(), sittings);
+    progress.newest_full = full.position;
+    Ok(missing)
 }
 
 fn is_sitting_near(state: &State, now: Instant) -> bool {

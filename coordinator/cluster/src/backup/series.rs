@@ -48,6 +48,20 @@ impl Series {
         Ok(series)
     }
 
+    /// Lists the series in `root`, which is a [`ROOT`] folder, sorted by name.
+    pub(super) fn all_in(root: &Path) -> io::Result<Vec<Self>> {
+        let mut names = names_in(root)?;
+        names.sort();
+        let paths = names
+            .iter()
+            .filter(|name| name.contains("_machine-"))
+            .map(|name| root.join(name));
+        paths
+            .filter(|path| path.is_dir())
+            .map(|path| Self::list(&path))
+            .collect()
+    }
+
     pub(super) fn newest_full(&self, chain: u32) -> Option<&Full> {
         self.fulls.iter().rfind(|full| full.position.chain == chain)
     }
@@ -91,26 +105,14 @@ impl Series {
             removed => removed,
         }
     }
+}
 
-    /// Deletes the oldest full backup and its changes, but only if a later full backup has passed its check. Returns
-    /// whether it deleted one.
-    pub(super) fn remove_oldest(&mut self) -> io::Result<bool> {
-        if !self.fulls.iter().skip(1).any(|full| full.checked_at().is_some()) {
-            return Ok(false);
-        }
-        let oldest = self.fulls.remove(0);
-        self.remove_unfinished()?;
-        crate::drive_files::rename(&oldest.path, &self.path.join(UNFINISHED))?;
-
-        self.remove_unfinished()?;
-        let unused = self
-            .segments
-            .partition_point(|segment| segment.after <= self.fulls[0].position)
-            .saturating_sub(1);
-        self.segments
-            .drain(..unused)
-            .try_for_each(|segment| fs::remove_file(segment.path))?;
-        Ok(true)
+impl ChangeReader<'_> {
+    /// Reads all remaining changes. Returns the index that a restore would reach, and why it would stop there if later
+    /// changes are unusable.
+    pub(super) fn read_through(mut self) -> (u64, Option<String>) {
+        self.by_ref().for_each(drop);
+        (self.reached, self.damage)
     }
 }
 

@@ -1,6 +1,7 @@
-//! The folder that is configured for the backup, the state that the two backup threads share about it, and its status.
+//! The folder that is configured for the backup, the state that the backup's threads share about it, and its status.
 
 use std::{
+    collections::BTreeSet,
     fs,
     path::{Path, PathBuf},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -9,8 +10,8 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use daemon::CancellationToken;
-use ops_api::machines::backups::{BackupDrive, BackupStatus};
-use protocol::time::Instant;
+use ops_api::machines::backups::{BackupCheck, BackupDrive, BackupStatus};
+use protocol::{history::HistoryId, time::Instant};
 use serde::{Deserialize, Serialize};
 use state::State;
 use store::whole_file;
@@ -25,11 +26,13 @@ use super::{
 };
 use crate::{
     keys::cluster_key::ClusterKey,
-    raft::{BACKUP_RECORD, Centre},
+    raft::{BACKUP_RECORD, Centre, FileKey, Span},
 };
 
 /// A backup that has not been up to date for this long raises an alarm.
 const BEHIND_AFTER: Duration = Duration::from_mins(1);
+/// How long a change of folder waits for the writer to leave the old drive, which may hang.
+const MARKED_WITHIN: Duration = Duration::from_secs(3);
 const NOTE: &str = "This is the encrypted backup of a Pariksha installation. Change nothing here.\r\n\
 To restore it, you need this folder and the file cluster.key. Never keep that file on this drive.\r\n\
     On a new PC: sudo pariksha setup --restore THIS-FOLDER --cluster-key cluster.key\r\n\
@@ -42,6 +45,8 @@ pub struct ContinuousBackup {
     pub(super) data: PathBuf,
     pub(super) settings: BackupSettings,
     pub(super) stop: CancellationToken,
+    /// The runtime on which the backup's threads call Raft.
+    pub(super) runtime: tokio::runtime::Handle,
     target: Mutex<Option<Arc<Target>>>,
     /// Locked while `backup.json` is written, so that a replaced [`Target`] cannot overwrite its successor's record.
     saving: Mutex<()>,
@@ -52,6 +57,9 @@ pub struct ContinuousBackup {
 pub(super) struct Record {
     pub(super) folder: PathBuf,
     pub(super) series: String,
+    /// The history whose entries `series` has.
+    #[serde(default)]
+    pub(super) history: HistoryId,
     /// Whether the folder was set while one officer approved alone. That officer has the cluster key, so this backup
     /// stops when a second officer is added.
     pub(super) is_sole_officers: bool,
@@ -80,7 +88,17 @@ pub(super) struct Progress {
     pub(super) newest_full: Position,
     /// The number of the chain of entries that failed its check, if no check has passed since.
     pub(super) damaged_chain: Option<u32>,
+    /// The number of a chain that lacks files or has a damaged one, until a new chain has its full backup.
+    pub(super) broken_chain: Option<u32>,
+    /// Whether the files that a restore needs were found complete since the drive connected.
+    pub(super) is_read_through: bool,
     pub(super) checked_at: Option<Instant>,
+    pub(super) checked_by: Option<BackupCheck>,
+    /// The archive files that the newest full backup lacks.
+    pub(super) missing: Vec<Span>,
+    pub(super) missing_sittings: Option<Vec<u32>>,
+    /// The damaged archive files that the last search of the drive has not repaired.
+    pub(super) searched_in_vain: BTreeSet<FileKey>,
     /// The writer has found the drive full, and asks the maintainer to delete an old backup.
     pub(super) needs_room: bool,
     pub(super) writer_problem: Option<String>,
@@ -93,6 +111,13 @@ impl Record {
     }
 }
 
+impl Progress {
+    /// Records that a restore would not get through `chain`, so that the writer begins a new one.
+    pub(super) fn set_broken(&mut self, chain: u32) {
+        (self.broken_chain, self.record.current_at) = (Some(chain), None);
+    }
+}
+
 impl Target {
     fn new(record: Record) -> Arc<Self> {
         let progress = Progress {
@@ -101,7 +126,13 @@ impl Target {
             connection: None,
             newest_full: Position::default(),
             damaged_chain: None,
+            broken_chain: None,
+            is_read_through: false,
             checked_at: None,
+            checked_by: None,
+            missing: Vec::new(),
+            missing_sittings: None,
+            searched_in_vain: BTreeSet::new(),
             needs_room: false,
             writer_problem: None,
             maintainer_problem: None,
@@ -120,7 +151,7 @@ impl Target {
         self.progress().record.clone()
     }
 
-    fn status(&self) -> BackupStatus {
+    pub(super) fn status(&self, centre: &Centre) -> BackupStatus {
         let progress = self.progress();
         let lacks_full = progress
             .connection
@@ -128,12 +159,22 @@ impl Target {
             .is_some_and(|(end, _)| end.chain != progress.newest_full.chain);
         let lag = (progress.current_since.elapsed() > BEHIND_AFTER).then_some(if lacks_full {
             "it is behind until a full backup is written; leave the drive connected"
+        } else if progress.connection.is_some() && !progress.is_read_through {
+            "it is being read through, as after each connection of the drive; leave the drive connected"
         } else {
             "it is more than a minute behind; check that the drive answers, and that this machine reaches the others"
         });
         let damage = progress
             .damaged_chain
-            .map(|_| "it was found damaged, and is being written again; use another drive");
+            .map(|_| "it was found damaged, and is being written again; use another drive")
+            .or(progress.broken_chain.map(|_| {
+                "some of its files were deleted or damaged, so a new full backup is being written; leave the drive connected"
+            }));
+        // While files are lost, the archive's own alarm says what the backup lacks.
+        let is_repaired =
+            !progress.missing.is_empty() && !progress.missing.iter().any(|span| centre.has_lost(span));
+        let outdated = is_repaired
+            .then_some("it lacks answers that the archive has again, so a new full backup is being written; leave the drive connected");
         BackupStatus {
             folder: progress.record.folder.display().to_string(),
             current_at: progress.record.current_at.map(|at| at.0),
@@ -143,8 +184,11 @@ impl Target {
                 .as_deref()
                 .or(progress.maintainer_problem.as_deref())
                 .or(damage)
+                .or(outdated)
                 .or(lag)
                 .map(str::to_owned),
+            checked_by: progress.checked_by,
+            missing_sittings: progress.missing_sittings.clone(),
         }
     }
 }
@@ -172,6 +216,7 @@ impl ContinuousBackup {
             data: data.into(),
             settings,
             stop,
+            runtime: tokio::runtime::Handle::current(),
             target,
             saving: Mutex::default(),
         }
@@ -200,7 +245,7 @@ impl ContinuousBackup {
             self.prepare(folder)
                 .with_context(|| format!("{} cannot take the backup", folder.display()))?;
         }
-        let (_saving, old) = (lock(&self.saving), self.target());
+        let (saving, old) = (lock(&self.saving), self.target());
         let record = folder.map(|folder| {
             let series = || Record {
                 series: self.new_series_name(),
@@ -219,10 +264,15 @@ impl ContinuousBackup {
             }
         });
         self.write_record(record.as_ref())?;
-        if let Some(old) = old {
+        *lock(&self.target) = record.map(Target::new);
+        if let Some(old) = &old {
             old.replaced.cancel();
         }
-        *lock(&self.target) = record.map(Target::new);
+        drop(saving);
+        // The writer marks the old series as stopped. Wait for that, because the caller may unmount the drive next.
+        upkeep::within(MARKED_WITHIN, || {
+            old.as_ref().is_none_or(|old| old.progress().connection.is_none())
+        });
         self.report();
         tracing::info!(?folder, "the backup's folder is set");
         Ok(())
@@ -287,7 +337,7 @@ impl ContinuousBackup {
     /// Publishes the status, and logs each new problem.
     pub(super) fn report(&self) {
         self.centre.report_storage(|report| {
-            let status = self.target().map(|target| target.status());
+            let status = self.target().map(|target| target.status(&self.centre));
             let [before, now] =
                 [&report.backup, &status].map(|one| one.as_ref().and_then(|one| one.problem.as_deref()));
             match now {

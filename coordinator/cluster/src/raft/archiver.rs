@@ -75,7 +75,8 @@ impl Centre {
     }
 
     /// Returns whether a peer or the backup also has everything that was applied at `applied_at`. With two voters or
-    /// more, any majority includes another coordinator. Returns `false` during shutdown.
+    /// more, any majority includes another coordinator. An incomplete backup counts, because it lacks only frames that have
+    /// left the database. Returns `false` during shutdown.
     fn may_archive(&self, applied_at: Instant) -> bool {
         let has_peer = self
             .other_members()

@@ -5,6 +5,7 @@
 use bytes::Bytes;
 use numbered::numbered;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
+use ops_api::machines::backups::BackupStatus;
 use protocol::ids::{CoordinatorId, LogId, Sequence};
 use serde::{Deserialize, Serialize};
 use state::{Command, Outcome, Rejection};
@@ -42,15 +43,35 @@ const _: () = assert!(state::LEVEL == 12, "say since which version this level is
 /// The first protocol version in which coordinators exchange storage reports and evidence.
 pub(super) const STORAGE_SINCE: u16 = 15;
 
-/// A coordinator's report on the files that it keeps outside Raft.
+/// The first protocol version with [`PeerRequest::StorageReport`] and [`PeerRequest::Loss`].
+pub(super) const LOSS_SINCE: u16 = 16;
+
+/// A coordinator's report on the files that it keeps outside Raft. A new field, also in its [`BackupStatus`], needs a
+/// new message.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct StorageReport {
     /// The status of its continuous backup, if a folder is configured.
-    pub backup: Option<ops_api::machines::backups::BackupStatus>,
+    pub backup: Option<BackupStatus>,
     /// A description of the evidence files (attachments to objections) that this coordinator lacks, and why.
     pub missing_evidence: Option<String>,
     /// If archive files are damaged, the numbers of some of the affected sittings.
     pub damaged_archive: Option<Vec<u32>>,
+}
+
+/// A [`StorageReport`] as protocol version 15 encodes it.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct StorageReportV15 {
+    backup: Option<BackupStatusV15>,
+    missing_evidence: Option<String>,
+    damaged_archive: Option<Vec<u32>>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct BackupStatusV15 {
+    folder: String,
+    current_at: Option<i64>,
+    checked_at: Option<i64>,
+    problem: Option<String>,
 }
 
 /// Raft's `AppendEntries` request. Without entries, it is Raft's heartbeat.
@@ -141,10 +162,15 @@ pub(super) enum PeerRequest {
     Preparations = 15,
     /// Requests the results of the nodes' latest checkups. Since [`protocol::wire::checkup::CHECKUP_SINCE`].
     Checkups = 16,
-    /// Requests the receiver's [`StorageReport`]. Since [`STORAGE_SINCE`].
+    /// Requests the receiver's [`StorageReportV15`]. Since [`STORAGE_SINCE`].
     Storage = 17,
     /// Requests part of an encrypted evidence file, starting at this byte offset. Since [`STORAGE_SINCE`].
     Evidence(crate::evidence_files::EvidenceId, u32) = 18,
+    /// Requests the receiver's [`StorageReport`]. Since [`LOSS_SINCE`].
+    StorageReport = 19,
+    /// Requests part of the list of the receiver's lost archive files, with its summaries of evicted frames, starting at
+    /// this byte offset. Since [`LOSS_SINCE`].
+    Loss(u32) = 20,
 }
 
 #[numbered]
@@ -209,9 +235,43 @@ pub(super) enum PeerResponse {
     Preparations(Vec<NodePreparation>) = 19,
     /// The result of each node's latest checkup, for the Readiness page.
     Checkups(Vec<NodeCheckup>) = 20,
-    Storage(StorageReport) = 21,
+    Storage(StorageReportV15) = 21,
     /// Part of the evidence file. A part shorter than [`FRAMES_BYTES`] is the last.
     Evidence(Bytes) = 22,
+    StorageReport(StorageReport) = 23,
+    /// Part of what [`PeerRequest::Loss`] requests. A part shorter than [`FRAMES_BYTES`] is the last.
+    Loss(Bytes) = 24,
+}
+
+impl From<StorageReport> for StorageReportV15 {
+    fn from(report: StorageReport) -> Self {
+        Self {
+            backup: report.backup.map(|backup| BackupStatusV15 {
+                folder: backup.folder,
+                current_at: backup.current_at,
+                checked_at: backup.checked_at,
+                problem: backup.problem,
+            }),
+            missing_evidence: report.missing_evidence,
+            damaged_archive: report.damaged_archive,
+        }
+    }
+}
+
+impl From<StorageReportV15> for StorageReport {
+    fn from(report: StorageReportV15) -> Self {
+        Self {
+            backup: report.backup.map(|backup| BackupStatus {
+                folder: backup.folder,
+                current_at: backup.current_at,
+                checked_at: backup.checked_at,
+                problem: backup.problem,
+                ..BackupStatus::default()
+            }),
+            missing_evidence: report.missing_evidence,
+            damaged_archive: report.damaged_archive,
+        }
+    }
 }
 
 /// Builds the Raft heartbeat that is sent alongside a long transfer. It refers to no entry, so it matches any log and

@@ -1,13 +1,15 @@
 //! Rewrites damaged archive files. The frames may come from any source, because the hashes in the catalogue verify
 //! them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 
 use anyhow::{Result, anyhow};
+use bytes::Bytes;
 use protocol::{
     frame::Frame,
+    hash::Hash,
     ids::{LogId, Sequence},
-    watermark::{Continuity, Watermark},
+    watermark::Watermark,
 };
 
 use super::{
@@ -20,23 +22,62 @@ use super::{
 /// the next pass over the source of the frames.
 const PENDING_BYTES_MAX: usize = 256 << 20;
 
-/// Picks the frames of damaged files out of a stream, in which each log's frames come in order.
+/// An archive file's log and last sequence.
+pub(crate) type FileKey = (LogId, Sequence);
+
+/// Picks the frames of damaged files out of a stream. They may come in any order, and among those of a forked log.
 pub(crate) struct ArchiveRepair {
     centre: Centre,
-    /// The files still to be repaired, keyed by log and last sequence, with the frames collected so far.
-    files: BTreeMap<(LogId, Sequence), (Span, Vec<Frame>)>,
+    /// The files still to be repaired.
+    files: BTreeMap<FileKey, Collected>,
     pending_bytes: usize,
+}
+
+/// The frames that were offered for one file.
+struct Collected {
+    span: Span,
+    /// The frames that the hash chain leads to from the span's end, last first.
+    chained: Vec<Frame>,
+    /// The other frames, by their hashes.
+    loose: BTreeMap<Hash, Frame>,
+    bytes: usize,
+}
+
+impl Collected {
+    /// Keeps a frame unless it is known or replaced already. Returns whether the file is complete.
+    fn add(&mut self, frame: Frame) -> bool {
+        let is_before_chain = self
+            .chained
+            .last()
+            .is_none_or(|first| frame.last() < first.first());
+        if is_before_chain && let Entry::Vacant(entry) = self.loose.entry(frame.hash()) {
+            self.bytes += entry.insert(frame).bytes().len();
+        }
+        while let Some(frame) = self.loose.remove(&self.wanted_hash()) {
+            self.chained.push(frame);
+        }
+        self.wanted_hash() == self.span.after.hash
+    }
+
+    fn wanted_hash(&self) -> Hash {
+        self.chained.last().map_or(self.span.end.hash, Frame::prev)
+    }
 }
 
 impl ArchiveRepair {
     fn new(centre: &Centre, spans: impl IntoIterator<Item = Span>) -> Self {
-        let files = spans
-            .into_iter()
-            .map(|span| ((span.log, span.end.sequence), (span, Vec::new())))
-            .collect();
+        let file = |span: Span| {
+            let collected = Collected {
+                span,
+                chained: Vec::new(),
+                loose: BTreeMap::new(),
+                bytes: 0,
+            };
+            ((span.log, span.end.sequence), collected)
+        };
         Self {
             centre: centre.clone(),
-            files,
+            files: spans.into_iter().map(file).collect(),
             pending_bytes: 0,
         }
     }
@@ -45,34 +86,39 @@ impl ArchiveRepair {
         self.files.is_empty()
     }
 
-    /// Keeps `frame` if it is the next one that a damaged file needs, and writes the file once it is complete. Blocks.
-    pub(crate) fn offer(&mut self, frame: Frame) -> Result<()> {
-        let Some((&key, (span, frames))) = self.files.range_mut((frame.log(), frame.last())..).next() else {
-            return Ok(());
+    /// Returns the files that are still to be repaired.
+    pub(crate) fn wanted(&self) -> BTreeSet<FileKey> {
+        self.files.keys().copied().collect()
+    }
+
+    /// Keeps the frame in `bytes` if it may belong to a damaged file, and writes that file once it is complete. Returns
+    /// whether it may belong to one. Blocks.
+    pub(crate) fn offer(&mut self, bytes: Bytes) -> Result<bool> {
+        let Some((log, last)) = Frame::end_of(&bytes) else {
+            return Ok(false);
         };
-        let is_next = span.log == frame.log()
-            && frames
-                .last()
-                .map_or(span.after, Watermark::after)
-                .continuity(&frame)
-                == Continuity::Next;
-        if !is_next || (frames.is_empty() && self.pending_bytes > PENDING_BYTES_MAX) {
-            return Ok(());
+        let next = self.files.range_mut((log, last)..).next();
+        let Some((&key, file)) = next.filter(|(_, file)| file.span.contains(log, last)) else {
+            return Ok(false);
+        };
+        let before = file.bytes;
+        if before == 0 && self.pending_bytes > PENDING_BYTES_MAX {
+            return Ok(true);
         }
-        let is_last = frame.last() == span.end.sequence;
-        self.pending_bytes += frame.bytes().len();
-        frames.push(frame);
-        if is_last && let Some((span, frames)) = self.files.remove(&key) {
-            self.pending_bytes -= frames.iter().map(|frame| frame.bytes().len()).sum::<usize>();
-            self.centre.archive().write(span, &frames)?;
+        let is_complete = Frame::parse(bytes).is_ok_and(|frame| file.add(frame));
+        self.pending_bytes += file.bytes - before;
+        if is_complete && let Some(mut file) = self.files.remove(&key) {
+            self.pending_bytes -= file.bytes;
+            file.chained.reverse();
+            self.centre.archive().write(file.span, &file.chained)?;
             let text = format!(
                 "the main server's machine {} has repaired files of past answers within the last day, and lost nothing; unless somebody deleted them, check its disk",
                 self.centre.id()
             );
             self.centre.inner.others.note(self.centre.now(), text);
-            tracing::warn!(log = %span.log, last = span.end.sequence.0, "an archive file is repaired");
+            tracing::warn!(%log, last = file.span.end.sequence.0, "an archive file is repaired");
         }
-        Ok(())
+        Ok(true)
     }
 }
 
@@ -113,7 +159,8 @@ impl Centre {
             at = frames.last().map_or(at, Watermark::after);
         }
         let mut repair = ArchiveRepair::new(self, [span]);
-        daemon::blocking::spawn(move || frames.into_iter().try_for_each(|frame| repair.offer(frame))).await?
+        let offer = move |frame: Frame| repair.offer(frame.bytes().clone()).map(drop);
+        daemon::blocking::spawn(move || frames.into_iter().try_for_each(offer)).await?
     }
 
     /// Returns at least one frame of `log` that follows `after`, read locally or fetched from a live peer.

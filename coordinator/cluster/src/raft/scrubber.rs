@@ -1,6 +1,6 @@
 //! Reads the archive slowly to find damage, reports it, and has it repaired from the other coordinators.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::time::Duration;
 
 use rand::seq::SliceRandom;
 use tokio::time::sleep;
@@ -11,7 +11,6 @@ use super::centre::Centre;
 const TICK: Duration = Duration::from_secs(1);
 const BETWEEN_PASSES: Duration = Duration::from_hours(12);
 const FIND_MISSING_EVERY: Duration = Duration::from_mins(1);
-const SITTINGS_NAMED_MAX: usize = 20;
 
 impl Centre {
     pub(super) async fn scrub_archive(self) {
@@ -49,25 +48,13 @@ impl Centre {
     async fn keep_repairing(&self) {
         loop {
             let damaged = self.archive().entries(|entry| entry.is_damaged);
-            let sittings = (!damaged.is_empty()).then(|| {
-                let all: BTreeSet<_> = self.read(|state| {
-                    damaged
-                        .iter()
-                        .flat_map(|entry| state.sittings_in_log(&entry.span.log))
-                        .collect()
-                });
-                all.into_iter()
-                    .rev()
-                    .take(SITTINGS_NAMED_MAX)
-                    .rev()
-                    .map(|id| id.0)
-                    .collect()
-            });
+            let damaged: Vec<_> = damaged.into_iter().map(|entry| entry.span).collect();
+            let sittings = self.sittings_needing(&damaged);
             self.report_storage(|report| report.damaged_archive = sittings);
             let began = tokio::time::Instant::now();
-            for entry in damaged {
-                if let Err(error) = self.repair_file(entry.span).await {
-                    tracing::debug!(log = %entry.span.log, %error, "an archive file is not repaired yet");
+            for span in damaged {
+                if let Err(error) = self.repair_file(span).await {
+                    tracing::debug!(log = %span.log, %error, "an archive file is not repaired yet");
                 }
             }
             sleep(began.elapsed().clamp(TICK, 10 * TICK)).await;

@@ -17,6 +17,7 @@ use super::{
     message::{
         Append, FRAMES_BYTES, PeerRequest, PeerResponse, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer,
     },
+    missing::Losses,
     peer_heartbeat::HeartbeatSource,
     peers::PEER_MESSAGE_BYTES_MAX,
     snapshot::{IN_MEMORY_BYTES_MAX, Spool},
@@ -105,7 +106,9 @@ async fn answer(
         PeerRequest::Propose { by, command } => centre.propose_for_another(&by, vec![command]).await.alone(),
         PeerRequest::ProposeAll { by, commands } => centre.propose_for_another(&by, commands).await,
         PeerRequest::Frames { log, from } => frames(centre.clone(), log, from).await,
-        PeerRequest::Storage => PeerResponse::Storage(centre.storage_report()),
+        PeerRequest::Storage => PeerResponse::Storage(centre.storage_report().into()),
+        PeerRequest::StorageReport => PeerResponse::StorageReport(centre.storage_report()),
+        PeerRequest::Loss(offset) => centre.loss_part(offset).await,
         PeerRequest::Evidence(id, offset) => centre.evidence_part(id, offset).await,
         PeerRequest::Sessions => PeerResponse::Sessions(visitors.sessions()),
         PeerRequest::Clock => PeerResponse::Clock(visitors.clock()),
@@ -234,10 +237,11 @@ async fn install(
     let (logs, spool) = decoded.await.map_err(|error| error.to_string())?;
     let logs = logs.map_err(|error| error.to_string())?;
     let holders = holders(centre.id(), sender, &offer.meta);
-    let mut fetched = 0;
+    let (mut fetched, mut losses) = (0, Losses::new(centre, &holders, &logs));
     for (log, held) in &logs {
-        fetched += fetch(centre, &holders, *log, *held).await?;
+        fetched += fetch(centre, &holders, &mut losses, *log, *held).await?;
     }
+    losses.take_summaries().await.map_err(|error| error.to_string())?;
     let entry = offer.meta.last_log_id.map_or(0, |entry| entry.index);
     tracing::info!(from = %sender, entry, bytes = offer.bytes, frames = fetched, "a snapshot is installed");
     let made = Snapshot {
@@ -264,10 +268,12 @@ fn holders(own: CoordinatorId, sender: CoordinatorId, meta: &SnapshotMeta) -> Ve
 }
 
 /// Fetches the frames of `log` that are missing locally, up to `upto`, and returns how many it fetched. Each batch is
-/// stored durably, so an interrupted fetch resumes where it stopped.
+/// stored durably, so an interrupted fetch resumes where it stopped. It skips an archive file that nobody gives, if a
+/// holder reports it as lost.
 async fn fetch(
     centre: &Centre,
     holders: &[(CoordinatorId, String)],
+    losses: &mut Losses<'_>,
     log: LogId,
     upto: Watermark,
 ) -> Result<u64, String> {
@@ -291,10 +297,14 @@ async fn fetch(
             }
         }
         let Some(last) = frames.last() else {
-            return Err(format!(
-                "the frames of log {log} after {} cannot be had: {why}",
-                at.sequence
-            ));
+            let skipped = losses.skip(log, at.sequence.next()).await;
+            at = skipped.map_err(|error| error.to_string())?.ok_or_else(|| {
+                format!(
+                    "the frames of log {log} after {} cannot be had: {why}",
+                    at.sequence
+                )
+            })?;
+            continue;
         };
         at = Watermark::after(last);
         fetched += frames.len() as u64;

@@ -25,6 +25,7 @@ mod compaction;
 mod evicted;
 mod frame_reader;
 mod frames;
+mod missing;
 mod pack;
 mod rows;
 mod run;
@@ -53,7 +54,12 @@ use store::{
     durable::{Batch, Durable},
 };
 
-pub(super) use self::{archive::Archive, archive_file::Span, view::View};
+pub(crate) use self::archive_file::Span;
+pub(super) use self::{
+    archive::{Archive, ArchiveEntry},
+    missing::Summaries,
+    view::View,
+};
 use self::{rows::Kind, view::Views};
 use super::{
     checksum::Checksum,
@@ -92,7 +98,7 @@ pub enum StateDiskError {
     Damaged(String),
     /// An archive file cannot be read. Only its own exams are affected.
     #[error(
-        "the archive file {0} is damaged or missing; the main server fetches it from its other machines or its backup, so connect those and try again"
+        "the archive file {0} is damaged or missing; start the main server's other machines, or connect a drive with an earlier backup and name it as the backup's folder; then try again"
     )]
     Archive(std::path::PathBuf),
     /// Renaming or deleting a directory failed during compaction.

@@ -14,7 +14,7 @@ use protocol::ids::CoordinatorId;
 
 use super::{
     centre::{Centre, Member},
-    message::{FRAMES_BYTES, PeerRequest, PeerResponse, STORAGE_SINCE, StorageReport},
+    message::{FRAMES_BYTES, LOSS_SINCE, PeerRequest, PeerResponse, STORAGE_SINCE, StorageReport},
     target::TRANSFER_SILENCE,
 };
 use crate::evidence_files::{EvidenceFiles, EvidenceId};
@@ -55,12 +55,19 @@ impl Centre {
     }
 
     async fn poll_storage_report(&self, member: &Member) {
-        if self.speaks(member, STORAGE_SINCE).await
-            && let Some(PeerResponse::Storage(report)) =
-                self.ask_for_status(member, &PeerRequest::Storage).await
-        {
-            self.reports().insert(member.id, report);
-        }
+        let request = if self.speaks(member, LOSS_SINCE).await {
+            PeerRequest::StorageReport
+        } else if self.speaks(member, STORAGE_SINCE).await {
+            PeerRequest::Storage
+        } else {
+            return;
+        };
+        let report = match self.ask_for_status(member, &request).await {
+            Some(PeerResponse::StorageReport(report)) => report,
+            Some(PeerResponse::Storage(report)) => report.into(),
+            Some(_) | None => return,
+        };
+        self.reports().insert(member.id, report);
     }
 
     #[must_use]

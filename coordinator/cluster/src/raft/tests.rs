@@ -1,11 +1,12 @@
 //! Whole coordinators' Raft parts in one process: real endpoints on loopback, real certificates, real directories.
 
 mod archive;
-mod cluster;
+pub(crate) mod cluster;
 mod eviction;
 mod golden;
 mod images;
 mod members;
+pub(crate) mod past_exam;
 mod relay;
 mod slow_line;
 mod storage;

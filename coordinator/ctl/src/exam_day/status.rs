@@ -4,6 +4,7 @@ use ops_api::OutstandingSite;
 use ops_api::{
     DistrictStatus, NodeStatus, SittingAttendance, SittingCounts, Status, Wan,
     exam_day::monitoring::GetStatus,
+    machines::backups::{BackupCheck, BackupStatus},
 };
 use papers::plural::counted;
 
@@ -51,15 +52,29 @@ fn text(status: &Status) -> String {
 
 fn backups(status: &Status) -> String {
     let lines = status.continuous_backups.iter().map(|(id, backup)| {
-        let state = backup.current_at.map_or("is not complete yet".into(), |at| {
-            format!("had everything at {}", crate::times::shown(at))
-        });
         format!(
-            "the backup of machine {id} in {} {state}\n",
-            crate::output::printable(&backup.folder)
+            "the backup of machine {id} in {} {}\n",
+            crate::output::printable(&backup.folder),
+            backup_state(backup)
         )
     });
     lines.collect::<Vec<_>>().concat()
+}
+
+fn backup_state(backup: &BackupStatus) -> String {
+    let state = match (backup.current_at.map(crate::times::shown), backup.lacks()) {
+        (None, _) => "is not complete yet".into(),
+        (Some(at), None) => format!("had everything at {at}"),
+        (Some(at), Some(lacks)) => format!("is INCOMPLETE: it lacks {lacks}, and had all else at {at}"),
+    };
+    match (backup.checked_at.map(crate::times::shown), backup.checked_by) {
+        (None, _) => state,
+        (Some(at), None) => format!("{state}; checked at {at}"),
+        (Some(at), Some(BackupCheck::TrialRestore)) => format!("{state}; checked by a trial restore at {at}"),
+        (Some(at), Some(BackupCheck::Reading)) => {
+            format!("{state}; only read at {at}, because that machine's disk has no room for a trial restore")
+        }
+    }
 }
 
 /// Returns one line that summarises all venues with nodes of their own. The alarms name any that are in trouble.

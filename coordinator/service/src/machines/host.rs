@@ -72,8 +72,7 @@ impl Handler for GetBackup {
         // Check that the cluster key is the right one. Nobody could restore a backup made under another key.
         authority::of_cluster(&service.centre, &service.cluster_key).map_err(ServiceError::conflict)?;
         let centre = service.centre.clone();
-        let pieces =
-            blocking::run(move || centre.require_archive(|_| true).and_then(|()| centre.backup())).await??;
+        let pieces = blocking::run(move || centre.backup()).await??;
         Ok(Download::new(
             BINARY,
             backup_file::sealed(&service.cluster_key, pieces),

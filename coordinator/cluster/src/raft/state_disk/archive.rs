@@ -3,7 +3,7 @@
 
 use std::{
     collections::BTreeMap,
-    fs,
+    fs, io,
     path::PathBuf,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
@@ -45,6 +45,15 @@ pub(in crate::raft) struct Archive {
     catalogue: Arc<Mutex<Catalogue>>,
     /// Serialises writes, because two repairs of one file would use the same temporary name.
     writing: Arc<Mutex<()>>,
+    /// Held while a log's next file is chosen and entered, so that two files never begin at the same frame.
+    extending: Arc<Mutex<()>>,
+}
+
+impl ArchiveEntry {
+    /// Returns whether this coordinator is known to lack some of the file's frames.
+    pub(in crate::raft) fn is_lost(&self) -> bool {
+        self.is_damaged && !self.is_in_database
+    }
 }
 
 impl Archive {
@@ -53,7 +62,21 @@ impl Archive {
             dir,
             catalogue: Arc::default(),
             writing: Arc::default(),
+            extending: Arc::default(),
         }
+    }
+
+    pub(super) fn lock_ends(&self) -> MutexGuard<'_, ()> {
+        self.extending.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn create_dir(&self) -> io::Result<()> {
+        if !self.dir.is_dir() {
+            fs::create_dir(&self.dir)?;
+        }
+        whole_file::sync_parent(&self.dir)?;
+        whole_file::note(&self.dir, NOTE);
+        Ok(())
     }
 
     pub(super) fn insert(&self, entry: ArchiveEntry) {
@@ -81,6 +104,15 @@ impl Archive {
             .map(|(_, entry)| entry.span)
     }
 
+    /// Returns whether a file with frames of `span` is known to be lost.
+    pub(in crate::raft) fn has_lost(&self, span: &Span) -> bool {
+        let catalogue = self.catalogue();
+        let later = catalogue.range((span.log, span.after.sequence.next())..);
+        later
+            .take_while(|(_, entry)| entry.span.overlaps(span))
+            .any(|(_, entry)| entry.is_lost())
+    }
+
     /// Writes a new file durably, or replaces a damaged one. Fails unless `frames` are exactly the frames of `span`.
     pub(in crate::raft) fn write(&self, span: Span, frames: &[Frame]) -> Result<()> {
         let end = frames.iter().try_fold(span.after, |at, frame| {
@@ -92,11 +124,7 @@ impl Archive {
             span.log
         );
         let _one = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        if !self.dir.is_dir() {
-            fs::create_dir(&self.dir)?;
-        }
-        whole_file::sync_parent(&self.dir)?;
-        whole_file::note(&self.dir, NOTE);
+        self.create_dir()?;
         whole_file::replace(&self.path(span), &archive_file::encode(span, frames)?)?;
         Ok(self.verify(span)?)
     }

@@ -33,7 +33,7 @@ const ZSTD_LEVEL: i32 = 3;
 /// The range of frames in one archive file. Frames form a hash chain, so the two watermarks determine every frame
 /// between them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::raft) struct Span {
+pub(crate) struct Span {
     pub(in crate::raft) log: LogId,
     pub(in crate::raft) after: Watermark,
     pub(in crate::raft) end: Watermark,
@@ -50,6 +50,24 @@ struct Header {
 pub(super) struct Reader {
     file: File,
     runs_left: usize,
+}
+
+impl Span {
+    pub(crate) fn overlaps(&self, other: &Self) -> bool {
+        self.log == other.log
+            && self.after.sequence < other.end.sequence
+            && other.after.sequence < self.end.sequence
+    }
+
+    pub(crate) fn covers(&self, other: &Self) -> bool {
+        self.log == other.log
+            && self.after.sequence <= other.after.sequence
+            && other.end.sequence <= self.end.sequence
+    }
+
+    pub(in crate::raft) fn contains(&self, log: LogId, sequence: Sequence) -> bool {
+        self.log == log && self.after.sequence < sequence && sequence <= self.end.sequence
+    }
 }
 
 pub(super) fn encode(span: Span, frames: &[Frame]) -> Result<Vec<u8>> {

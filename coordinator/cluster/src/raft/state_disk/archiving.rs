@@ -41,6 +41,7 @@ impl StateDisk {
         last: Sequence,
         now: Instant,
     ) -> anyhow::Result<()> {
+        let _ends = self.archive.lock_ends();
         let after = self.archive.end(log);
         let (mut span, mut frames, mut bytes) = (
             Span {
@@ -107,7 +108,7 @@ impl StateDisk {
         )
     }
 
-    fn put_entry(&self, mut batch: Batch, entry: ArchiveEntry) -> Result<(), StateDiskError> {
+    pub(super) fn put_entry(&self, mut batch: Batch, entry: ArchiveEntry) -> Result<(), StateDiskError> {
         let mut key = frame_key(entry.span.log, entry.span.end.sequence);
         key[0] = ARCHIVED;
         batch.put(&key, &codec::encode(&entry)?);

@@ -50,6 +50,26 @@ impl Machine {
             .map_err(|_| StateDiskError::Stopped)?
     }
 
+    /// Removes from `command` what only a missing archive file could judge, for the replay of a backup's changes. Those
+    /// are frames that the centre had already, or an old head. Returns `false` if nothing is left to apply. If the
+    /// removed part had changed a row, the replay's checksum shows it.
+    pub(in crate::raft) fn strip_unreadable(&self, command: &mut Command) -> bool {
+        if !matches!(
+            self.visit_referred(command, |_| {}),
+            Err(StateDiskError::Archive(_))
+        ) {
+            return true;
+        }
+        let Command::Frames { frames } = command else {
+            return false;
+        };
+        let archive = &self.core.state_disk.archive;
+        frames.retain(|bytes| {
+            Frame::end_of(bytes).is_none_or(|(log, end)| archive.holding(log, end).is_none())
+        });
+        !frames.is_empty()
+    }
+
     fn visit_referred(&self, command: &Command, visit: impl Fn(&Frame)) -> Result<(), StateDiskError> {
         for (log, (from, to)) in self.read(|state| state.frames_to_prefetch(command)) {
             for frame in self.core.state_disk.frames_from(log, from)? {

@@ -10,7 +10,7 @@ use crate::raft::{
     message::SNAPSHOT_CHUNK_BYTES,
     restore::restore,
     snapshot::{self, Spool},
-    state_disk::{Manifest, StateDiskError, View},
+    state_disk::{Manifest, StateDiskError, Summaries, View},
     types::{Snapshot, SnapshotMeta},
 };
 
@@ -59,6 +59,12 @@ impl Machine {
             logs: self.read(|state| state.watermarks().collect()),
             rows: self.core.state_disk.view(&manifest),
         })
+    }
+
+    /// Reads the summaries of evicted frames, while no eviction changes them. Blocks.
+    pub(in crate::raft) fn summaries(&self) -> Result<Summaries, StateDiskError> {
+        let _one = lock(&self.core.eviction_lock);
+        self.core.state_disk.summaries()
     }
 
     /// Installs a snapshot whose frames have already been fetched. A crash leaves either the old state or the new.

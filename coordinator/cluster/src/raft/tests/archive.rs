@@ -115,10 +115,11 @@ async fn one_disk_is_not_archived_and_a_lost_file_stops_no_other_command() {
         .await;
     nothing_is_archived(&cluster).await;
     let backup = ops_api::machines::backups::BackupStatus {
-        folder: String::new(),
         current_at: Some(i64::MAX),
         checked_at: Some(0),
-        problem: None,
+        // An exam that is lost for good must not keep later ones in the database.
+        missing_sittings: Some(vec![9]),
+        ..Default::default()
     };
     cluster
         .centre(1)

@@ -201,6 +201,8 @@ fn every_question() {
         ("10", PeerRequest::Checkups),
         ("11", PeerRequest::Storage),
         (EVIDENCE, PeerRequest::Evidence(evidence(), 3)),
+        ("13", PeerRequest::StorageReport),
+        ("14 03", PeerRequest::Loss(3)),
     ];
     check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
 }
@@ -284,10 +286,11 @@ fn every_answer() {
             PeerResponse::Preparations(vec![preparation()]),
         ),
         ("14 01 050e 01 0000", PeerResponse::Checkups(vec![checkup()])),
-        ("15 01 0178 010e 00 00 010179 010103", storage()),
-        ("16 0178", PeerResponse::Evidence("x".into())),
     ];
-    check_variants(&table.map(|(bytes, answer)| (bytes, Printed(answer))));
+    let all = table.into_iter().chain(answers_on_storage());
+    check_variants(&Vec::from_iter(
+        all.map(|(bytes, answer)| (bytes, Printed(answer))),
+    ));
 }
 
 const EVIDENCE: &str = "12 01 02 0000000000000000000000000000000000000000000000000000000000000000 03";
@@ -300,15 +303,29 @@ fn evidence() -> crate::evidence_files::EvidenceId {
     }
 }
 
-fn storage() -> PeerResponse {
-    PeerResponse::Storage(crate::raft::StorageReport {
+fn answers_on_storage() -> [(&'static str, PeerResponse); 4] {
+    let report = crate::raft::StorageReport {
         backup: Some(ops_api::machines::backups::BackupStatus {
             folder: "x".into(),
             current_at: Some(7),
             checked_at: None,
             problem: None,
+            checked_by: Some(ops_api::machines::backups::BackupCheck::Reading),
+            missing_sittings: Some(vec![4]),
         }),
         missing_evidence: Some("y".into()),
         damaged_archive: Some(vec![3]),
-    })
+    };
+    [
+        (
+            "15 01 0178 010e 00 00 010179 010103",
+            PeerResponse::Storage(report.clone().into()),
+        ),
+        ("16 0178", PeerResponse::Evidence("x".into())),
+        (
+            "17 01 0178 010e 00 00 0101 010104 010179 010103",
+            PeerResponse::StorageReport(report),
+        ),
+        ("18 0178", PeerResponse::Loss("x".into())),
+    ]
 }

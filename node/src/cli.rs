@@ -8,6 +8,7 @@ mod config;
 mod doctor;
 mod drill;
 mod feed;
+mod forget_restores;
 mod join;
 mod link_host;
 mod log;
@@ -73,6 +74,10 @@ enum Command {
     Join(join::Join),
     /// Give this exam server a new address, after its office moved or its network was renumbered.
     Move(moved::Move),
+    /// Accept a main server again that a restore has replaced, if that restore was a mistake.
+    ///
+    /// First stop the machine that was restored or recovered by mistake. What officers did there is lost, but no answer is.
+    ForgetRestores(PathArgs),
     /// Renew certificates with a hand-carried file, where there is no line to the main server.
     #[command(subcommand)]
     Renew(renew::RenewCommand),
@@ -214,6 +219,7 @@ fn dispatch(command: Command) -> Result<(), Failure> {
         Command::Join(join) => join::run(&join),
         Command::Config(ConfigCommand::Show(place)) => config::show(&place),
         Command::Move(flags) => moved::run(&flags),
+        Command::ForgetRestores(place) => forget_restores::run(&place),
         Command::Renew(command) => renew::run(&command),
         Command::Log(command) => log::run(&command),
         Command::Feed(command) => feed::run(&command),

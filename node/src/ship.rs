@@ -111,6 +111,8 @@ pub struct Ship {
     deliveries: Arc<RwLock<Deliveries>>,
     peer_ends: peer_ends::PeerEnds,
     not_ready: Arc<watch::Sender<Option<Readiness>>>,
+    /// `None` if the handle ships nothing.
+    uplink: Option<crate::uplink::Uplink>,
 }
 
 impl Ship {
@@ -131,7 +133,13 @@ impl Ship {
             deliveries: Arc::new(RwLock::new(Deliveries::new(own, 0))),
             peer_ends: peer_ends::PeerEnds::default(),
             not_ready: Arc::default(),
+            uplink: None,
         }
+    }
+
+    /// Returns the address of a centre that answers while the line is down, but that a restore has replaced.
+    pub fn refused(&self) -> Option<String> {
+        self.uplink.as_ref()?.refused()
     }
 
     /// Simulates the centre reporting that it has `log` up to `mark`.

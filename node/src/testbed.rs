@@ -118,7 +118,15 @@ pub(crate) fn uplink_to(addresses: &[SocketAddr], endpoint: Endpoint, tasks: &Ta
         ..uplink::Settings::default()
     };
     let addresses: Vec<String> = addresses.iter().map(ToString::to_string).collect();
-    uplink::start(&settings, Coordinators::configured(&addresses), endpoint, tasks)
+    // The mock coordinator replaces no history, so this file is never written.
+    let replaced = uplink::replaced::ReplacedHistories(std::path::PathBuf::new());
+    uplink::start(
+        &settings,
+        Coordinators::configured(&addresses),
+        replaced,
+        endpoint,
+        tasks,
+    )
 }
 
 pub(crate) struct TestLog {

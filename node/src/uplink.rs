@@ -9,6 +9,7 @@
 
 mod carrier_choice;
 pub mod coordinators;
+pub mod replaced;
 
 use std::{net::SocketAddr, time::Duration};
 
@@ -21,7 +22,10 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
-use self::carrier_choice::CarrierChoice;
+use self::{
+    carrier_choice::CarrierChoice,
+    replaced::{Refusal, ReplacedHistories},
+};
 use crate::uplink::coordinators::Coordinators;
 
 /// How long a connection must last to count as a success, which resets the backoff.
@@ -41,6 +45,12 @@ const HEAD_START: Duration = Duration::from_secs(6);
 
 /// How many times per `rate_window_ms` the dialler checks that a transfer is still waiting.
 const LOOKS_PER_WINDOW: u32 = 15;
+
+/// How long a replaced centre is reported after it last answered. Dialling all addresses in turn takes less.
+const REFUSAL_SHOWN_FOR: Duration = Duration::from_mins(1);
+
+/// The reason with which the connection to a replaced centre is closed. That centre logs it.
+const REPLACED: &str = "a restore has replaced this main server, so exam servers refuse it; stop it";
 
 /// The `[link]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,6 +92,8 @@ pub struct Uplink {
     dismissals: watch::Receiver<u64>,
     /// The reason why the last dial failed or the last connection ended.
     failure: watch::Receiver<String>,
+    /// The address of a replaced centre that was refused since the last connection began, and when it last answered.
+    refused: watch::Receiver<Option<(String, Instant)>>,
     is_cut: watch::Sender<bool>,
     /// A channel that is used only as a counter: it has one receiver for each [`Transfer`].
     transfers: watch::Sender<()>,
@@ -150,6 +162,12 @@ impl Uplink {
         self.current.borrow().is_none() && self.failure.borrow().contains("certificate")
     }
 
+    /// Returns the address of a centre that answers while the uplink is down, but that a restore has replaced.
+    pub fn refused(&self) -> Option<String> {
+        let (address, at) = self.refused.borrow().clone()?;
+        (self.linked().is_none() && at.elapsed() < REFUSAL_SHOWN_FOR).then_some(address)
+    }
+
     /// Waits for the centre's next notice that this node has been removed. Cancel-safe.
     pub async fn dismissed(&mut self) {
         if self.dismissals.changed().await.is_err() {
@@ -158,10 +176,17 @@ impl Uplink {
     }
 }
 
-pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint, tasks: &Tasks) -> Uplink {
+pub fn start(
+    settings: &Settings,
+    coordinators: Coordinators,
+    replaced: ReplacedHistories,
+    endpoint: Endpoint,
+    tasks: &Tasks,
+) -> Uplink {
     let (sender, current) = watch::channel(None);
     let (dismissed, dismissals) = watch::channel(0);
     let (failed, failure) = watch::channel(String::new());
+    let (refusing, refused) = watch::channel(None);
     let shutdown = tasks.shutdown_token();
     let is_cut = watch::Sender::new(false);
     let (transfers, stalls) = (watch::Sender::new(()), watch::Sender::new(()));
@@ -171,16 +196,19 @@ pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint
         stalls: stalls.clone(),
         next_after: Duration::from_millis(settings.dial_timeout_ms),
         coordinators,
+        replaced,
         endpoint,
         current: sender,
         dismissed,
         failed,
+        refusing,
     };
     tasks.spawn("uplink", dialler.run(is_cut.subscribe(), shutdown));
     Uplink {
         current,
         dismissals,
         failure,
+        refused,
         is_cut,
         transfers,
         stalls,
@@ -193,10 +221,12 @@ struct Dialler {
     stalls: watch::Sender<()>,
     next_after: Duration,
     coordinators: Coordinators,
+    replaced: ReplacedHistories,
     endpoint: Endpoint,
     current: watch::Sender<Option<Connection>>,
     dismissed: watch::Sender<u64>,
     failed: watch::Sender<String>,
+    refusing: watch::Sender<Option<(String, Instant)>>,
 }
 
 impl Dialler {
@@ -268,8 +298,8 @@ impl Dialler {
         }
     }
 
-    /// Dials one coordinator, and returns its address with the connection, or `None` on failure. Only the handshake's
-    /// own timeout applies. `only_by` restricts the carrier.
+    /// Dials one coordinator, and returns its address with the connection, or `None` on failure or if a restore
+    /// has replaced its centre. Only the handshake's own timeout applies. `only_by` restricts the carrier.
     fn dial(
         &self,
         address: String,
@@ -277,16 +307,32 @@ impl Dialler {
     ) -> impl Future<Output = Option<Linked>> + Send + 'static {
         let endpoint =
             only_by.map_or_else(|| self.endpoint.clone(), |carrier| self.endpoint.only_by(carrier));
-        let failed = self.failed.clone();
+        let (failed, refusing, replaced) =
+            (self.failed.clone(), self.refusing.clone(), self.replaced.clone());
         async move {
-            match endpoint.connect_to(&address, Expect::AnyCoordinator).await {
-                Ok(connection) => Some((address, connection)),
-                Err(reason) => {
-                    tracing::debug!(address, reason, "no link to this coordinator");
-                    failed.send_replace(reason);
-                    None
-                }
-            }
+            let reason = match endpoint.connect_to(&address, Expect::AnyCoordinator).await {
+                Err(reason) => reason,
+                Ok(connection) => match replaced.admit(&connection).await {
+                    Ok(()) => return Some((address, connection)),
+                    Err(Refusal::Silent(reason)) => reason,
+                    Err(Refusal::Replaced) => {
+                        connection.close(REPLACED);
+                        if refusing
+                            .send_replace(Some((address.clone(), Instant::now())))
+                            .is_none()
+                        {
+                            tracing::error!(
+                                address,
+                                "a main server that a restore has replaced runs again, and is refused; stop it"
+                            );
+                        }
+                        REPLACED.to_owned()
+                    }
+                },
+            };
+            tracing::debug!(address, reason, "no link to this coordinator");
+            failed.send_replace(reason);
+            None
         }
     }
 
@@ -295,6 +341,7 @@ impl Dialler {
     async fn hold(&self, address: &str, mut connection: Connection, choice: &mut CarrierChoice) -> bool {
         let began = Instant::now();
         let stalls = self.stalls.subscribe();
+        self.refusing.send_replace(None);
         self.current.send_replace(Some(connection.clone()));
         let reason = loop {
             tokio::select! {

@@ -36,6 +36,7 @@ pub mod frame;
 pub mod gate;
 pub mod hall;
 pub mod hash;
+pub mod history;
 pub mod ids;
 pub mod india;
 pub mod language;

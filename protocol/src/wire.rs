@@ -4,6 +4,7 @@
 //! | between | opened by | first message | then |
 //! |---|---|---|---|
 //! | node, coordinator | node | [`centre::Open`] | depends on the variant |
+//! | node, coordinator | coordinator | [`crate::history::History`] | nothing |
 //! | node, node of the same site | either | [`peer::Open`] | depends on the variant |
 //! | coordinator, coordinator | either | the coordinators' own messages (`cluster::raft`) | |
 //! | newcomer, coordinator | newcomer, without certificate | [`join::JoinRequest`] | [`join::JoinAnswer`] |

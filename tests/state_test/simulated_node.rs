@@ -191,7 +191,13 @@ impl SimulatedNode {
             generator.begin_in_a_rush();
         }
         Ok(Self {
-            uplink: uplink::start(&uplink::Settings::default(), coordinators, endpoint, tasks),
+            uplink: uplink::start(
+                &uplink::Settings::default(),
+                coordinators,
+                uplink::replaced::ReplacedHistories(directory.join("replaced.json")),
+                endpoint,
+                tasks,
+            ),
             follower: Follower::new(log.node, progress.clone()),
             shipper: Shipper {
                 signing_key: join::load_signing_key(&directory)?,

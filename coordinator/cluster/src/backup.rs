@@ -1,27 +1,33 @@
 //! The continuous backup: full backups, and the applied Raft entries after them, in a folder on another disk
 //! (`docs/decisions/0062-a-backup-follows-the-log.md`).
 //!
-//! Only the backup's own two threads access the drive, and they hold no Raft lock while they do. So a drive that hangs
+//! Only the backup's own three threads access the drive, and they hold no Raft lock while they do. So a drive that hangs
 //! delays nothing else.
 //!
 //! | module | what it does |
 //! |---|---|
 //! | `target`, `drive` | validates and stores the configured folder, and reports its status |
-//! | `series`, `full`, `segment` | the files on the drive |
-//! | `writer` | the thread that appends changes |
-//! | `maintainer`, `check` | the thread that makes full backups, checks them, deletes old ones and copies evidence |
-//! | `repair` | replaces the archive's damaged files from the backup |
-//! | `restore` | finds the newest state in a folder, and restores it |
+//! | `series`, `full`, `segment`, `label` | the files on the drive |
+//! | `writer`, `resume` | the thread that appends changes, and where it goes on when the drive connects |
+//! | `maintainer`, `check`, `gaps`, `retention` | the thread that makes full backups, checks them, deletes old ones and copies evidence |
+//! | `repair`, `source` | the thread that searches the drive for the frames of damaged archive files |
+//! | `choice`, `restore` | find the newest state in a folder, and restore it |
 
 mod check;
+mod choice;
 mod drive;
 mod full;
+mod gaps;
+mod label;
 mod maintainer;
 mod repair;
 mod restore;
+mod resume;
+mod retention;
 mod segment;
 mod series;
 mod settings;
+mod source;
 mod target;
 #[cfg(test)]
 mod tests;
@@ -33,7 +39,7 @@ use daemon::Tasks;
 
 pub use self::{
     drive::check_folder,
-    restore::restore,
+    restore::{Fork, Forked, Restoration, restore},
     series::ROOT,
     settings::BackupSettings,
     target::{ContinuousBackup, NamedBy},
@@ -60,6 +66,8 @@ pub fn start(
     let (writing, maintaining, reporting) = (backup.clone(), backup.clone(), backup.clone());
     tasks.spawn_thread("backup-writer", move || writer::run(&writing))?;
     tasks.spawn_thread("backup-fulls", move || maintainer::run(&maintaining))?;
+    let repairing = backup.clone();
+    tasks.spawn_thread("backup-repair", move || repair::run(&repairing))?;
     tasks.spawn_endless("backup-status", async move {
         loop {
             reporting.report();

@@ -26,7 +26,8 @@ pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     rename(&beside, path)
 }
 
-fn remove(path: &Path) -> io::Result<()> {
+/// Deletes a file durably, if it exists.
+pub(crate) fn remove(path: &Path) -> io::Result<()> {
     match fs::remove_file(path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         removed => removed.and_then(|()| whole_file::sync_parent(path)),

@@ -10,6 +10,7 @@ pub mod bundle;
 mod feed;
 mod frames;
 mod heads;
+mod history;
 mod introduction;
 mod join;
 mod log_ends;
@@ -203,6 +204,7 @@ impl Gateway {
     }
 
     async fn serve_node(self, node: NodeId, connection: Connection) {
+        let history = self.send_history(&connection).await;
         if self.inner.centre.read(|state| state.has_left(node)) {
             tracing::warn!(%node, remote = %connection.remote_address(), "a node that was removed is sent away");
             // Wait until the node has learnt that it is admitted. If the close arrived first, the node would see a
@@ -247,6 +249,9 @@ impl Gateway {
                     if access::district_of(&self.inner.centre, node).is_none() {
                         tracing::warn!(%node, "a node was removed");
                         return connection.dismiss(REMOVED);
+                    }
+                    if history.is_some_and(|sent| sent != self.inner.centre.read(state::State::history_id)) {
+                        return connection.close("the main server has begun a new history; dial again");
                     }
                     // Count a running transfer as a sign of life, because on a slow line the node's reports queue
                     // behind its frames.

@@ -5,6 +5,7 @@ use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result};
 use cluster::{
+    history,
     keys::{
         authority,
         cluster_key::{ClusterKey, Secret},
@@ -16,7 +17,7 @@ use cluster::{
 use daemon::CancellationToken;
 use ops_api::context_file::ContextFile;
 use protocol::{feed::CoordinatorEntry, wire::join::Newcomer};
-use state::{Command, LEVEL, State, bounds::HOST_NAMES_MAX};
+use state::{Command, LEVEL, State, bounds::HOST_NAMES_MAX, histories::HistoryCommand};
 
 use super::lan_certificates;
 use crate::data_dir::{founding_file, lost_file};
@@ -47,7 +48,8 @@ impl Maintenance {
         let steps = async {
             let (has_founded, has_removed_lost) =
                 (self.found().await?, self.remove_lost_coordinators().await?);
-            if has_founded || has_removed_lost {
+            let has_new_history = self.record_history().await?;
+            if has_founded || has_removed_lost || has_new_history {
                 self.announce().await;
             }
             self.tend_lan_certificates().await;
@@ -85,6 +87,7 @@ impl Maintenance {
                     "this coordinator's certificates could not be renewed yet"
                 );
             }
+            self.record_history().await?;
             self.announce().await;
             self.tend_lan_certificates().await;
             if let Err(error) = self.update_context() {
@@ -148,6 +151,23 @@ impl Maintenance {
                 .await;
         }
         lost_file::remove(&self.data).context("lost.json cannot be removed")?;
+        Ok(true)
+    }
+
+    /// Records the history that `recover` or `restore` has begun, as soon as the cluster's level allows that. Returns
+    /// `false` if it recorded none.
+    async fn record_history(&self) -> Result<bool> {
+        let Some(history) = history::pending(&self.data).context("history.json cannot be read; delete it")?
+        else {
+            return Ok(false);
+        };
+        let restore = HistoryCommand::Restore(self.centre.id(), history);
+        let command = Command::Subject(state::SubjectCommand::Histories(restore));
+        let Some(command) = command.at_level(self.centre.read(State::level)) else {
+            return Ok(false);
+        };
+        self.propose_with_retry("recover", command).await;
+        history::remove_pending(&self.data).context("history.json cannot be removed")?;
         Ok(true)
     }
 

@@ -3,13 +3,15 @@
 
 use std::{
     fs::{self, OpenOptions},
-    io::Write,
+    io::{self, Write},
     os::unix::fs::{DirBuilderExt, OpenOptionsExt},
     path::{Path, PathBuf},
 };
 
 use anyhow::{Context, Result, bail, ensure};
 use cluster::{
+    backup::{Forked, Restoration},
+    history,
     keys::{
         authority,
         cluster_key::{ClusterKey, ClusterKeyError},
@@ -33,6 +35,12 @@ use super::{
     setup::{self, Reached},
 };
 use crate::data_dir::BACKUP_MARK;
+
+/// FAT32 refuses a file of this size, and a state's backup is larger.
+const FAT32_FILE_BYTES: u64 = 4 << 30;
+const CARRY_A_FOLDER: &str = "FAT32 takes no file of 4 GiB. To carry a copy on such a drive, copy the newest `.full` folder of the automatic backup \
+     there, with the `.changes` files beside it, and keep their names";
+const DAY_AND_TIME: &str = "%-d %B %Y, %H:%M";
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Backup {
@@ -116,17 +124,39 @@ fn write_file(run: &Run, out: &Path) -> Result<()> {
         block_on(fetch(run, &part))?.and_then(|()| checked(&part, &key, &part.with_extension("check")));
     let held = made
         .inspect_err(|_| drop(fs::remove_file(&part)))
+        .map_err(with_fat32_advice)
         .context("no backup was made")?;
     fs::rename(&part, &out)?;
     whole_file::sync_parent(&out)?;
     whole_file::replace(&run.data.join(BACKUP_MARK), b"")?;
-    let size = fs::metadata(&out)?.len().div_ceil(1024);
-    Ok(stdout::line(format_args!(
-        "{} is written ({size} KiB), and was restored as a check: {}.\n{}",
+    let bytes = fs::metadata(&out)?.len();
+    let mut lines = vec![format!(
+        "{} is written ({} KiB), and was restored as a check: {}.",
         out.display(),
-        held.holds,
-        what_else_to_keep(&held, &key)
-    ))?)
+        bytes.div_ceil(1024),
+        held.state.holds
+    )];
+    lines.extend(
+        held.state
+            .incomplete
+            .iter()
+            .map(|text| format!("WARNING: {text}.")),
+    );
+    lines.push(what_else_to_keep(&held.state, &key).to_owned());
+    lines.extend((bytes >= FAT32_FILE_BYTES).then(|| format!("{CARRY_A_FOLDER}.")));
+    Ok(stdout::line(lines.join("\n"))?)
+}
+
+/// Replaces the system's "File too large", which names no remedy.
+fn with_fat32_advice(error: anyhow::Error) -> anyhow::Error {
+    let mut causes = error
+        .chain()
+        .filter_map(|cause| cause.downcast_ref::<io::Error>());
+    if causes.any(|cause| cause.kind() == io::ErrorKind::FileTooLarge) {
+        anyhow::anyhow!("it is too large for one file on this drive. {CARRY_A_FOLDER}")
+    } else {
+        error
+    }
 }
 
 /// Returns whether the ops API's token is derived from the cluster key, as it is on one PC. A restore then needs no
@@ -160,14 +190,14 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
             &folder.join(format!("pariksha-check-{}", std::process::id())),
         )?;
         ensure!(
-            held.warnings.is_empty(),
+            held.state.warnings.is_empty(),
             "it is not whole, but this much can be restored.\n{}",
             describe(&held)?
         );
         return Ok(stdout::line(format_args!(
             "It is whole. {}\n{}",
             describe(&held)?,
-            what_else_to_keep(&held, &key)
+            what_else_to_keep(&held.state, &key)
         ))?);
     }
     let place = if let Some(data) = flags.data.clone() {
@@ -221,7 +251,7 @@ async fn fetch(run: &Run, to: &Path) -> Result<()> {
     Ok(file.sync_all()?)
 }
 
-fn checked(file: &Path, key: &ClusterKey, folder: &Path) -> Result<Restored> {
+fn checked(file: &Path, key: &ClusterKey, folder: &Path) -> Result<Restoration> {
     fs::DirBuilder::new()
         .mode(0o700)
         .create(folder)
@@ -231,18 +261,23 @@ fn checked(file: &Path, key: &ClusterKey, folder: &Path) -> Result<Restored> {
     held
 }
 
-fn taken(file: &Path, key: &ClusterKey, data: &Path) -> Result<Restored> {
-    cluster::backup::restore(file, key, data).with_context(|| file.display().to_string())
+fn taken(file: &Path, key: &ClusterKey, data: &Path) -> Result<Restoration> {
+    let restored = cluster::backup::restore(file, key, data);
+    if let Some(forked) = restored.as_ref().err().and_then(|error| error.downcast_ref()) {
+        bail!("{}: {}", file.display(), describe_forks(forked)?);
+    }
+    restored.with_context(|| file.display().to_string())
 }
 
-fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> Result<Restored> {
+fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> Result<Restoration> {
     let directory = place.make()?;
     let context = flags
         .context
         .as_deref()
         .map(|file| context_with_own_url(place, file))
         .transpose()?;
-    let held = taken(&flags.file, key, &place.data)?;
+    let restoration = taken(&flags.file, key, &place.data)?;
+    let held = &restoration.state;
     let known = TrustAnchor::Trusted(Authorities::from_pem(&held.cluster.ca_certificate)?);
     if let Some(running) = block_on(Reachability::to(
         &held.coordinators,
@@ -268,7 +303,7 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
         // Also update the copy given with `--context`, because parikshactl prefers an ops.json in its own folder. That
         // may fail on a read-only USB drive.
         let _ = context.write_to(carried);
-    } else if key_gives_token(&held, key) {
+    } else if key_gives_token(held, key) {
         let context = ContextFile {
             urls: vec![place.ops_url()],
             ca: held.cluster.ca_certificate.clone(),
@@ -277,10 +312,15 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
         context.write(&place.data)?;
     }
     recover::make_alone(held.by, &place.data, &Run::at(&place.data).settings()?)?;
+    let mut next = history::draw(Instant(SystemClock.wall_ms()));
+    for (replaced, reached) in &restoration.replaced {
+        next.replace(replaced, *reached);
+    }
+    history::write_pending(&place.data, &next)?;
     let ca = authority::opened(&held.cluster, key).map_err(anyhow::Error::msg)?;
     // Save the identity last, because its presence marks the data directory as complete.
     init::make_identity(place, &ca, held.by.0, Instant(SystemClock.wall_ms()))?.save(&directory)?;
-    Ok(held)
+    Ok(restoration)
 }
 
 /// Reads an `ops.json`, and puts this machine's URL first in its list.
@@ -292,13 +332,48 @@ fn context_with_own_url(place: &MachineArguments, file: &Path) -> Result<Context
     Ok(context)
 }
 
-fn describe(held: &Restored) -> Result<String> {
-    let made = shown(held.made, "%-d %B %Y, %H:%M")?;
-    let mut lines = vec![format!(
+fn describe(Restoration { state, cautions, .. }: &Restoration) -> Result<String> {
+    let mut lines = vec![describe_state(state)?];
+    let warnings = state.warnings.iter().chain(cautions);
+    lines.extend(warnings.map(|warning| format!("WARNING: {warning}.")));
+    Ok(lines.join("\n"))
+}
+
+fn describe_state(state: &Restored) -> Result<String> {
+    let made = shown(state.made, DAY_AND_TIME)?;
+    Ok(format!(
         "The main server {} as of {made}: {}.",
-        held.cluster.name, held.holds
+        state.cluster.name, state.holds
+    ))
+}
+
+/// Says what each history in a forked folder holds, and how to choose one.
+fn describe_forks(forked: &Forked) -> Result<String> {
+    let mut lines = vec![format!(
+        "{forked}, so nothing was restored. Neither has all that the other has."
     )];
-    lines.extend(held.warnings.iter().map(|warning| format!("WARNING: {warning}.")));
+    for fork in &forked.0 {
+        let origin = match fork.began {
+            Some(began) => format!("It was restored or put back on {}.", shown(began, DAY_AND_TIME)?),
+            None => "It was never restored.".to_owned(),
+        };
+        lines.push(format!(
+            "\n{}\n    {}\n    {origin}",
+            fork.folder.display(),
+            describe_state(&fork.state)?
+        ));
+        lines.extend(
+            fork.state
+                .warnings
+                .iter()
+                .map(|warning| format!("    WARNING: {warning}.")),
+        );
+    }
+    lines.push(
+        "\nGive the same command with the folder of the one that was really in use. A later time proves nothing: a lost machine that is \
+         switched on for a moment has one too"
+            .to_owned(),
+    );
     Ok(lines.join("\n"))
 }
 

@@ -4,10 +4,10 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
-use cluster::{keys::own_certificates::IDENTITY_DIRECTORY, raft};
-use daemon::{machine::OwnData, telemetry};
+use cluster::{history, keys::own_certificates::IDENTITY_DIRECTORY, raft};
+use daemon::{Clock, SystemClock, machine::OwnData, telemetry};
 use link::{Identity, PeerName};
-use protocol::ids::CoordinatorId;
+use protocol::{ids::CoordinatorId, time::Instant};
 
 use super::Run;
 use crate::{
@@ -20,7 +20,7 @@ const COST: &str = "\
 Nothing was changed. This makes one machine the whole main server. Do it only if the others are lost, or if this is a copy from a backup:
 - Changes of papers, sittings, registrations, officers and results that only the others had are lost. Look at the newest ones afterwards.
 - Answers are not lost: the exam servers deliver again what this machine lacks.
-- The other machines must never run again with what is on their disks. Delete their data directories.
+- The other machines must never run again with what is on their disks. Delete their data directories. Exam servers refuse them once they have seen this one.
 If that is what you want, give the command again with --yes";
 
 #[derive(Debug, clap::Args)]
@@ -46,11 +46,22 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
     }
     let _own = OwnData::take(data, "pariksha-coordinator run")?;
     let recovered = make_alone(CoordinatorId(id), data, &settings)?;
+    begin_history(data, &recovered).with_context(|| data.display().to_string())?;
     telemetry::say(format_args!(
         "Machine {id} is the whole main server now, as it was after change {}. Start it, see what is missing, then join further machines with `parikshactl coordinator invite`.",
         recovered.last
     ));
     Ok(())
+}
+
+/// Begins a history that replaces the one that the lost coordinators still have.
+fn begin_history(data: &Path, recovered: &raft::Recovered) -> std::io::Result<()> {
+    let (mut next, pending) = (
+        history::draw(Instant(SystemClock.wall_ms())),
+        history::pending(data)?,
+    );
+    next.replace(pending.as_ref().unwrap_or(&recovered.history), recovered.last);
+    history::write_pending(data, &next)
 }
 
 /// Makes this coordinator the only voter, and records the lost coordinators for the next `run`.

@@ -73,8 +73,8 @@ pub use storage::{
 };
 pub use subjects::{
     access, banks, cases, closings, countersigned, debarments, deliveries, departures, differences, exam,
-    hall_codes, incidents, irregularities, joint_draws, keys, lan, languages, locks, occupancy, one_pc,
-    places, plans, portal, results, retirement, shares, shifts, sites, slips, venues,
+    hall_codes, histories, incidents, irregularities, joint_draws, keys, lan, languages, locks, occupancy,
+    one_pc, places, plans, portal, results, retirement, shares, shifts, sites, slips, venues,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -150,6 +150,8 @@ pub enum SubjectCommand {
     Shifts(shifts::ShiftCommand) = 24,
     /// Draws new papers from a question bank.
     Banks(banks::BankCommand) = 25,
+    /// Records that a restore or a recovery has begun a new history.
+    Histories(histories::HistoryCommand) = 26,
 }
 
 impl SubjectCommand {
@@ -181,6 +183,7 @@ impl SubjectCommand {
             Self::JointDraws(command) => command,
             Self::Debarments(command) => command,
             Self::OnePc(command) => command,
+            Self::Histories(command) => command,
         }
     }
 }
@@ -212,6 +215,7 @@ storage::any_table::tables! {
         shifts: shifts::Shifts = shifts::Shifts::new(),
         banks: banks::Banks = banks::Banks::new(),
         joint_draws: joint_draws::JointDraws = joint_draws::JointDraws::new(),
+        histories: histories::Histories = histories::Histories::new(),
     }
 }
 
@@ -243,6 +247,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     languages::golden,
     shifts::golden,
     banks::golden,
+    histories::golden,
 ];
 
 #[cfg(test)]

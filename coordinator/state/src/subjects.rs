@@ -12,6 +12,7 @@ pub mod departures;
 pub mod differences;
 pub mod exam;
 pub mod hall_codes;
+pub mod histories;
 pub mod incidents;
 pub mod irregularities;
 pub mod joint_draws;

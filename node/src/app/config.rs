@@ -120,6 +120,11 @@ impl DataDirectory {
         self.0.join("contacts.json")
     }
 
+    /// Returns the file that lists the centre's histories that a restore has replaced.
+    pub fn replaced_histories(&self) -> crate::uplink::replaced::ReplacedHistories {
+        crate::uplink::replaced::ReplacedHistories(self.0.join("replaced.json"))
+    }
+
     /// Returns the directory of the photos that district IT imported.
     pub fn photos(&self) -> PathBuf {
         self.0.join("photos")

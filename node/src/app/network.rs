@@ -67,7 +67,13 @@ impl Network {
             pending,
         } = storage;
         let known = coordinators(&settings.link, &feed);
-        let uplink = uplink::start(&settings.link, known.clone(), endpoint.clone(), tasks);
+        let uplink = uplink::start(
+            &settings.link,
+            known.clone(),
+            data.replaced_histories(),
+            endpoint.clone(),
+            tasks,
+        );
         introduce(data, own, &feed, &uplink, tasks)?;
         let refetch = start_refetch(own, &on_disk, &uplink, pending, &attempts, tasks);
         let ship = start_ship(data, settings, (&on_disk, &time), &uplink, &reporter, tasks);

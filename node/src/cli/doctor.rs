@@ -115,6 +115,8 @@ pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Resu
         findings.add(machine::open_files(Package::NODE, &data.0));
         let mut kinds = status.reason_kinds.iter().copied();
         findings.add(status.reasons.iter().map(|why| not_ready(kinds.next(), why)));
+    } else if let Some(another) = here.another_server() {
+        findings.add([another]);
     } else {
         let tcp = [settings.http.https_address, settings.operator.address];
         let ports = || machine::ports(&tcp, &[settings.link.address]);
@@ -165,7 +167,17 @@ fn centre(
     // An unreachable centre is only a warning, because exams continue without it.
     findings.extend(way.lines(Finding::warning));
     findings.push(way.clock());
-    if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
+    if let Some(address) = status.and_then(|status| status.wan.refused.as_ref()) {
+        let message = format!(
+            "The main server at {address} was replaced by a restore or a recovery, and runs again. This exam server refuses it. Ask the \
+             board to stop it, and to start the new one. Only if the board says that the restore was a mistake:"
+        );
+        findings.push(Finding::warning(
+            "centre",
+            message,
+            "sudo pariksha-node forget-restores",
+        ));
+    } else if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
         findings.push(not_linked(&way, settings.link.address));
     }
     Ok(findings)

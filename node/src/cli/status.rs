@@ -116,7 +116,13 @@ fn wan(report: &Report) -> String {
         Some(link::Carrier::Udp) | None => "",
     };
     let backlog = report.wan.backlog.map(|backlog| format!("\n{backlog}"));
-    format!("{}{by}{}", report.wan.state, backlog.unwrap_or_default())
+    let refused = (report.wan.refused.as_ref())
+        .map(|address| format!("\n{address} is refused: a restore has replaced it; see the doctor"));
+    format!(
+        "{}{by}{}",
+        report.wan.state,
+        backlog.or(refused).unwrap_or_default()
+    )
 }
 
 fn table(report: &Report) -> Table {

@@ -83,6 +83,10 @@ pub struct Wan {
     /// The shipping backlog. Present only while the node is connected and the line does not keep up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backlog: Option<Backlog>,
+    /// The address of a main server that answers, but is refused because a restore has replaced it. Absent while there
+    /// is a connection.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refused: Option<String>,
 }
 
 /// Another node of the site.
@@ -215,6 +219,7 @@ impl Service {
                 since: wan.since.0,
                 carrier: wan.carrier,
                 backlog: wan.backlog,
+                refused: deps.ship.refused(),
             },
             durability: durability.to_owned(),
             peers: peers(deps),

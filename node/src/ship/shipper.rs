@@ -67,6 +67,7 @@ pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Ship {
         deliveries: Arc::clone(&deliveries),
         peer_ends: PeerEnds::default(),
         not_ready: Arc::new(not_ready),
+        uplink: Some(deps.uplink.clone()),
     };
     let shipper = Shipper {
         settings,

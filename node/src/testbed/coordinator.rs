@@ -146,6 +146,10 @@ impl Coordinator {
 }
 
 async fn serve_link(connection: Connection, held: Arc<Mutex<Contents>>) {
+    if let Ok(mut stream) = connection.open().await {
+        let _ = stream.send_message(&protocol::history::History::default()).await;
+        let _ = stream.finish();
+    }
     let mut streams = JoinSet::new();
     while let Ok(mut stream) = connection.accept_stream().await {
         let (connection, held) = (connection.clone(), Arc::clone(&held));

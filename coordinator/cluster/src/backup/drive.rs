@@ -55,6 +55,9 @@ pub(super) fn check_key_is_absent(folder: &Path, key: &ClusterKey) -> Result<()>
 /// Describes a failure, and what to do about it, for the backup's alarm.
 pub(super) fn problem(error: &anyhow::Error) -> String {
     match error.downcast_ref::<io::Error>() {
+        Some(rule) if is_full(error) && rule.get_ref().is_some() => {
+            format!("the drive is too full: {rule}; make room on it, or use a larger one")
+        }
         _ if is_full(error) => "the drive is too full; make room on it, or use a larger one".into(),
         Some(cause) if cause.kind() == io::ErrorKind::NotFound => {
             "its drive or folder is missing; connect the drive, or choose another".into()

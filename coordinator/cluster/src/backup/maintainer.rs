@@ -173,7 +173,12 @@ impl<'a> Maintainer<'a> {
             &self.backup.centre,
         );
         let Some(full) = series.newest_full(self.chain).cloned() else {
-            self.target.progress().newest_full = Position::default();
+            let mut progress = self.target.progress();
+            if std::mem::take(&mut progress.newest_full).chain == self.chain || series.fulls.is_empty() {
+                // The full backup that the status relied on has been deleted.
+                progress.record.current_at = None;
+            }
+            drop(progress);
             return self.write_full(&mut series);
         };
         let (now, checked_at) = (centre.now(), full.checked_at());

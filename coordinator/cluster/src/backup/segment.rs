@@ -5,12 +5,12 @@
 use std::{
     fmt,
     fs::{self, File, OpenOptions},
-    io::{self, BufReader, Write},
+    io::{self, Read, Write},
     path::{Path, PathBuf},
 };
 
-use anyhow::{Context, Result, bail, ensure};
-use protocol::codec;
+use anyhow::{Context, Result, ensure};
+use protocol::{codec, time::Instant};
 use store::page_cache;
 
 use crate::{
@@ -20,6 +20,11 @@ use crate::{
     },
     raft::Changes,
 };
+
+/// The size at which a new segment begins. A reader loads a whole segment into memory.
+pub(super) const SEGMENT_BYTES: u64 = 32 << 20;
+/// No segment is longer than this, because it exceeds [`SEGMENT_BYTES`] by one batch at most.
+const READ_BYTES_MAX: u64 = 2 * SEGMENT_BYTES;
 
 /// A position in a backup: a chain and a Raft index. A chain is a run of Raft entries without a gap. Chains are
 /// numbered from 1.
@@ -68,27 +73,35 @@ impl Segment {
         })
     }
 
-    /// Appends the segment's batches to `batches`. A torn tail is not an error. After an error, the batches read so far
-    /// are still valid.
+    /// Appends the segment's batches to `batches`. A torn tail is not an error, but a bad place with a later batch is.
+    /// After an error, the batches read so far are still valid.
     pub(super) fn read(&self, key: &ClusterKey, batches: &mut Vec<Changes>) -> Result<()> {
-        let file = File::open(&self.path)?;
+        let (mut file, mut bytes) = (File::open(&self.path)?, Vec::new());
         page_cache::forget(&file)?;
-        let has_pieces = file.metadata()?.len() > backup_file::HEADER_BYTES;
-        let mut pieces = match backup_file::opened(key, BufReader::new(file)) {
-            Err(_) if !has_pieces => return Ok(()),
-            opened => opened?,
-        };
-        while let Some(piece) = pieces.next() {
-            match piece {
-                Ok(piece) => batches.push(
+        // Keep what precedes a sector that the drive cannot read.
+        let unreadable = (&mut file).take(READ_BYTES_MAX).read_to_end(&mut bytes).err();
+        let mut end = backup_file::HEADER_BYTES;
+        if bytes.len() > end {
+            for piece in backup_file::opened(key, &bytes[..])?.map_while(Result::ok) {
+                end += backup_file::sealed_bytes(&piece);
+                batches.push(
                     codec::decode_large(&piece).context("a later version wrote it; restore it with that")?,
-                ),
-                Err(error) if error.is::<io::Error>() => return Err(error),
-                Err(_) if pieces.next().is_some_and(|next| next.is_ok()) => bail!("it is damaged"),
-                Err(_) => break,
+                );
             }
+            ensure!(
+                !backup_file::has_later_piece(&bytes[end..]),
+                "it is damaged after byte {end}"
+            );
         }
-        Ok(())
+        unreadable.map_or(Ok(()), |error| Err(error.into()))
+    }
+
+    /// Returns the time and the index of the last batch that can be read.
+    pub(super) fn last_change(&self, key: &ClusterKey) -> Option<(Instant, u64)> {
+        let mut batches = Vec::new();
+        // The restore itself reports any damage.
+        let _ = self.read(key, &mut batches);
+        batches.pop().map(|batch| (batch.at, batch.last()))
     }
 }
 

@@ -1,4 +1,8 @@
-//! The files of a full backup. The system and fault tests cover the rest.
+//! The files of a backup, and what a restore makes of them. The system and fault tests cover the threads that write them.
+
+mod damage;
+mod drive;
+mod histories;
 
 use std::fs;
 

@@ -5,14 +5,15 @@ use std::{fs, io, thread, time::Duration};
 
 use anyhow::Result;
 use daemon::CancellationToken;
-use store::whole_file;
+use protocol::history::HistoryId;
+use state::State;
 use tokio::time::Instant;
 use upkeep::drives;
 
 use super::{
-    drive,
-    segment::{Position, SegmentWriter},
-    series::{ROOT, Series},
+    drive, label, resume,
+    segment::{SEGMENT_BYTES, SegmentWriter},
+    series::ROOT,
     target::{ContinuousBackup, Target},
 };
 use crate::{keys::authority, raft::NextChanges};
@@ -23,13 +24,13 @@ pub(super) const TICK: Duration = Duration::from_millis(200);
 const WRITE_EVERY: Duration = Duration::from_secs(5);
 /// How often the writer checks that the drive is still there.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
-/// The size at which a new segment begins. A reader loads a whole segment into memory.
-const SEGMENT_BYTES: u64 = 32 << 20;
 
 struct Writer<'a> {
     backup: &'a ContinuousBackup,
     target: &'a Target,
     file: SegmentWriter,
+    /// The history that the state had recorded when the drive connected.
+    history: HistoryId,
     connection: CancellationToken,
 }
 
@@ -55,47 +56,24 @@ impl<'a> Writer<'a> {
         backup.check_allowed(target)?;
         // Check that the key is this cluster's. Nobody could restore a backup encrypted with another key.
         authority::of_cluster(&backup.centre, &backup.key).map_err(anyhow::Error::msg)?;
-        let (record, applied) = (target.record(), *backup.centre.applied().borrow());
-        fs::metadata(record.folder.join(ROOT))?;
-        drives::check_separate(&record.folder, &backup.data)?;
-        let series = Series::list(&record.series_path())?;
-        let (end, newest_full) = (
-            end_of(backup, &series)?,
-            series.fulls.last().map(|full| full.position),
-        );
-        if end
-            .max(newest_full)
-            .is_some_and(|end| end.index > record.written_max.min(applied))
-        {
-            tracing::warn!(
-                series = record.series,
-                "the backup is newer than this data directory, so a new series begins"
-            );
-            backup.save(target, |record| record.series = backup.new_series_name())?;
-            return Self::connect(backup, target);
-        }
-        if !series.path.is_dir() {
-            fs::create_dir(&series.path)?;
-        }
-        whole_file::sync_parent(&series.path)?;
-        let last_chain = end.max(newest_full).map_or(0, |last| last.chain);
-        let is_damaged = target.progress().damaged_chain == Some(last_chain);
-        let after = match end.filter(|end| end.chain == last_chain && !is_damaged) {
-            Some(end) if !matches!(backup.centre.changes_after(end.index)?, NextChanges::Gap) => end,
-            Some(_) | None => Position {
-                chain: last_chain + 1,
-                index: applied,
-            },
-        };
+        let folder = target.record().folder;
+        fs::metadata(folder.join(ROOT))?;
+        drives::check_separate(&folder, &backup.data)?;
+        let history = backup.centre.read(State::history_id);
+        let (series, after) = resume::position(backup, target)?;
         backup.save(target, |record| {
             record.written_max = record.written_max.max(after.index);
         })?;
         let file = SegmentWriter::create(&series.path, after, &backup.key)?;
-        target.progress().newest_full = newest_full.unwrap_or_default();
+        let mut progress = target.progress();
+        progress.newest_full = series.fulls.last().map(|full| full.position).unwrap_or_default();
+        progress.is_read_through = false;
+        drop(progress);
         let writer = Self {
             backup,
             target,
             file,
+            history,
             connection: backup.stop.child_token(),
         };
         writer.publish_position();
@@ -103,12 +81,15 @@ impl<'a> Writer<'a> {
     }
 
     /// Appends entries as they are applied. Returns `Ok` at shutdown, when another folder is set, or when the backup
-    /// must begin a new chain, as after a gap in the log.
+    /// must begin a new chain or series, as after a gap in the log.
     fn follow(mut self) -> Result<()> {
         let (mut written, mut probed_at) = (None::<(_, Instant)>, Instant::now());
         while !self.target.replaced.is_cancelled() {
             let is_last = self.connection.is_cancelled();
-            let version = (self.backup.centre.version(), self.target.progress().newest_full);
+            let version = {
+                let (staff_changes, progress) = (self.backup.centre.version(), self.target.progress());
+                (staff_changes, progress.newest_full, progress.is_read_through)
+            };
             if is_last || written.is_none_or(|(before, at)| before != version || at.elapsed() >= WRITE_EVERY)
             {
                 written = Some((version, Instant::now()));
@@ -124,7 +105,7 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
-    /// Writes all applied entries. Returns `false` at a gap in the log, or if it was cancelled before catching up.
+    /// Writes all applied entries. Returns `false` at a gap in the log, when a new history begins, or if it was cancelled before catching up.
     fn catch_up(&mut self) -> Result<bool> {
         let centre = &self.backup.centre;
         self.file.probe()?;
@@ -133,6 +114,7 @@ impl<'a> Writer<'a> {
             let is_current = match centre.changes_after(self.file.end.index)? {
                 NextChanges::Gap => return Ok(false),
                 NextChanges::Nothing => true,
+                NextChanges::Batch(_) if centre.read(State::history_id) != self.history => return Ok(false),
                 NextChanges::Batch(batch) => {
                     self.backup.check_allowed(self.target)?;
                     self.backup.save(self.target, |record| {
@@ -147,7 +129,8 @@ impl<'a> Writer<'a> {
             let is_in_touch = centre.hears_majority();
             let mut progress = self.target.progress();
             progress.writer_problem = None;
-            if is_current && is_in_touch && progress.newest_full.chain == self.file.end.chain {
+            let is_restorable = progress.newest_full.chain == self.file.end.chain && progress.is_read_through;
+            if is_current && is_in_touch && is_restorable {
                 (progress.record.current_at, progress.current_since) = (Some(began.0), began.1);
             }
             if is_current || self.connection.is_cancelled() {
@@ -179,22 +162,11 @@ impl<'a> Writer<'a> {
 impl Drop for Writer<'_> {
     fn drop(&mut self) {
         self.connection.cancel();
+        if self.target.replaced.is_cancelled()
+            && let Err(error) = label::mark_stopped(&self.target.record().series_path())
+        {
+            tracing::warn!(%error, "the former backup cannot be marked as stopped");
+        }
         self.target.progress().connection = None;
-    }
-}
-
-/// Returns the position of the last intact entry in the series, or `None` if it has no segment. Damaged data only
-/// yields an earlier position, but an I/O error is returned.
-fn end_of(backup: &ContinuousBackup, series: &Series) -> Result<Option<Position>> {
-    let Some(last) = series.segments.last() else {
-        return Ok(None);
-    };
-    let mut batches = Vec::new();
-    match last.read(&backup.key, &mut batches) {
-        Err(error) if error.is::<io::Error>() => Err(error),
-        Ok(()) | Err(_) => Ok(Some(batches.last().map_or(last.after, |batch| Position {
-            index: batch.last(),
-            ..last.after
-        }))),
     }
 }

@@ -93,7 +93,7 @@ impl Gateway {
             https_names: request.https_names,
         };
         let outcome = self.propose_claim("newcomer", command, local).await;
-        match outcome.map_err(|error| place::refusal(request.newcomer, &error))? {
+        match outcome.map_err(|error| place::refusal(&self.inner.centre, request.newcomer, &error))? {
             Outcome::Joined {
                 newcomer,
                 name,

@@ -12,14 +12,17 @@ use protocol::{
         join::Newcomer,
     },
 };
-use state::{Command, Outcome, Rejection, SubjectCommand, lan::LanCommand};
+use state::{Command, LEVEL, Outcome, Rejection, State, SubjectCommand, lan::LanCommand};
 
 use super::{Gateway, ServeError};
-use crate::{keys::authority, raft::ProposeError};
+use crate::{
+    keys::authority,
+    raft::{Centre, ProposeError},
+};
 
 /// Returns the error message for a machine whose join or change of address failed. A `Rejection` keeps the wording of
 /// earlier versions, so remedies that only this version has are added here.
-pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
+pub(super) fn refusal(centre: &Centre, machine: Newcomer, error: &ProposeError) -> String {
     match (machine, error) {
         (Newcomer::Node(_), ProposeError::Rejected(why @ Rejection::HostOfNode { host, node, district }))
             if why.is_for_private_address() =>
@@ -27,6 +30,19 @@ pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
             format!(
                 "`{host}` belongs to exam server {node} of {district}. Districts may share a private address once the main server's upgrade is \
              finished: ask the board to give `parikshactl upgrade finish`, then try again"
+            )
+        }
+        (_, ProposeError::Rejected(Rejection::HostOfCoordinator { host, coordinator }))
+            if *coordinator == centre.id() || Some(*coordinator) == centre.leader() =>
+        {
+            let remedy = if centre.read(State::level) < LEVEL {
+                "If it was restored at another address, `parikshactl upgrade finish` frees the old one"
+            } else {
+                "It keeps its former names and addresses while its certificate has them"
+            };
+            format!(
+                "`{host}` belongs to machine {coordinator} of the main server, which is running; give host names and addresses of this \
+                 machine's own. {remedy}"
             )
         }
         (_, ProposeError::Rejected(Rejection::HostOfCoordinator { coordinator, .. })) => {
@@ -106,7 +122,7 @@ impl Gateway {
             https_names: place.https_names,
         };
         let moved = self.propose_claim("node", command, local).await;
-        moved.map_err(|error| refusal(Newcomer::Node(node), &error))?;
+        moved.map_err(|error| refusal(&inner.centre, Newcomer::Node(node), &error))?;
         tracing::info!(%node, "a node is reached elsewhere");
         Ok(MoveAnswer::Moved {
             https_certificate,

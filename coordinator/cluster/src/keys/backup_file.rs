@@ -17,7 +17,7 @@ use crate::keys::cluster_key::ClusterKey;
 const MAGIC: &[u8; 18] = b"pariksha backup 1\n";
 
 /// The length of the header: the magic and the salt.
-pub(crate) const HEADER_BYTES: u64 = MAGIC.len() as u64 + 16;
+pub(crate) const HEADER_BYTES: usize = MAGIC.len() + 16;
 /// The maximum length of an encrypted piece.
 const PIECE_BYTES_MAX: u32 = 4 << 20;
 
@@ -85,6 +85,28 @@ pub fn opened<R: Read>(
             })
         })),
     }))
+}
+
+/// Returns the number of bytes that a piece takes in the file, with its length, nonce and tag.
+pub(crate) fn sealed_bytes(piece: &[u8]) -> usize {
+    const TAG_BYTES: usize = 16;
+    4 + wrap::MAGIC.len() + wrap::NONCE_BYTES + piece.len() + TAG_BYTES
+}
+
+/// Returns whether `bytes`, which begin with a piece that does not open, contain the start of a later piece that is
+/// complete. It goes by the pieces' framing and needs no key, because the file's salt may be what is damaged.
+pub(crate) fn has_later_piece(bytes: &[u8]) -> bool {
+    const FRAMING_BYTES: usize = 4 + wrap::MAGIC.len();
+    bytes
+        .windows(FRAMING_BYTES)
+        .enumerate()
+        .skip(1)
+        .any(|(at, framing)| {
+            framing.split_first_chunk().is_some_and(|(length, magic)| {
+                let length = u32::from_be_bytes(*length);
+                magic == wrap::MAGIC && length <= PIECE_BYTES_MAX && length as usize <= bytes.len() - at - 4
+            })
+        })
 }
 
 fn next(file: &mut impl Read) -> io::Result<Vec<u8>> {

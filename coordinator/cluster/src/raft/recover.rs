@@ -13,7 +13,7 @@ use std::{
 
 use daemon::SystemClock;
 use openraft::{BasicNode, CommittedLeaderId, EntryPayload};
-use protocol::{ids::CoordinatorId, time::Instant};
+use protocol::{history::History, ids::CoordinatorId, time::Instant};
 
 use super::{
     peer_table::{self, PeerTable},
@@ -30,6 +30,8 @@ pub struct Recovered {
     pub last: u64,
     /// The other registered coordinators, which now count as lost.
     pub lost: Vec<CoordinatorId>,
+    /// The history that the state has recorded.
+    pub history: History,
 }
 
 /// Makes this coordinator the only voter of its cluster. The coordinator must be stopped. Blocks.
@@ -74,6 +76,7 @@ pub fn make_alone(
     Ok(Recovered {
         last: index,
         lost: lost.into_iter().collect(),
+        history: machine.read(state::State::history),
     })
 }
 

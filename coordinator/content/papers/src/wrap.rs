@@ -15,7 +15,8 @@ use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 /// The length of the AES-GCM nonce.
 pub const NONCE_BYTES: usize = 12;
 
-const MAGIC: [u8; 4] = *b"PKW\x01";
+/// The bytes with which every wrapped secret begins.
+pub const MAGIC: [u8; 4] = *b"PKW\x01";
 
 /// Why a secret could not be wrapped or unwrapped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -86,7 +86,7 @@ impl Running {
 }
 
 /// Some coordinators of one cluster.
-pub(super) struct Cluster {
+pub(crate) struct Cluster {
     authority: CertificateAuthority,
     dir: TempDir,
     /// Where the others reach each.
@@ -155,7 +155,7 @@ pub(super) fn settings() -> RaftSettings {
 
 impl Cluster {
     /// A cluster of so many voters.
-    pub(super) async fn of(voters: u64) -> Self {
+    pub(crate) async fn of(voters: u64) -> Self {
         Self::new(voters, settings(), None).await
     }
 
@@ -380,12 +380,12 @@ impl Cluster {
         }
     }
 
-    pub(super) fn centre(&self, id: u64) -> &Centre {
+    pub(crate) fn centre(&self, id: u64) -> &Centre {
         &self.running[&id].centre
     }
 
     /// One of them takes a command.
-    pub(super) async fn give(&self, to: u64, command: Command) -> Outcome {
+    pub(crate) async fn give(&self, to: u64, command: Command) -> Outcome {
         self.centre(to).propose("test", command).await.unwrap()
     }
 

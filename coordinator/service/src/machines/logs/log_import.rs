@@ -9,12 +9,13 @@ use ops_api::{
     machines::logs::{GetCluster, ImportLog},
 };
 use protocol::{
+    cluster::Endorsement,
     export::{ExportError, ExportReader, Piece},
     frame::Frame,
     ids::{LogId, Sequence},
     wire::centre::Refusal,
 };
-use state::Outcome;
+use state::{Command, Outcome, SubjectCommand, histories::HistoryCommand};
 
 use crate::{Caller, Handler, Service, ServiceError, blocking};
 
@@ -47,16 +48,7 @@ impl Handler for ImportLog {
         let request = self.clone();
         let (part, maker) = blocking::run(move || opened(&request, &keys.public, &secret)).await??;
         let log = part.log;
-        let may_bring = service.centre.read(|state| {
-            let row = state.node(log.node);
-            row.is_some_and(|row| row.district == maker.district)
-        });
-        if !may_bring {
-            return Err(ServiceError::conflict(format!(
-                "exam server {} is of another district than log {log}; only its district's exam servers bring it",
-                maker.node
-            )));
-        }
+        admit(&service, &caller, log, &maker).await?;
         let before = service.centre.read(|state| state.watermark(&log)).sequence;
         let count = part.frames.len() as u64;
         let after = deliver(&service, &caller, part, before).await?;
@@ -69,11 +61,43 @@ impl Handler for ImportLog {
     }
 }
 
+/// Checks that `maker` may bring `log`: its own, or that of another node of its district. A maker that joined after the
+/// backup from which the centre was restored is registered first.
+async fn admit(
+    service: &Service,
+    caller: &Caller,
+    log: LogId,
+    maker: &Endorsement,
+) -> Result<(), ServiceError> {
+    let district = service
+        .centre
+        .read(|state| state.node(log.node).map(|row| row.district));
+    match district {
+        None if log.node == maker.node => {
+            service.require_level(12, "importing from an exam server that joined after the backup")?;
+            let note = HistoryCommand::NoteLostNode(maker.node, maker.district, maker.signing_key);
+            service
+                .propose(caller, Command::Subject(SubjectCommand::Histories(note)))
+                .await
+                .map(drop)
+        }
+        None => Err(ServiceError::conflict(format!(
+            "log {log} is a copy from exam server {}, which this main server does not know; let that one connect, or import its own export first",
+            log.node
+        ))),
+        Some(district) if district == maker.district || log.node == maker.node => Ok(()),
+        Some(_) => Err(ServiceError::conflict(format!(
+            "exam server {} is of another district than log {log}; only its district's exam servers bring it",
+            maker.node
+        ))),
+    }
+}
+
 fn opened(
     request: &ImportLog,
     cluster: &protocol::cluster::ClusterKeys,
     secret: &[u8; 32],
-) -> Result<(Part, protocol::cluster::Endorsement), ExportError> {
+) -> Result<(Part, Endorsement), ExportError> {
     let bytes: &[u8] = &request.body.0;
     let (mut reader, mut at) = ExportReader::open(bytes)?.ok_or(ExportError::NotAnExport)?;
     let header = reader.header().clone();

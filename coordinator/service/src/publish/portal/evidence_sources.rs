@@ -54,9 +54,13 @@ impl Attached {
     pub(super) async fn store(&self, service: &Service, sealed: Vec<u8>) -> Result<(), ServiceError> {
         self.open(service, &sealed)?;
         let (files, id) = (service.centre.evidence().clone(), self.stored_id());
-        blocking::run(move || files.write(&id, &sealed)).await?.map_err(|error| {
-            ServiceError::conflict(format!("evidence cannot be stored ({error}). It may take a fifth of the machine's free disk; make room there"))
-        })
+        blocking::run(move || files.write(&id, &sealed))
+            .await?
+            .map_err(|error| {
+                ServiceError::conflict(format!(
+                    "evidence cannot be stored ({error}); make room on the machine's disk"
+                ))
+            })
     }
 }
 

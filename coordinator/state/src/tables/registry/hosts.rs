@@ -361,6 +361,16 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
+    /// Forgets the host names and the URL with which a coordinator was registered, so that other machines may claim them.
+    pub(crate) fn forget_hosts(&mut self, coordinator: CoordinatorId, changes: &mut Changes) {
+        let machine = Newcomer::Coordinator(coordinator);
+        self.hosts.remove(changes, &machine);
+        if let Some(mut join) = self.joins.get(&machine).cloned() {
+            join.public_url.clear();
+            self.joins.put(changes, machine, join);
+        }
+    }
+
     pub(crate) fn note_ops_url(
         &mut self,
         coordinator: CoordinatorId,

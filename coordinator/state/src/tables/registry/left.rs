@@ -112,6 +112,37 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
+    /// Registers a node that only a lost history knew, as one that was removed before any sitting. So no site waits for
+    /// it, and its certificate opens nothing. Its exam centre is not known, so it counts as its district's.
+    pub(crate) fn add_lost_node(
+        &mut self,
+        id: NodeId,
+        district: DistrictId,
+        signing_key: protocol::checkpoint::PublicKey,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if self.nodes.contains(&id) {
+            return Ok(Outcome::Done);
+        }
+        self.known_district(district)?;
+        self.room_for_nodes(1)?;
+        let contact = NodeContact {
+            link_address: String::new(),
+            candidate_url: String::new(),
+            signing_key,
+        };
+        let row = NodeRow {
+            name: format!("lost ({id})"),
+            district,
+            contact: Some(contact),
+        };
+        self.count(changes, |counters| counters.node = counters.node.max(id));
+        self.add_node(id, row, None, changes);
+        self.left.put(changes, id, LeftRow { at: Instant(0) });
+        self.bump_directory_of(id, changes);
+        Ok(Outcome::Done)
+    }
+
     /// Replaces the cluster-wide token key. Every district's feed gets the new key, and the time until which tokens
     /// under the old key stay valid.
     fn replace_shared_key(&mut self, token_key: Hash, until: Instant, at: Instant, changes: &mut Changes) {

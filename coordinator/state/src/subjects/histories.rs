@@ -1,0 +1,147 @@
+//! The history that this state belongs to. A restore or a recovery begins a new one (decision 65).
+
+use numbered::numbered;
+use protocol::{
+    checkpoint::PublicKey,
+    history::{History, HistoryId, REPLACED_MAX},
+    ids::{CoordinatorId, DistrictId, NodeId},
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        bounds::count_within,
+        command::{Audit::Audited, CommandSpec, Retry::Idempotent},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    rules::Rules,
+    state::State,
+    storage::{any_table::tables, table::Table},
+};
+
+/// The commands by which a coordinator records that a new history has begun, and what it learns of a lost one.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum HistoryCommand {
+    /// Records that this coordinator was restored or recovered. Its host names and addresses are forgotten, because
+    /// they may be those of a lost machine. It then registers its present ones.
+    Restore(CoordinatorId, History) = 0,
+    /// Records that the data was put back from a copy, so that the history with this id went further than this state.
+    /// It does nothing if another coordinator has recorded that already.
+    Fork(HistoryId, History) = 1,
+    /// Registers a node that joined in a lost history, as a removed one, so that its exported logs can be imported. It
+    /// does nothing if the id is known.
+    NoteLostNode(NodeId, DistrictId, PublicKey) = 2,
+}
+
+tables! {
+    pub(crate) struct Histories {
+        current: Table<(), History> = Table::new(233_u8),
+    }
+}
+
+impl State {
+    /// Returns the history that this state belongs to.
+    pub fn history(&self) -> History {
+        self.subjects
+            .histories
+            .current
+            .get(&())
+            .cloned()
+            .unwrap_or_default()
+    }
+
+    /// Returns the id of [`Self::history`].
+    pub fn history_id(&self) -> HistoryId {
+        let current = self.subjects.histories.current.get(&());
+        current.map(|history| history.id).unwrap_or_default()
+    }
+}
+
+impl Rules for HistoryCommand {
+    fn spec(&self) -> CommandSpec {
+        let name = match self {
+            Self::Restore(..) => "restore main server",
+            Self::Fork(..) => "go on from an older copy",
+            Self::NoteLostNode(..) => "note lost exam server",
+        };
+        CommandSpec::new(name, 12, Idempotent, Audited)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        match self {
+            Self::Restore(..) | Self::Fork(..) | Self::NoteLostNode(..) => false,
+        }
+    }
+
+    fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
+        match self {
+            Self::Restore(_, history) | Self::Fork(_, history) => {
+                count_within("replaced histories", history.replaces.len(), REPLACED_MAX)
+            }
+            Self::NoteLostNode(_, district, _) => state.registry.known_district(*district).map(drop),
+        }
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        _: &str,
+        _: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let current = state.history_id();
+        let history = match self {
+            Self::Restore(coordinator, history) if history.id != current => {
+                state.registry.forget_hosts(*coordinator, changes);
+                history
+            }
+            Self::Fork(from, history) if *from == current => history,
+            Self::Restore(..) | Self::Fork(..) => return Ok(Outcome::Done),
+            Self::NoteLostNode(node, district, key) => {
+                return state.registry.add_lost_node(*node, *district, *key, changes);
+            }
+        };
+        state.subjects.histories.current.put(changes, (), history.clone());
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, _: &State) -> String {
+        match self {
+            Self::Restore(coordinator, _) => format!("on machine {coordinator}"),
+            Self::Fork(..) => "the backup has later changes than this copy".to_owned(),
+            Self::NoteLostNode(node, ..) => format!("exam server {node}, which joined after the backup"),
+        }
+    }
+}
+
+#[cfg(test)]
+pub(crate) fn golden() -> crate::tests::Golden {
+    use crate::SubjectCommand::Histories;
+    let mut restored = History::new(HistoryId(5), Instant(1));
+    restored.replace(&History::default(), 7);
+    let mut forked = History::new(HistoryId(6), Instant(2));
+    forked.inherit(&restored);
+    crate::tests::Golden {
+        commands: vec![
+            (
+                "1a 00 63 05 02 01 0007",
+                Histories(HistoryCommand::Restore(CoordinatorId(99), restored)),
+                "level 12|restore main server|on machine 99||",
+            ),
+            (
+                "1a 01 05 06 04 01 0007",
+                Histories(HistoryCommand::Fork(HistoryId(5), forked)),
+                "level 12|go on from an older copy|the backup has later changes than this copy||",
+            ),
+            (
+                "1a 02 5b 01 05x32",
+                Histories(HistoryCommand::NoteLostNode(NodeId(91), DistrictId(1), [5; 32])),
+                "level 12|note lost exam server|exam server 91, which joined after the backup||",
+            ),
+        ],
+        rows: &["e9, 01 06 04 01 0007"],
+    }
+}

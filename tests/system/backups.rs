@@ -1,5 +1,6 @@
 //! The continuous backup: a portal and then a whole centre of three are lost, and a drive is misused and damaged.
 
+mod advice;
 mod mishaps;
 mod portal;
 
@@ -42,6 +43,49 @@ async fn until_evidence_is_on(drive: &Drive) -> Result<()> {
     .await
 }
 
+/// Deletes the evidence from the drive, while that has too little room to take it again.
+async fn evidence_waits_for_room(cluster: &Cluster, drive: &Drive) -> Result<()> {
+    drive.disk.leave_free(400 << 20);
+    fs::remove_dir_all(drive.series()?[0].join("evidence"))?;
+    backup::until_alarm(cluster, "needs 512 MiB free").await?;
+    drive.disk.leave_free(4 << 30);
+    until_evidence_is_on(drive).await
+}
+
+/// The first machine is put back from a copy, and starts while the others are off.
+async fn a_copy_waits_for_the_other_machines(cluster: &Cluster, drive: &Drive) -> Result<()> {
+    let [first, others @ ..] = ["coordinator-1", "coordinator-2", "coordinator-3"];
+    let goes_on = async || {
+        cluster.takes_commands().await?;
+        backup::flush(cluster, "pune").await
+    };
+    cluster.kill(first).await?;
+    sh("cp -a coordinator-1 image", &cluster.plan.data)?;
+    cluster.start_again(first).await?;
+    goes_on().await?;
+    cluster.kill(first).await?;
+    // After this, each of the others has all that the backup has.
+    cluster.takes_commands().await?;
+    for name in others {
+        cluster.kill(name).await?;
+    }
+    sh("rm -r coordinator-1; mv image coordinator-1", &cluster.plan.data)?;
+    cluster.start_again(first).await?;
+    until("the backup waits for the others", async || {
+        let status = String::from_utf8(cluster.ctl_output(&["status"]).await?.stdout)?;
+        ensure!(status.contains("newer than this machine's data"), "{status}");
+        Ok(())
+    })
+    .await?;
+    for name in others {
+        cluster.start_again(name).await?;
+    }
+    goes_on().await?;
+    let said = backup::described(cluster, drive.path()).await?;
+    ensure!(!said.contains("WARNING"), "{said}");
+    Ok(())
+}
+
 async fn decisions(cluster: &Cluster) -> Result<Vec<Value>> {
     let mut all = Vec::new();
     for part in ["editions", "orders", "publications"] {
@@ -69,8 +113,7 @@ async fn a_portal_and_a_centre_of_three_are_lost_and_nothing_needs_taking_back()
     portal::is_lost_during_a_round(&cluster, &mut portal, &sample).await?;
 
     until_evidence_is_on(&drive).await?;
-    fs::remove_dir_all(drive.series()?[0].join("evidence"))?;
-    until_evidence_is_on(&drive).await?;
+    evidence_waits_for_room(&cluster, &drive).await?;
     // The restore must pass over the series that ends here.
     backup::coordinator(&format!(
         "backup --stop --data {}",
@@ -117,6 +160,7 @@ async fn a_portal_and_a_centre_of_three_are_lost_and_nothing_needs_taking_back()
         drive.series()?.len() == 3 && digests()? == before,
         "the restored centre must write a series of its own"
     );
+    Box::pin(a_copy_waits_for_the_other_machines(&cluster, &drive)).await?;
     drop(cluster);
     let texts = ["Om Patil", "geography textbook", "encrypted backup"].map(String::from);
     let found = search::found_in(drive.path(), &texts)?;

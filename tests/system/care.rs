@@ -1,7 +1,7 @@
 //! Looking after a system, as far as that needs no systemd: `doctor`, a drill, a certificate for browsers, a backup and its restore.
 //! `tests/installed` has the rest.
 
-use std::{ffi::OsStr, fs, process::Output, sync::Arc, time::Duration};
+use std::{ffi::OsStr, fs, path::Path, process::Output, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
 use local::demo::plan::NodePlan;
@@ -11,6 +11,7 @@ use tests::{
     cluster::{Cluster, PATIENCE, PATIENT_PEERS, eventually, until},
     crowd::{self, Pace},
     exam::Exam,
+    one_pc::College,
     oracle,
 };
 
@@ -155,12 +156,12 @@ async fn only_a_whole_backup_opens_and_only_with_its_key(cluster: &Cluster) -> a
     altered[whole.len() / 2] ^= 1;
     let other_key = cluster.file("other.key", "ab".repeat(32))?;
     let tries = [
-        (&whole[..], key.as_os_str(), "exit 0"),
-        (&whole, other_key.as_ref(), "exit 1"),
+        (&whole[..], other_key.as_ref(), "exit 1"),
         (&altered, key.as_os_str(), "exit 1"),
         (&whole[..whole.len() - 1], key.as_os_str(), "exit 1"),
         (&whole[..whole.len() / 2], key.as_os_str(), "exit 1"),
         (&[], key.as_os_str(), "exit 1"),
+        (&whole, key.as_os_str(), "exit 0"),
     ];
     for (bytes, key, end) in tries {
         let check = format!("restore --check {} --cluster-key", cluster.file("tried", bytes)?);
@@ -203,20 +204,43 @@ async fn a_system_is_checked_drilled_backed_up_and_restored() -> anyhow::Result<
     let backup = only_a_whole_backup_opens_and_only_with_its_key(&cluster).await?;
     let memories = crowd::sit_all(&cluster, &sign_ins, sitting, &exam, &PACE).await?;
     oracle::judge(&cluster, &exam, &memories, sitting).await?;
+    let refused = restored(&cluster, &backup, cluster.plan.coordinator(1).data).await?;
+    ensure!(refused.contains("take another machine or directory"), "{refused}");
     let refused = restored(&cluster, &backup, cluster.path("second-centre")).await?;
     ensure!(refused.contains("never be two main servers"), "{refused}");
-    restore(&mut cluster, &backup).await?;
+    lose_centre(&cluster).await?;
+    // Each waits in vain for the lost machines to answer, so they run together.
+    let (refused, done) = tokio::join!(serve_refuses(&cluster, &backup), restore_first(&cluster, &backup));
+    refused.and(done)?;
+    cluster.restart().await?;
     println!("{}", oracle::judge(&cluster, &exam, &memories, sitting).await?);
+    Ok(())
+}
+
+async fn serve_refuses(cluster: &Cluster, backup: &str) -> anyhow::Result<()> {
+    let (mut college, key) = (College::new()?, cluster.plan.cluster_key());
+    let [restore, backup, with] = ["--restore", backup, "--cluster-key"].map(Path::new);
+    let served = college.new_pc()?.serve(&[restore, backup, with, &key]).await;
+    crate::staff::refused(served, "restore it with `pariksha-coordinator restore`")
+}
+
+async fn lose_centre(cluster: &Cluster) -> anyhow::Result<()> {
+    for place in cluster.plan.coordinators() {
+        cluster.kill(&place.name).await?;
+        fs::remove_dir_all(&place.data)?;
+    }
+    Ok(())
+}
+
+async fn restore_first(cluster: &Cluster, backup: &str) -> anyhow::Result<()> {
+    let text = restored(cluster, backup, cluster.plan.coordinator(1).data).await?;
+    ensure!(text.ends_with("exit 0"), "{text}");
     Ok(())
 }
 
 /// Destroys the centre, and starts everything again from a backup.
 pub(crate) async fn restore(cluster: &mut Cluster, backup: &str) -> anyhow::Result<()> {
-    for place in cluster.plan.coordinators() {
-        cluster.kill(&place.name).await?;
-        fs::remove_dir_all(&place.data)?;
-    }
-    let text = restored(cluster, backup, cluster.plan.coordinator(1).data).await?;
-    ensure!(text.ends_with("exit 0"), "{text}");
+    lose_centre(cluster).await?;
+    restore_first(cluster, backup).await?;
     cluster.restart().await
 }

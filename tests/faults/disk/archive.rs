@@ -8,7 +8,7 @@ use std::{
     time::Duration,
 };
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use rand::Rng;
 use tests::{
     backup::{self, Drive},
@@ -41,6 +41,34 @@ fn moved(cluster: &Cluster) -> Result<usize> {
     Ok(fs::read_to_string(cluster.plan.log_of(COORDINATOR))?
         .matches("have moved to the archive")
         .count())
+}
+
+/// Names the drive while the coordinator's own disk has no room for a trial restore, and then makes room.
+async fn the_status_says_how_the_backup_is_checked(
+    cluster: &Cluster,
+    own: &Drive,
+    drive: &Drive,
+) -> Result<()> {
+    let until_checked = async |by: &str, words: &str| {
+        until("the backup is checked", async || {
+            let status = ctl(cluster, "status").await?["continuous_backups"]["1"].take();
+            let shown = String::from_utf8(cluster.local(&["ctl", "status"]).await?.stdout)?;
+            ensure!(
+                status["checked_by"] == by && shown.contains(words),
+                "{status}: {shown}"
+            );
+            Ok(())
+        })
+        .await
+    };
+    own.disk.leave_free(1000 << 20);
+    drive.follow(&own.path().join("data")).await?;
+    until_checked("reading", "only read at").await?;
+    own.disk.leave_free(8 << 30);
+    let full = drive.files("full")?.pop().context("there is no full backup")?;
+    // The next check is overdue now.
+    fs::write(full.join("checked"), "0")?;
+    until_checked("trial-restore", "checked by a trial restore").await
 }
 
 /// Cuts in turn shortly after a file was begun, and after rows were removed. Returns how many cuts met a write.
@@ -186,12 +214,7 @@ async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
         .prepare(|all| Ok(std::os::unix::fs::symlink(&data, all.join(COORDINATOR))?))
         .start()
         .await?;
-    drive.follow(&data).await?;
-    until("the backup is checked", async || {
-        ensure!(ctl(&cluster, "status").await?["continuous_backups"]["1"]["checked_at"].is_number());
-        Ok(())
-    })
-    .await?;
+    the_status_says_how_the_backup_is_checked(&cluster, &own, &drive).await?;
     let (exam, sign_ins) = (Arc::new(Exam::made(12)), crowd::enrol(&cluster, 8).await?);
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;

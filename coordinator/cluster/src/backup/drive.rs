@@ -60,7 +60,7 @@ pub(super) fn problem(error: &anyhow::Error) -> String {
         }
         _ if is_full(error) => "the drive is too full; make room on it, or use a larger one".into(),
         Some(cause) if cause.kind() == io::ErrorKind::NotFound => {
-            "its drive or folder is missing; connect the drive, or choose another".into()
+            "its drive or folder is missing; connect the drive, or choose another. If the drive is new or was emptied, choose it again".into()
         }
         Some(cause) => format!("the drive fails ({cause}); connect it again, or use another"),
         None => format!("{error:#}"),

@@ -92,10 +92,11 @@ async fn series_of_0_7_0_go_by_time_with_a_caution_until_a_restore_replaces_them
     let drive = Drive::new().await;
     let (_, latest) = series(&drive, "a", None, LATE).await;
     assert_eq!(silently_restored(&drive), latest);
-    series(&drive, "b", None, EARLY).await;
+    let (other, highest) = series(&drive, "b", None, EARLY).await;
     let restored = drive.restore(&drive.root()).unwrap();
     assert_eq!((restored.state.index, restored.state.warnings.len()), (latest, 0));
     assert!(restored.cautions.concat().contains("latest time"), "{restored:?}");
+    assert_eq!(drive.restore(&other).unwrap().state.index, highest);
     let (_, new) = series(&drive, "c", Some(&after(2, &restored.replaced)), EARLY).await;
     assert_eq!(silently_restored(&drive), new);
 }

@@ -6,10 +6,13 @@ use exams::{
     tree::{self, Proof},
 };
 use protocol::{
+    checkpoint::{Checkpoint, SignedCheckpoint},
     epoch::Epoch,
     ids::{DeviceTag, ItemNo, OptionId, ResponseSeq},
     record::Event,
     response::Response,
+    time::Instant,
+    wire::centre::{Counts, Report},
 };
 use serde_json::{Value, json};
 use service::close::sheets::Sheets;
@@ -265,6 +268,36 @@ async fn an_exam_adopts_a_sitting_by_batch_with_its_people() {
         (2, vec!["3".to_owned()])
     );
     assert!(board.results().await.contains("Teacher 1"));
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restored_centre_closes_once_half_of_its_nodes_are_connected() {
+    let board = Board::running(Mode::Exam, PAPER, &[1]).await;
+    board.sit(1, 1, RIGHT).await;
+    let restored = SubjectCommand::Closing(ClosingCommand::NoteRestored);
+    board.propose(Command::Subject(restored)).await;
+    refused(
+        board.post("asha", "exams/tet/closing", json!({})).await,
+        "0 of 2 are connected. Wait for half of them",
+    );
+
+    let (log, head, _) = board.logs.lock().unwrap()[0];
+    let (sessions, at) = (board.cluster.running.gateway().book(), Instant(Board::now()));
+    let report = Report {
+        checkpoint: SignedCheckpoint {
+            checkpoint: Checkpoint { log, head, at },
+            signature: Vec::new(),
+        },
+        lag_ms: 0,
+        asked_ms: 0,
+        counts: Counts::default(),
+        version: "test".into(),
+    };
+    let _link = sessions.opened(log.node, at);
+    // The node reports only once, so that report must stay recent on a slow machine too.
+    sessions.reported(log.node, &report, at.plus_ms(3_600_000));
+    board.close().await;
     board.stop().await;
 }
 

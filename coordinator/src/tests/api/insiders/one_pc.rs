@@ -166,6 +166,12 @@ async fn the_only_officer_gets_key_and_backup_and_can_be_reset_or_replaced_at_th
         false
     );
 
+    let absent = json!({ "folder": board.cluster.path("absent") });
+    refused(
+        board.post("asha", "one-pc/drives", absent).await,
+        "look at the list again",
+    );
+
     let hash = ops_api::access::officer_secret::token_hash("script").to_string();
     let token = json!({ "profile": { "name": "script", "roles": ["officer"] }, "secret_hash": hash });
     board.post("asha", "tokens", token).await.unwrap();

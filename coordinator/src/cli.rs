@@ -13,6 +13,7 @@ mod moved;
 mod place;
 mod recover;
 mod renew;
+mod restore;
 mod run;
 mod setup;
 #[cfg(test)]
@@ -54,7 +55,7 @@ enum Command {
     /// Keeps an encrypted backup current in a folder, or writes one into a file, and checks it by restoring it
     Backup(backup::Backup),
     /// Restores the main server from a backup on a new machine, or only checks the backup
-    Restore(backup::Restore),
+    Restore(restore::Restore),
     /// Switches the service to the version that was installed last, or back
     Upgrade(upkeep::upgrade::Flags),
     /// Writes all that an engineer needs into one file, without names, codes or answers
@@ -188,7 +189,7 @@ fn dispatch(command: Command, page: PageFiles) -> Result<()> {
         Command::Setup(flags) => setup::run(&flags),
         Command::Doctor(flags) => doctor::run(&flags),
         Command::Backup(flags) => backup::backup(&flags),
-        Command::Restore(flags) => backup::restore(&flags),
+        Command::Restore(flags) => restore::restore(&flags),
         Command::Upgrade(flags) => upgrade::run(&flags),
         Command::SupportBundle(flags) => doctor::bundle(&flags),
         Command::Level => Ok(daemon::stdout::line(state::LEVEL)?),

@@ -16,8 +16,12 @@ use cluster::{
 };
 use daemon::CancellationToken;
 use ops_api::context_file::ContextFile;
-use protocol::{feed::CoordinatorEntry, wire::join::Newcomer};
-use state::{Command, LEVEL, State, bounds::HOST_NAMES_MAX, histories::HistoryCommand};
+use protocol::{feed::CoordinatorEntry, history::History, wire::join::Newcomer};
+use state::{
+    Command, LEVEL, State,
+    bounds::HOST_NAMES_MAX,
+    histories::{HISTORIES_LEVEL, HistoryCommand},
+};
 
 use super::lan_certificates;
 use crate::data_dir::{founding_file, lost_file};
@@ -48,6 +52,7 @@ impl Maintenance {
         let steps = async {
             let (has_founded, has_removed_lost) =
                 (self.found().await?, self.remove_lost_coordinators().await?);
+            self.note_restored().await?;
             let has_new_history = self.record_history().await?;
             if has_founded || has_removed_lost || has_new_history {
                 self.announce().await;
@@ -75,6 +80,7 @@ impl Maintenance {
     async fn run_loop(&self) -> Result<()> {
         self.found().await?;
         self.remove_lost_coordinators().await?;
+        self.note_restored().await?;
         let mut key_checked = false;
         loop {
             key_checked = key_checked || self.check_cluster_key();
@@ -145,28 +151,39 @@ impl Maintenance {
         if lost.is_empty() {
             return Ok(false);
         }
-        if self.centre.read(State::has_exams) {
+        lost_file::remove(&self.data).context("lost.json cannot be removed")?;
+        Ok(true)
+    }
+
+    /// Records that the centre may have lost closings and publications, which `recover` and `restore` cannot rule out.
+    async fn note_restored(&self) -> Result<()> {
+        let pending = history::pending(&self.data).context("history.json cannot be read; delete it")?;
+        let is_noted = |history: History| self.centre.read(State::restored_at) >= Some(history.began);
+        if pending.is_some_and(|history| !is_noted(history)) && self.centre.read(State::has_exams) {
             let command = state::SubjectCommand::Closing(state::closings::ClosingCommand::NoteRestored);
             self.propose_with_retry("recover", Command::Subject(command))
                 .await;
         }
-        lost_file::remove(&self.data).context("lost.json cannot be removed")?;
-        Ok(true)
+        Ok(())
     }
 
     /// Records the history that `recover` or `restore` has begun, as soon as the cluster's level allows that. Returns
     /// `false` if it recorded none.
     async fn record_history(&self) -> Result<bool> {
-        let Some(history) = history::pending(&self.data).context("history.json cannot be read; delete it")?
-        else {
+        let pending = history::pending(&self.data).context("history.json cannot be read; delete it")?;
+        let Some(mut history) = pending.filter(|_| self.centre.read(State::level) >= HISTORIES_LEVEL) else {
             return Ok(false);
         };
-        let restore = HistoryCommand::Restore(self.centre.id(), history);
-        let command = Command::Subject(state::SubjectCommand::Histories(restore));
-        let Some(command) = command.at_level(self.centre.read(State::level)) else {
-            return Ok(false);
-        };
-        self.propose_with_retry("recover", command).await;
+        if !self.centre.other_members().is_empty() && self.centre.read(State::history_id) != history.id {
+            // Coordinators that joined before `upgrade finish` have kept their backups under the replaced history.
+            history.replace(
+                &self.centre.read(State::history),
+                *self.centre.applied().borrow() + 1,
+            );
+        }
+        let restore = state::SubjectCommand::Histories(HistoryCommand::Restore(self.centre.id(), history));
+        self.propose_with_retry("recover", Command::Subject(restore))
+            .await;
         history::remove_pending(&self.data).context("history.json cannot be removed")?;
         Ok(true)
     }

@@ -84,7 +84,12 @@ pub(super) fn joined(flags: &Join) -> Result<Welcome, Failure> {
     };
     let bind = link_bind(&flags.link_address)?;
     let configuration = |_: &Welcome| configuration(flags, bind);
-    Ok(runtime.block_on(join::join(&request, &Limits::default(), configuration))?)
+    let welcome = runtime.block_on(join::join(&request, &Limits::default(), configuration))?;
+    // What an earlier node in this directory refused may be the installation that has just admitted this one.
+    crate::app::config::DataDirectory(request.data)
+        .replaced_histories()
+        .forget()?;
+    Ok(welcome)
 }
 
 fn public_url(flags: &Join) -> anyhow::Result<String> {

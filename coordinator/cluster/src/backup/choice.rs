@@ -80,14 +80,17 @@ impl Found {
     }
 
     pub(super) fn has_history_of(&self, other: &Self) -> bool {
-        let labels = self.label.as_ref().zip(other.label.as_ref());
-        self.history().id == other.history().id
-            && labels.is_none_or(|(one, other)| one.installation == other.installation)
+        self.may_have_installation_of(other) && self.history().id == other.history().id
     }
 
     /// Returns whether `other` has nothing that this series' history did not knowingly replace.
     pub(super) fn covers(&self, other: &Self) -> bool {
-        self.history().covers(other.history().id, other.index)
+        self.may_have_installation_of(other) && self.history().covers(other.history().id, other.index)
+    }
+
+    fn may_have_installation_of(&self, other: &Self) -> bool {
+        let labels = self.label.as_ref().zip(other.label.as_ref());
+        labels.is_none_or(|(one, other)| one.installation == other.installation)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Two small files in a series that say whose it is. `history` names the installation and the history whose entries the
 //! series has, and is encrypted like a backup file. `stopped` exists while the coordinator has gone on without the
-//! series. Version 0.7.0 wrote neither.
+//! series. Version 0.7.0 wrote neither, and an upgraded cluster writes no `history` before `upgrade finish`.
 
 use std::{fs, io, path::Path};
 

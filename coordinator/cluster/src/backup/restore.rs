@@ -227,7 +227,7 @@ fn cautions(
     let mut cautions = Vec::new();
     if branch.goes_by_time() {
         cautions.push(format!(
-            "version 0.7.0 wrote some of these backups, so the one with the latest time was taken: {}. If a lost machine was switched on \
+            "some of these backups are from before the upgrade to 0.8.0 was finished, so the one with the latest time was taken: {}. If a lost machine was switched on \
              again since, name another folder beside that one",
             taken.series.path.display()
         ));

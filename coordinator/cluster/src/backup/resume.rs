@@ -1,15 +1,19 @@
 //! Decides in which series, and after which entry, the writer goes on when the drive connects.
 
-use std::{fs, io, time::Duration};
+use std::{fs, io, path::Path, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use state::{Command, State, SubjectCommand, histories::HistoryCommand};
+use state::{
+    Command, State, SubjectCommand,
+    histories::{self, HistoryCommand},
+};
 use store::whole_file;
 
 use super::{
+    choice,
     label::{self, Label},
     segment::Position,
-    series::Series,
+    series::{ROOT, Series},
     target::{ContinuousBackup, Target},
 };
 use crate::{history, raft::NextChanges};
@@ -17,7 +21,7 @@ use crate::{history, raft::NextChanges};
 /// The timeout for catching up with the leader, before this coordinator's data is compared with its backup.
 const UP_TO_DATE_WITHIN: Duration = Duration::from_secs(5);
 
-/// Returns the series to write to, which exists and has its label, and the position after which the next segment
+/// Returns the series to write to, which exists and has its label if there is one, and the position after which the next segment
 /// begins. A new series begins with each history, and whenever another copy of the data directory has written further.
 pub(super) fn position(backup: &ContinuousBackup, target: &Target) -> Result<(Series, Position)> {
     let (label, record) = (current_label(backup)?, target.record());
@@ -27,25 +31,29 @@ pub(super) fn position(backup: &ContinuousBackup, target: &Target) -> Result<(Se
     let last = end
         .max(series.fulls.last().map(|full| full.position))
         .unwrap_or_default();
-    let is_of_history = record.history == label.history.id;
-    if !is_of_history || last.index > record.written_max.min(applied) {
-        if is_of_history {
-            tracing::warn!(
-                series = record.series,
-                "the backup is newer than this data directory, so a new series begins"
-            );
-            fork_if_behind(backup, last.index)?;
-        }
+    let history = label.as_ref().map(|label| label.history.id).unwrap_or_default();
+    if record.history != history || last.index > record.written_max.min(applied) {
+        tracing::warn!(
+            series = record.series,
+            "the backup is of another history, or newer than this data directory, so a new series begins"
+        );
         backup.save(target, |record| {
-            (record.series, record.history) = (backup.new_series_name(), label.history.id);
+            (record.series, record.history) = (backup.new_series_name(), history)
         })?;
+        return position(backup, target);
+    }
+    if let Some(label) = label.as_ref().filter(|_| end.is_none())
+        && fork_if_behind(backup, &record.folder, label)?
+    {
         return position(backup, target);
     }
     if !series.path.is_dir() {
         fs::create_dir(&series.path)?;
     }
     whole_file::sync_parent(&series.path)?;
-    label.write(&series.path, &backup.key)?;
+    if let Some(label) = label {
+        label.write(&series.path, &backup.key)?;
+    }
     label::mark_running(&series.path)?;
     if let Some(end) = end.filter(|_| is_damaged) {
         target.progress().set_broken(end.chain);
@@ -64,33 +72,46 @@ pub(super) fn position(backup: &ContinuousBackup, target: &Target) -> Result<(Se
     Ok((series, after))
 }
 
-fn current_label(backup: &ContinuousBackup) -> Result<Label> {
+/// Returns `None` while the cluster's level has no histories, unless a restore has begun one. A series then goes by its
+/// time, as it did in the version whose level the cluster still has.
+fn current_label(backup: &ContinuousBackup) -> Result<Option<Label>> {
     // Read the file first, because it is deleted only after the state has its history. The error becomes text, so that
     // the alarm does not blame the backup's drive.
     let pending = history::pending(&backup.data).map_err(|error| anyhow::anyhow!("history.json: {error}"))?;
     backup.centre.read(|state| {
         let cluster = state.cluster().context("the main server is not set up yet")?;
-        Ok(Label::new(cluster, pending.unwrap_or_else(|| state.history())))
+        let recorded = || (state.level() >= histories::HISTORIES_LEVEL).then(|| state.history());
+        Ok(pending
+            .or_else(recorded)
+            .map(|history| Label::new(cluster, history)))
     })
 }
 
-/// Begins a new history if the whole centre lacks entries up to `written` that its backup has, as after all data
+/// Begins a new history if the whole centre lacks entries that a series of its history in `folder` has, as after all data
 /// directories were put back from copies. The new history does not replace the old one, so a restore asks which to take.
-fn fork_if_behind(backup: &ContinuousBackup, written: u64) -> Result<()> {
-    let centre = &backup.centre;
+/// Returns whether it began one.
+fn fork_if_behind(backup: &ContinuousBackup, folder: &Path, label: &Label) -> Result<bool> {
+    let (centre, (all, _)) = (&backup.centre, choice::find(&folder.join(ROOT), &backup.key)?);
+    let is_own = |own: &Label| (own.installation, own.history.id) == (label.installation, label.history.id);
+    let of_history = all
+        .iter()
+        .filter(|found| found.label.as_ref().is_some_and(is_own));
+    let written = of_history.map(|found| found.index).max().unwrap_or_default();
+    let is_behind = || *centre.applied().borrow() < written;
     ensure!(
-        backup.runtime.block_on(centre.read_barrier(UP_TO_DATE_WITHIN)),
+        !is_behind() || backup.runtime.block_on(centre.read_barrier(UP_TO_DATE_WITHIN)),
         "it is newer than this machine's data, and waits until this machine reaches the others; start them"
     );
-    let (old, mut new) = (centre.read(State::history), history::draw(centre.now()));
-    new.inherit(&old);
-    let fork = Command::Subject(SubjectCommand::Histories(HistoryCommand::Fork(old.id, new)));
-    if *centre.applied().borrow() < written
-        && let Some(fork) = fork.at_level(centre.read(State::level))
-    {
-        backup.runtime.block_on(centre.propose("coordinator", fork))?;
+    if !is_behind() || centre.read(State::history_id) != label.history.id {
+        return Ok(false);
     }
-    Ok(())
+    let mut new = history::draw(centre.now());
+    new.inherit(&label.history);
+    let fork = SubjectCommand::Histories(HistoryCommand::Fork(label.history.id, new));
+    backup
+        .runtime
+        .block_on(centre.propose("coordinator", Command::Subject(fork)))?;
+    Ok(backup.runtime.block_on(centre.read_barrier(UP_TO_DATE_WITHIN)))
 }
 
 /// Returns the position of the last intact entry in the series, or `None` if it has no segment, and whether its last

@@ -6,7 +6,7 @@ use std::{fs, io, thread, time::Duration};
 use anyhow::Result;
 use daemon::CancellationToken;
 use protocol::history::HistoryId;
-use state::State;
+use state::{State, histories::HISTORIES_LEVEL};
 use tokio::time::Instant;
 use upkeep::drives;
 
@@ -29,8 +29,8 @@ struct Writer<'a> {
     backup: &'a ContinuousBackup,
     target: &'a Target,
     file: SegmentWriter,
-    /// The history that the state had recorded when the drive connected.
-    history: HistoryId,
+    /// What [`recorded_history`] returned when the drive connected. A change needs a new label.
+    history: Option<HistoryId>,
     connection: CancellationToken,
 }
 
@@ -59,7 +59,7 @@ impl<'a> Writer<'a> {
         let folder = target.record().folder;
         fs::metadata(folder.join(ROOT))?;
         drives::check_separate(&folder, &backup.data)?;
-        let history = backup.centre.read(State::history_id);
+        let history = backup.centre.read(recorded_history);
         let (series, after) = resume::position(backup, target)?;
         backup.save(target, |record| {
             record.written_max = record.written_max.max(after.index);
@@ -114,7 +114,7 @@ impl<'a> Writer<'a> {
             let is_current = match centre.changes_after(self.file.end.index)? {
                 NextChanges::Gap => return Ok(false),
                 NextChanges::Nothing => true,
-                NextChanges::Batch(_) if centre.read(State::history_id) != self.history => return Ok(false),
+                NextChanges::Batch(_) if centre.read(recorded_history) != self.history => return Ok(false),
                 NextChanges::Batch(batch) => {
                     self.backup.check_allowed(self.target)?;
                     self.backup.save(self.target, |record| {
@@ -169,4 +169,9 @@ impl Drop for Writer<'_> {
         }
         self.target.progress().connection = None;
     }
+}
+
+/// Returns the id of the state's history, or `None` while the cluster's level has no histories.
+fn recorded_history(state: &State) -> Option<HistoryId> {
+    (state.level() >= HISTORIES_LEVEL).then(|| state.history_id())
 }

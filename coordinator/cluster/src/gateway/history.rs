@@ -24,7 +24,9 @@ impl Gateway {
         let recorded_id = recorded.id;
         // A history that is not recorded yet is sent without those that it replaces, because coordinators that join
         // before `upgrade finish` still have one of those.
-        let history = pending.map_or(recorded, |pending| History::new(pending.id, pending.began));
+        let history = pending
+            .filter(|pending| pending.id != recorded_id)
+            .map_or(recorded, |pending| History::new(pending.id, pending.began));
         let sent = async {
             let progress = connection.progress();
             let opened = progress.timeout(self.stream_timeout(), connection.open()).await?;

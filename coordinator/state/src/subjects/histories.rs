@@ -21,6 +21,9 @@ use crate::{
     storage::{any_table::tables, table::Table},
 };
 
+/// The cluster's feature level from which histories are recorded.
+pub const HISTORIES_LEVEL: u16 = 12;
+
 /// The commands by which a coordinator records that a new history has begun, and what it learns of a lost one.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,6 +56,12 @@ impl State {
             .unwrap_or_default()
     }
 
+    /// Returns whether a node is known only from its exported logs, because it joined in a lost history. It counts as
+    /// removed until it dials and is taken back.
+    pub fn is_lost_node(&self, id: NodeId) -> bool {
+        self.registry.is_lost_node(id)
+    }
+
     /// Returns the id of [`Self::history`].
     pub fn history_id(&self) -> HistoryId {
         let current = self.subjects.histories.current.get(&());
@@ -67,7 +76,7 @@ impl Rules for HistoryCommand {
             Self::Fork(..) => "go on from an older copy",
             Self::NoteLostNode(..) => "note lost exam server",
         };
-        CommandSpec::new(name, 12, Idempotent, Audited)
+        CommandSpec::new(name, HISTORIES_LEVEL, Idempotent, Audited)
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {

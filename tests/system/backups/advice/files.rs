@@ -52,8 +52,12 @@ pub(super) async fn a_folder_is_carried(board: &Cluster, drive: &Drive, safe: &P
     let place = |path: &Path| carried.join(path.file_name().unwrap_or_default());
     let full = drive.files("full")?.pop().context("there is no full backup")?;
     copy_folder(&full, &place(&full))?;
-    for changes in drive.files("changes")? {
-        fs::copy(&changes, place(&changes))?;
+    for file in drive
+        .files("changes")?
+        .into_iter()
+        .chain([full.with_file_name("history")])
+    {
+        fs::copy(&file, place(&file))?;
     }
     // Only the changes have the candidates.
     let said = backup::described(board, &carried).await?;

@@ -248,11 +248,12 @@ impl Registry {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         self.known_district(entry.district)?;
-        if self.left.contains(&entry.id) {
+        let is_lost = self.is_lost_node(entry.id);
+        if self.left.contains(&entry.id) && !is_lost {
             return Err(Rejection::NodeLeft(entry.id));
         }
         let held = self.nodes.get(&entry.id).and_then(|row| row.contact.as_ref());
-        if let Some(held) = held {
+        if let Some(held) = held.filter(|held| !is_lost || held.signing_key != entry.signing_key) {
             return if held.signing_key == entry.signing_key {
                 Ok(Outcome::Done)
             } else {
@@ -280,6 +281,7 @@ impl Registry {
             }),
         };
         self.count(changes, |counters| counters.node = counters.node.max(entry.id));
+        self.left.remove(changes, &entry.id);
         self.add_node(entry.id, row, venue, changes);
         self.bump_directory_of(entry.id, changes);
         Ok(Outcome::Done)

@@ -25,6 +25,9 @@ use crate::{
     storage::row::Number,
 };
 
+/// The time of removal that marks a node which only a lost history knew. Nobody has removed such a node.
+const LOST_AT: Instant = Instant(i64::MIN);
+
 /// After a node's removal, candidates' old tokens stay valid until the end of every sitting that is running or opens
 /// within this time.
 const SOON_MS: i64 = 3_600_000;
@@ -113,7 +116,7 @@ impl Registry {
     }
 
     /// Registers a node that only a lost history knew, as one that was removed before any sitting. So no site waits for
-    /// it, and its certificate opens nothing. Its exam centre is not known, so it counts as its district's.
+    /// it. Its exam centre is not known, so it counts as its district's. If it still runs, it is taken back when it dials.
     pub(crate) fn add_lost_node(
         &mut self,
         id: NodeId,
@@ -138,9 +141,14 @@ impl Registry {
         };
         self.count(changes, |counters| counters.node = counters.node.max(id));
         self.add_node(id, row, None, changes);
-        self.left.put(changes, id, LeftRow { at: Instant(0) });
+        self.left.put(changes, id, LeftRow { at: LOST_AT });
         self.bump_directory_of(id, changes);
         Ok(Outcome::Done)
+    }
+
+    /// Returns whether [`Self::add_lost_node`] has registered this node, and it has not been taken back since.
+    pub(crate) fn is_lost_node(&self, id: NodeId) -> bool {
+        self.left.get(&id).is_some_and(|row| row.at == LOST_AT)
     }
 
     /// Replaces the cluster-wide token key. Every district's feed gets the new key, and the time until which tokens

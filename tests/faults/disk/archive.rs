@@ -188,11 +188,14 @@ async fn backups_go_on(cluster: &Cluster, spare: &Drive) -> Result<()> {
         );
     }
     ensure!(checked.contains("not whole"), "{checked}");
+    // The sitting is still open, so only a check that is long overdue begins.
+    let full = spare.files("full")?.pop().context("there is no full backup")?;
+    fs::write(full.join("checked"), "0")?;
     until("the incomplete backup passes its check", async || {
         let status = ctl(cluster, "status").await?["continuous_backups"]["1"].take();
         ensure!(
             status["problem"].is_null()
-                && status["checked_by"].is_string()
+                && status["checked_at"].as_i64() > Some(0)
                 && status["missing_sittings"][0] == 1,
             "{status}"
         );

@@ -44,6 +44,8 @@ pub struct Fork {
     pub folder: PathBuf,
     /// When a restore began it. `None` for an installation's first history.
     pub began: Option<Instant>,
+    /// Whether a restore has replaced it with one of the others.
+    pub is_replaced: bool,
     pub state: Restored,
 }
 
@@ -133,6 +135,10 @@ impl Restoring<'_> {
             }
             if count > 1 {
                 raft::discard_state(self.data).context("a trial restore cannot be deleted")?;
+                let replaced: Vec<_> = restored
+                    .iter()
+                    .flat_map(|(_, taken, _)| taken.history().replaces.into_keys())
+                    .collect();
                 let forks = restored.into_iter().map(|(_, taken, mut state)| {
                     let own = taken.series.path.display().to_string();
                     state
@@ -140,6 +146,7 @@ impl Restoring<'_> {
                         .extend(self.damage.iter().filter(|text| text.contains(&own)).cloned());
                     Fork {
                         folder: taken.series.path.clone(),
+                        is_replaced: replaced.contains(&taken.history().id),
                         began: Some(taken.history())
                             .filter(|history| *history != History::default())
                             .map(|history| history.began),
@@ -247,7 +254,7 @@ fn cautions(
     };
     for found in others.iter().filter(|found| is_left(found)) {
         cautions.push(format!(
-            "{} has changes that this state lacks",
+            "{} has changes that this state lacks. If candidates sat there, read the old disk before you close their exam",
             found.series.path.display()
         ));
     }

@@ -51,10 +51,11 @@ pub(super) fn position(backup: &ContinuousBackup, target: &Target) -> Result<(Se
         fs::create_dir(&series.path)?;
     }
     whole_file::sync_parent(&series.path)?;
-    if let Some(label) = label {
+    if let Some(label) = &label {
         label.write(&series.path, &backup.key)?;
     }
     label::mark_running(&series.path)?;
+    warn_if_replaced(backup, &record.folder, label.as_ref());
     if let Some(end) = end.filter(|_| is_damaged) {
         target.progress().set_broken(end.chain);
     }
@@ -85,6 +86,31 @@ fn current_label(backup: &ContinuousBackup) -> Result<Option<Label>> {
             .or_else(recorded)
             .map(|history| Label::new(cluster, history)))
     })
+}
+
+/// Raises an alarm if `folder` has the series of a centre that a restore has put in this one's place. The backup goes on,
+/// because that restore may have been a mistake.
+fn warn_if_replaced(backup: &ContinuousBackup, folder: &Path, own: Option<&Label>) {
+    let Some(own) = own else { return };
+    let replaces_own = |series: &Series| {
+        Label::read(&series.path, &backup.key)
+            .ok()
+            .flatten()
+            .is_some_and(|other| {
+                other.installation == own.installation && other.history.replaces.contains_key(&own.history.id)
+            })
+    };
+    if let Some(series) = Series::all_in(&folder.join(ROOT))
+        .unwrap_or_default()
+        .into_iter()
+        .find(replaces_own)
+    {
+        backup.centre.raise_for_a_day(format!(
+            "a restore has replaced this main server, as the backup's drive shows; switch this machine off, and use the new one. Only if \
+             that restore was a trial or a mistake, delete {}",
+            series.path.display()
+        ));
+    }
 }
 
 /// Begins a new history if the whole centre lacks entries that a series of its history in `folder` has, as after all data

@@ -34,10 +34,11 @@ pub fn signing_key_of(centre: &Centre, node: NodeId) -> Option<PublicKey> {
 }
 
 /// Returns whether `node` may upload and fetch the logs of `owner`. Both must be at the same site, but `owner` may have
-/// been removed.
+/// been removed. The site of a node that only a lost history knew is unknown, so no node has access to its logs.
 pub(super) fn may_touch(centre: &Centre, node: NodeId, owner: NodeId) -> bool {
     let site = site_of(centre, node);
-    site.is_some() && site == centre.read(|state| state.site_of_node(owner))
+    site.is_some()
+        && site == centre.read(|state| state.site_of_node(owner).filter(|_| !state.is_lost_node(owner)))
 }
 
 /// Returns all logs that `node` may access, with their watermarks.
@@ -46,7 +47,10 @@ pub(super) fn logs_of_site(centre: &Centre, node: NodeId) -> Vec<(LogId, Waterma
         return Vec::new();
     };
     centre.read(|state| {
-        let owners: BTreeSet<NodeId> = state.nodes_ever_at(site).collect();
+        let owners: BTreeSet<NodeId> = state
+            .nodes_ever_at(site)
+            .filter(|owner| !state.is_lost_node(*owner))
+            .collect();
         owners
             .into_iter()
             .flat_map(|owner| state.logs_of(owner))

@@ -37,6 +37,11 @@ impl Centre {
         change(self.reports().entry(self.id()).or_default());
     }
 
+    /// Raises an alarm with this text for a day.
+    pub(crate) fn raise_for_a_day(&self, text: String) {
+        self.inner.others.note(self.now(), text);
+    }
+
     fn reports(&self) -> MutexGuard<'_, BTreeMap<CoordinatorId, StorageReport>> {
         self.inner
             .storage_reports

@@ -34,8 +34,15 @@ pub(super) fn describe_forks(forked: &Forked) -> Result<String> {
             Some(began) => format!("It was restored or put back on {}.", shown(began, DAY_AND_TIME)?),
             None => "It was never restored.".to_owned(),
         };
+        let fate = match (fork.is_replaced, forked.0.iter().any(|other| other.is_replaced)) {
+            (true, _) => {
+                " A restore replaced it, and it ran on or was switched on again. This is usually NOT the one to take."
+            }
+            (false, true) => " It took the place of a lost main server, so it is usually the one to take.",
+            (false, false) => "",
+        };
         lines.push(format!(
-            "\n{}\n    {}\n    {origin}",
+            "\n{}\n    {}\n    {origin}{fate}",
             fork.folder.display(),
             describe_state(&fork.state)?
         ));

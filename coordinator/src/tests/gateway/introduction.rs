@@ -72,7 +72,12 @@ async fn only_the_clusters_own_word_takes_a_node_back() {
             .unwrap()
             .endorsement,
     };
+    // Its export was imported before it had a line again. That must not shut it out.
     let node = NodeId(40);
+    let lost = state::histories::HistoryCommand::NoteLostNode(node, PUNE, [7; 32]);
+    let lost = state::Command::Subject(state::SubjectCommand::Histories(lost));
+    centre.propose("test", lost).await.unwrap();
+    assert!(centre.read(|state| state.is_lost_node(node)));
     let mut altered = introduction(40);
     altered.word.endorsement.signing_key = [8; 32];
     for refused in [introduction(41), altered] {

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster::keys::evidence;
+use cluster::{gateway::access, keys::evidence};
 use ops_api::machines::logs::{ExportEnd, FinishLogImport, FinishedImport};
 use protocol::{
     cluster::ClusterKeys,
@@ -34,10 +34,12 @@ impl Handler for FinishLogImport {
         };
         let mut by_node = BTreeMap::<NodeId, Sections>::new();
         for section in blocking::run(checked).await?? {
-            by_node
-                .entry(section.0.maker.endorsement.node)
-                .or_default()
-                .push(section);
+            // After a restore, a new node may have the id of a lost one, whose export says nothing about the new one.
+            let maker = &section.0.maker.endorsement;
+            if access::signing_key_of(&service.centre, maker.node).is_none_or(|key| key == maker.signing_key)
+            {
+                by_node.entry(maker.node).or_default().push(section);
+            }
         }
         let mut finished = FinishedImport::default();
         for (node, sections) in by_node {

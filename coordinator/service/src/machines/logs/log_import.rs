@@ -64,7 +64,7 @@ impl Handler for ImportLog {
     }
 }
 
-/// Checks that `maker` may bring `log`: its own, or that of another node of its district. A maker that joined after the
+/// Checks that `maker` may bring `log`, which must be of its district. A maker that joined after the
 /// backup from which the centre was restored is registered first.
 async fn admit(
     service: &Service,
@@ -91,7 +91,7 @@ async fn admit(
             "log {log} is a copy from exam server {}, which this main server does not know; let that one connect, or import its own export first",
             log.node
         ))),
-        Some(district) if district == maker.district || log.node == maker.node => Ok(()),
+        Some(district) if district == maker.district => Ok(()),
         Some(_) => Err(ServiceError::conflict(format!(
             "exam server {} is of another district than log {log}; only its district's exam servers bring it",
             maker.node

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use exams::sheet::SheetReceipt;
 use protocol::{
-    ids::{AttemptKey, CandidateId, DeviceTag, ItemNo, NodeId, SittingId},
+    ids::{AttemptKey, CandidateId, DeviceTag, ItemNo, LogId, NodeId, SittingId},
+    merge::LatePolicy,
     record::{Event, Record, SubmittedBy},
     response::Response,
     time::Instant,
@@ -23,11 +24,17 @@ pub(super) struct Origins {
 }
 
 impl Origins {
-    /// Reads the logs of the districts in which `who` sat. Blocks the thread.
+    /// Reads the logs of the districts in which `who` sat. It takes only records that count towards the sheets, because
+    /// later ones may come from somebody who has read the answer key. Blocks the thread.
     pub(super) fn read(service: &Service, sitting: SittingId, who: &BTreeSet<CandidateId>) -> Self {
-        if who.is_empty() || !service.centre.read(|state| state.is_closed(sitting)) {
+        let sheets = service.sheets();
+        let exam = service.centre.read(|state| state.sitting(sitting)?.exam());
+        let basis = exam
+            .filter(|_| !who.is_empty())
+            .and_then(|exam| sheets.bases(exam, None).remove(&sitting));
+        let Some(basis) = basis else {
             return Self::default();
-        }
+        };
         let (mut receipts, mut districts) = (BTreeMap::new(), BTreeSet::new());
         for &candidate in who {
             let key = AttemptKey { sitting, candidate };
@@ -43,9 +50,13 @@ impl Origins {
             };
             nodes_of(state, sitting).filter(is_near).collect()
         });
-        let sheets = service.sheets();
+        let counts = |log: &LogId, sequence, record: &Record| {
+            let is_late = matches!(record.event, Event::Answered { late: true, .. });
+            basis.admits(log, sequence, record)
+                && (!is_late || basis.policy(record.attempt.candidate) == LatePolicy::CountLate)
+        };
         let records = sheets
-            .answer_records(sitting, who, sheets.logs_of(sitting, &nodes), |_, _, _| true)
+            .answer_records(sitting, who, sheets.logs_of(sitting, &nodes), counts)
             .inspect_err(
                 |error| tracing::warn!(%error, "answers under review are shown without their times"),
             );

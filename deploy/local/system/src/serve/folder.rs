@@ -150,6 +150,10 @@ impl Folder {
             }
             whole_file::replace(&key, &content)?;
             say(format_args!(
+                "If a test was open, only the old PC's disk has the answers after that time. If that disk can be read, bring them in before \
+                 students go on: see \"Read an old disk\" in the manual's page \"Recover\"."
+            ));
+            say(format_args!(
                 "This PC has no backup yet. Set one up again: see \"Key and backup\" in the console."
             ));
         } else {

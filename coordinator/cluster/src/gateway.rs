@@ -205,11 +205,7 @@ impl Gateway {
 
     async fn serve_node(self, node: NodeId, connection: Connection) {
         let history = self.send_history(&connection).await;
-        if self
-            .inner
-            .centre
-            .read(|state| state.has_left(node) && !state.is_lost_node(node))
-        {
+        if access::was_removed(&self.inner.centre, node) {
             tracing::warn!(%node, remote = %connection.remote_address(), "a node that was removed is sent away");
             // Wait until the node has learnt that it is admitted. If the close arrived first, the node would see a
             // failed dial and never learn of its removal.

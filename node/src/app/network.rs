@@ -67,13 +67,7 @@ impl Network {
             pending,
         } = storage;
         let known = coordinators(&settings.link, &feed);
-        let uplink = uplink::start(
-            &settings.link,
-            known.clone(),
-            data.replaced_histories(),
-            endpoint.clone(),
-            tasks,
-        );
+        let uplink = start_uplink(data, settings, &known, endpoint, tasks);
         introduce(data, own, &feed, &uplink, tasks)?;
         let refetch = start_refetch(own, &on_disk, &uplink, pending, &attempts, tasks);
         let ship = start_ship(data, settings, (&on_disk, &time), &uplink, &reporter, tasks);
@@ -134,6 +128,22 @@ impl Network {
             uplink,
         })
     }
+}
+
+fn start_uplink(
+    data: &DataDirectory,
+    settings: &NodeSettings,
+    known: &Coordinators,
+    endpoint: &Endpoint,
+    tasks: &Tasks,
+) -> Uplink {
+    uplink::start(
+        &settings.link,
+        known.clone(),
+        data.replaced_histories(),
+        endpoint.clone(),
+        tasks,
+    )
 }
 
 /// Returns a function that lists this node's outgoing connections to peers. A peer accepts streams only on a connection

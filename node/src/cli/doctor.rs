@@ -148,6 +148,18 @@ fn centre(
         // The centre is answering, and probes would take bandwidth from the backlog for half a minute.
         return Ok(vec![slow_line(backlog)]);
     }
+    if let Some(address) = status.and_then(|status| status.wan.refused.as_ref()) {
+        // A probe cannot tell a replaced centre from the current one, and would call the line good.
+        let message = format!(
+            "The main server at {address} was replaced by a restore or a recovery, and runs again. This exam server refuses it, so answers \
+             wait here. Ask the board to stop it, and to start the new one. Only if the board says that the restore was a mistake:"
+        );
+        return Ok(vec![Finding::warning(
+            "centre",
+            message,
+            "sudo pariksha-node forget-restores",
+        )]);
+    }
     let known = TrustAnchor::Trusted(identity.authorities().clone());
     let to = |coordinators| Reachability::to(coordinators, &known, None, &settings.link.limits);
     let way = block_on(async {
@@ -167,17 +179,7 @@ fn centre(
     // An unreachable centre is only a warning, because exams continue without it.
     findings.extend(way.lines(Finding::warning));
     findings.push(way.clock());
-    if let Some(address) = status.and_then(|status| status.wan.refused.as_ref()) {
-        let message = format!(
-            "The main server at {address} was replaced by a restore or a recovery, and runs again. This exam server refuses it. Ask the \
-             board to stop it, and to start the new one. Only if the board says that the restore was a mistake:"
-        );
-        findings.push(Finding::warning(
-            "centre",
-            message,
-            "sudo pariksha-node forget-restores",
-        ));
-    } else if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
+    if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
         findings.push(not_linked(&way, settings.link.address));
     }
     Ok(findings)

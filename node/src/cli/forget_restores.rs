@@ -21,8 +21,9 @@ pub(super) fn run(place: &PathArgs) -> Result<(), Failure> {
         .forget()
         .with_context(|| format!("{} cannot be deleted", replaced.0.display()))?;
     Ok(stdout::line(if had_any {
-        "This exam server accepts the replaced main server again, and links to it within a minute. Keep the machine that was restored by \
-         mistake switched off, or the refusal comes back."
+        "This exam server accepts the replaced main server again. Keep the machine that was restored by mistake switched off, or the \
+         refusal comes back.\nIf the line stays cut for a minute, this exam server lacks the old machines' address. Give it, and restart: \
+         pariksha-node config set link.coordinators ADDRESS:7400"
     } else {
         "This exam server refuses no main server, so nothing was changed."
     })?)

@@ -38,7 +38,7 @@ pub(super) fn position(backup: &ContinuousBackup, target: &Target) -> Result<(Se
             "the backup is of another history, or newer than this data directory, so a new series begins"
         );
         backup.save(target, |record| {
-            (record.series, record.history) = (backup.new_series_name(), history)
+            (record.series, record.history) = (backup.new_series_name(), history);
         })?;
         return position(backup, target);
     }

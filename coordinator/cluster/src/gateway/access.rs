@@ -17,6 +17,11 @@ pub fn district_of(centre: &Centre, node: NodeId) -> Option<DistrictId> {
     centre.read(|state| state.member(node).map(|row| row.district))
 }
 
+/// Returns whether somebody has removed the node. A node that only a lost history knew may still be taken back.
+pub(super) fn was_removed(centre: &Centre, node: NodeId) -> bool {
+    centre.read(|state| state.has_left(node) && !state.is_lost_node(node))
+}
+
 /// Returns the node's site, or `None` if the node is not a member.
 pub fn site_of(centre: &Centre, node: NodeId) -> Option<Site> {
     centre.read(|state| state.member(node).and(state.site_of_node(node)))

@@ -27,7 +27,7 @@ fn describe_state(state: &Restored) -> Result<String> {
 /// Says what each history in a forked folder holds, and how to choose one.
 pub(super) fn describe_forks(forked: &Forked) -> Result<String> {
     let mut lines = vec![format!(
-        "{forked}, so nothing was restored. Neither has all that the other has."
+        "{forked}, so you must choose one. Neither has all that the other has."
     )];
     for fork in &forked.0 {
         let origin = match fork.began {

@@ -288,9 +288,8 @@ fn every_answer() {
         ("14 01 050e 01 0000", PeerResponse::Checkups(vec![checkup()])),
     ];
     let all = table.into_iter().chain(answers_on_storage());
-    check_variants(&Vec::from_iter(
-        all.map(|(bytes, answer)| (bytes, Printed(answer))),
-    ));
+    let printed: Vec<_> = all.map(|(bytes, answer)| (bytes, Printed(answer))).collect();
+    check_variants(&printed);
 }
 
 const EVIDENCE: &str = "12 01 02 0000000000000000000000000000000000000000000000000000000000000000 03";

@@ -99,6 +99,10 @@ impl<'a> Story<'a> {
                 if let Some(&pc) = named.choose(self.random) {
                     self.pcs[pc].serve(&[]).await?;
                     self.confirm(pc).await?;
+                    if pc < source {
+                        let alarm = "a restore has replaced this main server";
+                        backup::until_alarm(&self.pcs[pc].board(), alarm).await?;
+                    }
                     self.cut_power(pc)?;
                 }
             }

@@ -18,6 +18,7 @@
 //! | `take another copy`, `is not empty`, `never be two`, `not a backup of` | `care`, with `machines` for `recover` |
 //! | `the two files are swapped`, a wrong key | `offices::serve` |
 //! | `each went on alone` | [`super::mishaps`], `faults::losses` |
+//! | `a restore has replaced this main server` | `faults::losses` |
 //! | `the latest time was taken` | `cluster::backup::tests::histories` |
 //! | `recover` without `--yes`, `replaced by a restore`, a lost sitting | `machines` |
 //! | `finish` frees a restored machine's address | `coordinator::tests::gateway::joining::restored` |

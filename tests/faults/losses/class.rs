@@ -49,7 +49,8 @@ pub(super) struct Class {
     sign_ins: Vec<SignIn>,
     /// The candidates whose exam is open at the PC in use.
     seats: BTreeMap<CandidateId, Seat>,
-    /// Those who have handed in at any PC. If a restore has lost that, they only hand in again at the end.
+    /// The candidates who have handed in at any PC. If a restore loses a hand-in, that candidate gives no further
+    /// answers, and hands in again at the end of the story.
     finished: BTreeSet<CandidateId>,
     /// Every answer that any PC has acknowledged, in the true order.
     pub(super) answers: Vec<Answer>,

@@ -46,8 +46,8 @@ pub(super) struct AnswerDigests {
     pub(super) digests: [Hash; 2],
     /// The items for which devices sent conflicting answers, each with those answers.
     pub(super) disputed: Vec<(ItemNo, Register)>,
-    /// Those of the disputed items to which the sheet added a later answer. The digests have their first answer, so
-    /// that they can be compared with the records.
+    /// The items that are under review because the sheet added a later answer to them. The digests include only each
+    /// such item's first answer on the sheet, so that they can be compared with the digests of the recorded attempt.
     pub(super) with_later_answer: BTreeSet<ItemNo>,
 }
 

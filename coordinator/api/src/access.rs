@@ -4,4 +4,5 @@ pub mod accounts;
 pub(crate) mod act;
 pub mod approvals;
 pub mod audit;
+pub mod examiners;
 pub mod officer_secret;

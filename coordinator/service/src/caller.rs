@@ -2,9 +2,9 @@
 
 use std::{collections::BTreeSet, net::IpAddr};
 
-use ops_api::{AlarmPlace, Permission};
+use ops_api::{AlarmPlace, Permission, Spec, access::examiners};
 use protocol::{ids::DistrictId, role::Role};
-use state::{Actor, Profile};
+use state::{Account, Actor, Profile, examiners::ExaminerId};
 
 /// The name under which the operators' token appears, for example in the audit log.
 pub(crate) const OPS: &str = "ops";
@@ -17,6 +17,8 @@ pub enum Caller {
     /// The holder of both the operators' token and the named officer's secret.
     Officer(String),
     Person(Profile),
+    /// A person without a role, who may call only [`examiners::OPERATIONS`], and only about her own tests.
+    Examiner(ExaminerId, Profile),
     /// The holder of a named token, or of the operators' token in strict mode.
     Program(Profile),
     /// A command on this coordinator's machine, which proved that it can read the coordinator's private key.
@@ -28,12 +30,34 @@ pub enum Caller {
 pub(crate) struct Scope(Option<BTreeSet<DistrictId>>);
 
 impl Caller {
+    pub(crate) fn signed_in(account: &Account) -> Self {
+        let profile = account.profile.clone();
+        if profile.is_examiner() {
+            Self::Examiner(ExaminerId(account.number), profile)
+        } else {
+            Self::Person(profile)
+        }
+    }
+
+    /// Returns whether the caller may call an operation at all. What its parameters name is checked separately.
+    pub fn may_call(&self, spec: Spec) -> bool {
+        self.has(spec.permission) || (self.examiner().is_some() && examiners::OPERATIONS.contains(&spec.name))
+    }
+
+    /// Returns the caller's id if she is an examiner.
+    pub fn examiner(&self) -> Option<ExaminerId> {
+        match self {
+            Self::Examiner(id, _) => Some(*id),
+            _ => None,
+        }
+    }
+
     /// Returns whether the caller has `permission`. Approval by two officers is enforced separately, by the state
     /// machine.
     pub fn has(&self, permission: Permission) -> bool {
         match self {
             _ if permission == Permission::Anyone => true,
-            Self::Anonymous(_) => false,
+            Self::Anonymous(_) | Self::Examiner(..) => false,
             Self::Operator | Self::Officer(_) => permission != Permission::Host,
             Self::Person(profile) | Self::Program(profile) => {
                 permission.roles().iter().any(|role| profile.roles.contains(role))
@@ -45,7 +69,7 @@ impl Caller {
     /// Returns the caller's profile, or `None` for callers whose access is not based on roles.
     pub fn profile(&self) -> Option<&Profile> {
         match self {
-            Self::Person(profile) | Self::Program(profile) => Some(profile),
+            Self::Person(profile) | Self::Examiner(_, profile) | Self::Program(profile) => Some(profile),
             Self::Anonymous(_) | Self::Operator | Self::Officer(_) | Self::Host => None,
         }
     }
@@ -53,6 +77,9 @@ impl Caller {
     /// Returns the districts in which the caller has `permission`: their own, unless a role other than `district`
     /// grants it.
     pub(crate) fn scope(&self, permission: Permission) -> Scope {
+        if let Self::Examiner(_, profile) = self {
+            return Scope(Some(profile.districts.clone()).filter(|own| !own.is_empty()));
+        }
         let is_limited = |profile: &&Profile| {
             permission
                 .roles()
@@ -77,7 +104,7 @@ impl Caller {
         match self {
             Self::Officer(name) => Some(name),
             Self::Person(profile) => profile.is_officer().then_some(&profile.name),
-            Self::Anonymous(_) | Self::Operator | Self::Program(_) | Self::Host => None,
+            Self::Anonymous(_) | Self::Operator | Self::Examiner(..) | Self::Program(_) | Self::Host => None,
         }
     }
 
@@ -88,6 +115,7 @@ impl Caller {
             Self::Officer(name) => Actor::Officer(name).to_string(),
             Self::Person(profile) if profile.is_officer() => Actor::Officer(&profile.name).to_string(),
             Self::Person(profile) => Actor::User(&profile.name).to_string(),
+            Self::Examiner(_, profile) => Actor::Examiner(&profile.name).to_string(),
             Self::Program(profile) => Actor::Token(&profile.name).to_string(),
             Self::Host => "host".to_owned(),
         }

@@ -50,7 +50,7 @@ impl Service {
         request: O,
     ) -> Result<O::Output, ServiceError> {
         let parameters = request.parameters();
-        let allowed = self.authorize(&caller, O::SPEC.permission, &parameters).await;
+        let allowed = self.authorize(&caller, O::SPEC, &parameters).await;
         let outcome = match allowed.and(
             request
                 .check_instants()

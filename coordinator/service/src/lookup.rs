@@ -1,9 +1,27 @@
 //! Resolves the papers, exams and sittings that a request names, with errors for unknown ones.
 
 use protocol::ids::{PaperRef, SittingId};
-use state::{State, exam::Exam};
+use state::{
+    State,
+    exam::Exam,
+    examiners::{ExaminerId, TESTS_LEVEL},
+};
 
-use crate::{Remedy, Service, ServiceError};
+use crate::{Caller, Remedy, Service, ServiceError};
+
+/// Returns who would own a test that the caller creates now. Returns `None` if she can create only an exam of the board.
+pub(crate) fn test_owner(state: &State, caller: &Caller) -> Option<ExaminerId> {
+    let is_sole_officer =
+        state.approves_alone() && state.level() >= TESTS_LEVEL && !matches!(caller, Caller::Program(_));
+    caller
+        .examiner()
+        .or(is_sole_officer.then_some(ExaminerId::OFFICER))
+}
+
+/// Returns whether the caller's acts wait for a second officer.
+pub(crate) fn needs_second_officer(state: &State, caller: &Caller) -> bool {
+    caller.examiner().is_none() && state.has_officers()
+}
 
 /// Parses a paper's version, such as `1v1`.
 pub(crate) fn paper_ref(text: &str) -> Result<PaperRef, ServiceError> {

@@ -72,9 +72,10 @@ pub use storage::{
     table::RestoreError,
 };
 pub use subjects::{
-    access, banks, cases, closings, countersigned, debarments, deliveries, departures, differences, exam,
-    hall_codes, histories, incidents, irregularities, joint_draws, keys, lan, languages, locks, occupancy,
-    one_pc, places, plans, portal, results, retirement, shares, shifts, sites, slips, venues,
+    access, banks, cases, class_lists, closings, countersigned, debarments, deliveries, departures,
+    differences, exam, examiners, hall_codes, histories, incidents, irregularities, joint_draws, keys, lan,
+    languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, shared_banks, shares,
+    shifts, shown_marks, sites, slips, venues,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -152,6 +153,14 @@ pub enum SubjectCommand {
     Banks(banks::BankCommand) = 25,
     /// Records that a restore or a recovery has begun a new history.
     Histories(histories::HistoryCommand) = 26,
+    /// Creates a test with its papers and people, or changes who runs it.
+    Examiners(examiners::ExaminerCommand) = 27,
+    /// Shares a bank with examiners.
+    SharedBanks(shared_banks::SharedBankCommand) = 28,
+    /// Shows a test's marks without its key.
+    ShownMarks(shown_marks::ShownMarksCommand) = 29,
+    /// Records the IDs and further columns of a test's list.
+    ClassLists(class_lists::ClassListCommand) = 30,
 }
 
 impl SubjectCommand {
@@ -184,6 +193,10 @@ impl SubjectCommand {
             Self::Debarments(command) => command,
             Self::OnePc(command) => command,
             Self::Histories(command) => command,
+            Self::Examiners(command) => command,
+            Self::SharedBanks(command) => command,
+            Self::ShownMarks(command) => command,
+            Self::ClassLists(command) => command,
         }
     }
 }
@@ -216,6 +229,10 @@ storage::any_table::tables! {
         banks: banks::Banks = banks::Banks::new(),
         joint_draws: joint_draws::JointDraws = joint_draws::JointDraws::new(),
         histories: histories::Histories = histories::Histories::new(),
+        examiners: examiners::Examiners = examiners::Examiners::new(),
+        shared_banks: shared_banks::SharedBanks = shared_banks::SharedBanks::new(),
+        shown_marks: shown_marks::ShownMarks = shown_marks::ShownMarks::new(),
+        class_lists: class_lists::ClassLists = class_lists::ClassLists::new(),
     }
 }
 
@@ -248,6 +265,10 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     shifts::golden,
     banks::golden,
     histories::golden,
+    examiners::golden,
+    shared_banks::golden,
+    shown_marks::golden,
+    class_lists::golden,
 ];
 
 #[cfg(test)]

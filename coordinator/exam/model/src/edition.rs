@@ -19,6 +19,9 @@ use serde::{Deserialize, Serialize};
 /// attempt was sat. Format 3 adds [`Manifest::scale`], and only an edition with a scale has it.
 pub const FORMAT: u16 = 3;
 
+/// Follows the approver's name in everything that is signed about a test, so that no signed format needs a new field.
+pub const TEST_MARK: &str = " (a test, which its examiner runs alone)";
+
 /// One signed version of an exam's answer sheets, approved by two officers: a closing, or a later exception that amends
 /// it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

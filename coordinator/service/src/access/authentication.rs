@@ -58,7 +58,7 @@ impl Service {
     /// is read.
     pub async fn admit(&self, credentials: Credentials<'_>, spec: Spec) -> Result<Caller, ServiceError> {
         let (caller, error) = match self.authenticate_currently(credentials, spec.permission).await {
-            Ok(caller) if caller.has(spec.permission) => return Ok(caller),
+            Ok(caller) if caller.may_call(spec) => return Ok(caller),
             Ok(caller) => (caller.clone(), denied(&caller, spec.permission)),
             // Requests without a token are not audited, because port scanners would fill the audit log.
             Err(error) if credentials.token.is_none() => return Err(error),
@@ -80,10 +80,11 @@ impl Service {
     pub(crate) async fn authorize(
         &self,
         caller: &Caller,
-        permission: Permission,
+        spec: Spec,
         parameters: &Parameters,
     ) -> Result<(), ServiceError> {
-        if !caller.has(permission) {
+        let permission = spec.permission;
+        if !caller.may_call(spec) {
             return Err(denied(caller, permission));
         }
         for (name, value) in &parameters.0 {
@@ -186,7 +187,7 @@ impl Service {
                 account_secrets::account_of(&self.cluster_key, state, token, self.clock.for_sign_in())
                     .filter(|account| !sign_in::lacks_authenticator(state, account))
                     .ok_or_else(ended)?;
-            return Ok(Some(Caller::Person(account.profile.clone())));
+            return Ok(Some(Caller::signed_in(account)));
         }
         Ok(if !is_token(token, &cluster.ops_token_hash) {
             state
@@ -234,6 +235,9 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
             "in strict mode the operators' token is only an engineer's; sign in with the role {needed}"
         ))
         .remedy(Remedy::SignIn),
+        Caller::Examiner(_, Profile { name, .. }) => ServiceError::forbidden(format!(
+            "this needs the role {needed}, and {name} is an examiner, who runs only her own tests"
+        )),
         Caller::Person(Profile { name, roles, .. }) | Caller::Program(Profile { name, roles, .. }) => {
             ServiceError::forbidden(format!(
                 "this needs the role {needed}, and {name} has {}; ask an officer for it",

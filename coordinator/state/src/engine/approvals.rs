@@ -1,6 +1,6 @@
 //! The rule of two: in a cluster with officers, an [`Act`] is carried out only when two of them have approved it. One
 //! person acts alone if there are no officers, in one-officer mode, and to add or remove an officer while there are
-//! fewer than two. The caller has already authenticated the officers.
+//! fewer than two. An examiner acts alone in her tests. The caller has already authenticated the officers.
 //!
 //! The first approval creates a request with an id, which a second officer approves or rejects without entering the act
 //! again.
@@ -65,6 +65,24 @@ impl State {
                 Ok(Outcome::Decided(Decision::Waits { what, first }))
             }
         }
+    }
+
+    /// Carries out an examiner's act without an approval. The wall has already checked that it concerns only her tests.
+    pub(crate) fn decide_as_examiner(
+        &mut self,
+        act: &Act,
+        name: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        self.check_act(act, at)?;
+        let what = self.describe(act);
+        self.carry_out(act, &[name], at, changes)?;
+        // An officer may have asked for the same act, and her request must not outlive it.
+        if self.registry.consent.approvals.contains(&act.subject()) {
+            self.registry.consent.approvals.remove(changes, &act.subject());
+        }
+        Ok(Outcome::Decided(Decision::Done { what }))
     }
 
     /// Returns whether this would be the only, the first or the second approval.
@@ -163,7 +181,7 @@ impl State {
         }
     }
 
-    fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
+    pub(super) fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
         self.check_open_dealing(act)?;
         match act {
             Act::Subject(command) => command.rules().check(self, at),

@@ -20,6 +20,9 @@ impl State {
         self.check_needs(stamped)?;
         let at = stamped.at;
         let approval = match &stamped.command {
+            Command::Decide { act, .. } if self.examiner_by(&stamped.by)?.is_some() => {
+                return self.check_act(act, at).map(|()| false);
+            }
             Command::Decide { act, officer } => self.check_approval(act, officer.as_deref(), at)?,
             Command::ApproveRequest { request, officer } => {
                 self.check_approval(&self.pending_request(request, at)?.act, Some(officer), at)?

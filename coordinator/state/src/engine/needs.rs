@@ -49,8 +49,9 @@ impl State {
         })
     }
 
-    /// Refuses a command that was proposed without the approvals that it needs.
+    /// Refuses a command that its author may not issue, or that was proposed without the approvals that it needs.
     pub(super) fn check_needs(&self, stamped: &Stamped) -> Result<(), Rejection> {
+        self.check_wall(stamped)?;
         match self.approval_needed(&stamped.command, &stamped.by, stamped.at)? {
             Needs::OnePerson => Ok(()),
             Needs::TwoOfficers => Err(Rejection::OfficerNeeded),

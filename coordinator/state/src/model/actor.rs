@@ -11,6 +11,8 @@ use std::fmt;
 pub enum Actor<'a> {
     /// A person whose approvals count.
     Officer(&'a str),
+    /// A person who runs her own tests, and may issue only the commands that concern them.
+    Examiner(&'a str),
     /// Any other person with an account.
     User(&'a str),
     /// A program with a named token.
@@ -21,19 +23,25 @@ impl<'a> Actor<'a> {
     /// Parses the stored form. Returns `None` for the operators' token and for the centre's own tasks.
     pub fn parse(by: &'a str) -> Option<Self> {
         let (prefix, name) = by.split_once(' ')?;
-        [Self::Officer(name), Self::User(name), Self::Token(name)]
-            .into_iter()
-            .find(|actor| actor.prefix() == prefix)
+        [
+            Self::Officer(name),
+            Self::Examiner(name),
+            Self::User(name),
+            Self::Token(name),
+        ]
+        .into_iter()
+        .find(|actor| actor.prefix() == prefix)
     }
 
     pub fn name(self) -> &'a str {
-        let (Self::Officer(name) | Self::User(name) | Self::Token(name)) = self;
+        let (Self::Officer(name) | Self::Examiner(name) | Self::User(name) | Self::Token(name)) = self;
         name
     }
 
     fn prefix(self) -> &'static str {
         match self {
             Self::Officer(_) => "officer",
+            Self::Examiner(_) => "examiner",
             Self::User(_) => "user",
             Self::Token(_) => "token",
         }
@@ -55,6 +63,7 @@ mod tests {
         for (actor, stored) in [
             (Actor::Officer("Asha Rao"), "officer Asha Rao"),
             (Actor::User("officer Asha"), "user officer Asha"),
+            (Actor::Examiner("Meera"), "examiner Meera"),
             (Actor::Token("ops"), "token ops"),
         ] {
             assert_eq!(actor.to_string(), stored);

@@ -117,10 +117,13 @@ impl State {
     }
 
     /// Whether `by` needs approval for the commands that an exam restricts to two officers. While one officer approves
-    /// alone, a marker or other non-officer still does.
+    /// alone, a marker or other non-officer still does. An examiner never does, because she reaches only her tests.
     pub fn needs_countersignature(&self, by: &str) -> bool {
-        self.has_officers()
-            || (self.approves_alone() && matches!(Actor::parse(by), Some(Actor::User(_) | Actor::Token(_))))
+        match Actor::parse(by) {
+            Some(Actor::Examiner(_)) => false,
+            Some(Actor::User(_) | Actor::Token(_)) => self.has_officers() || self.approves_alone(),
+            Some(Actor::Officer(_)) | None => self.has_officers(),
+        }
     }
 
     /// Whether an act needs a second officer's approval.
@@ -145,7 +148,9 @@ impl State {
     /// Formats the approvers `by` for an exam's signed files. It adds a note if one person could have decided
     /// everything, because outsiders must be able to see that.
     pub(crate) fn signed_by(&self, exam: ExamId, by: &str) -> String {
-        if self.approves_alone() {
+        if self.test(exam).is_some() {
+            format!("{by}{}", exams::edition::TEST_MARK)
+        } else if self.approves_alone() {
             format!("{by} (one officer, approving alone)")
         } else if self.was_begun_alone(exam) {
             format!("{by} (exam begun under one officer, approving alone)")
@@ -182,7 +187,7 @@ impl State {
     /// adding a second officer changes no result.
     pub fn has_one_marker(&self, sitting: SittingId) -> bool {
         let exam = self.sitting(sitting).and_then(Sitting::exam);
-        exam.is_some_and(|exam| self.was_begun_alone(exam))
+        exam.is_some_and(|exam| self.test(exam).is_some() || self.was_begun_alone(exam))
     }
 
     fn was_begun_alone(&self, exam: ExamId) -> bool {

@@ -139,7 +139,7 @@ async fn enrol(
 
 fn own_name(caller: &Caller) -> Result<&str, ServiceError> {
     match caller {
-        Caller::Person(profile) => Ok(&profile.name),
+        Caller::Person(profile) | Caller::Examiner(_, profile) => Ok(&profile.name),
         _ => Err(ServiceError::bad_request(
             "this is for somebody who has signed in, and a token has not",
         )),
@@ -339,9 +339,7 @@ async fn set_credentials(
         generation: account.generation,
         credentials: credentials.clone(),
     };
-    service
-        .propose(&Caller::Person(account.profile.clone()), command)
-        .await?;
+    service.propose(&Caller::signed_in(account), command).await?;
     // Return the credentials that were just set, not the stored ones. If officers have reset the account meanwhile, a
     // session made from them is then invalid, as it should be.
     Ok(Account {
@@ -371,7 +369,7 @@ async fn record_sign_in(
         totp_step,
     };
     service
-        .propose(&Caller::Person(account.profile.clone()), command)
+        .propose(&Caller::signed_in(account), command)
         .await
         .map(drop)
 }

@@ -93,9 +93,12 @@ impl Handler for FetchShare {
 fn account_name(caller: &Caller) -> Option<&str> {
     match caller {
         Caller::Person(profile) => Some(&profile.name),
-        Caller::Anonymous(_) | Caller::Operator | Caller::Officer(_) | Caller::Program(_) | Caller::Host => {
-            None
-        }
+        Caller::Anonymous(_)
+        | Caller::Operator
+        | Caller::Officer(_)
+        | Caller::Examiner(..)
+        | Caller::Program(_)
+        | Caller::Host => None,
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::{
     model::{
+        actor::Actor,
         command::{Command, Stamped},
         effects::{Changes, Outcome},
         rejection::Rejection,
@@ -17,7 +18,10 @@ impl State {
     ) -> Result<Outcome, Rejection> {
         let (registry, at) = (&mut self.registry, stamped.at);
         match &stamped.command {
-            Command::Decide { act, officer } => self.decide_act(act, officer.as_deref(), at, changes),
+            Command::Decide { act, officer } => match Actor::parse(&stamped.by) {
+                Some(Actor::Examiner(name)) => self.decide_as_examiner(act, name, at, changes),
+                _ => self.decide_act(act, officer.as_deref(), at, changes),
+            },
             Command::ApproveRequest { request, officer } => self.approve(request, officer, at, changes),
             Command::RejectRequest {
                 request,

@@ -70,9 +70,9 @@ pub struct Profile {
     pub name: String,
     /// A phone number at which colleagues can reach the person. It may be empty.
     pub phone: String,
-    /// The granted roles. There is at least one.
+    /// The granted roles. An examiner has none, and everybody else at least one.
     pub roles: BTreeSet<Role>,
-    /// The districts that [`Role::District`] gives access to. Empty without that role.
+    /// The districts that [`Role::District`] gives access to, or to which an examiner is limited. Otherwise it is empty.
     pub districts: BTreeSet<DistrictId>,
 }
 

@@ -4,7 +4,7 @@
 //! Invariant: an account has [`Role::Officer`] if and only if the table of officers has an active row with its name.
 //! Approvals are checked against that table.
 
-use protocol::{hash::Hash, role::Role, time::Instant};
+use protocol::{hash::Hash, ids::DistrictId, role::Role, time::Instant};
 use serde::{Deserialize, Serialize};
 
 use super::Registry;
@@ -72,6 +72,15 @@ pub struct Token {
 impl Profile {
     pub fn is_officer(&self) -> bool {
         self.roles.contains(&Role::Officer)
+    }
+
+    pub fn is_examiner(&self) -> bool {
+        self.roles.is_empty()
+    }
+
+    /// Whether an examiner may hold tests in a district. One without districts may do so in all.
+    pub fn examines_in(&self, district: DistrictId) -> bool {
+        self.districts.is_empty() || self.districts.contains(&district)
     }
 
     /// Whether `name` is this profile's name, ignoring case and spaces.
@@ -283,6 +292,22 @@ impl Registry {
             Ok(())
         };
         match change {
+            AccessChange::AddAccount(profile) if self.admits_examiner(profile) => self
+                .check_details(profile)
+                .and_then(|()| access.check_name_is_free(&profile.name)),
+            AccessChange::EditAccount(profile)
+                if access
+                    .account(&profile.name)
+                    .is_ok_and(|held| held.profile.is_examiner()) =>
+            {
+                if !profile.is_examiner() {
+                    return Err(Rejection::NotPossible(format!(
+                        "{} is an examiner, and cannot have a role; add a second account for that",
+                        profile.name
+                    )));
+                }
+                self.check_details(profile)
+            }
             AccessChange::AddAccount(profile) => self
                 .check_profile(profile)
                 .and_then(|()| access.check_name_is_free(&profile.name)),
@@ -315,9 +340,22 @@ impl Registry {
         }
     }
 
+    /// Whether this is an examiner's profile, and the cluster's level has examiners.
+    fn admits_examiner(&self, profile: &Profile) -> bool {
+        profile.is_examiner() && self.level.get(&()).is_some_and(|level| *level >= 12)
+    }
+
+    /// Checks what every profile has, with or without roles.
+    fn check_details(&self, profile: &Profile) -> Result<(), Rejection> {
+        check_texts(profile)?;
+        profile
+            .districts
+            .iter()
+            .try_for_each(|id| self.known_district(*id).map(drop))
+    }
+
     fn check_profile(&self, profile: &Profile) -> Result<(), Rejection> {
-        text("the name", &profile.name, NAME_BYTES_MAX)?;
-        optional_text("the phone number", &profile.phone, NAME_BYTES_MAX)?;
+        check_texts(profile)?;
         if profile.roles.is_empty() {
             return Err(Rejection::Invalid(format!(
                 "give at least one role: {}",
@@ -332,10 +370,7 @@ impl Registry {
         if profile.is_officer() {
             room("officers", self.consent.officers.len(), self.capacity().officers)?;
         }
-        profile
-            .districts
-            .iter()
-            .try_for_each(|id| self.known_district(*id).map(drop))
+        self.check_details(profile)
     }
 
     /// Applies a change to accounts, tokens or strict mode. `officers` has the two approvers, or is empty if one person
@@ -414,6 +449,11 @@ impl Registry {
         }
         Ok(())
     }
+}
+
+fn check_texts(profile: &Profile) -> Result<(), Rejection> {
+    text("the name", &profile.name, NAME_BYTES_MAX)?;
+    optional_text("the phone number", &profile.phone, NAME_BYTES_MAX)
 }
 
 /// The token hash of an officer who has only an account. No secret hashes to it.

@@ -21,6 +21,7 @@ pub mod spare_code;
 pub mod state;
 pub mod table;
 pub mod tokens;
+pub mod wall;
 
 use serde::{Deserialize, Serialize};
 

@@ -29,6 +29,7 @@ use std::{
 use bytes::Bytes;
 use daemon::{Tasks, rate_limiter::RateLimiter};
 use protocol::{
+    exam::ExamId,
     hall::{Act, HallId},
     ids::{AttemptKey, NodeId},
 };
@@ -61,7 +62,7 @@ use crate::{
     storage::{export::Exporter, retention::Retention},
 };
 
-/// The rate-limited operations. Each has a separate limit for each hall.
+/// The rate-limited operations. Each has a separate limit for each hall, and for each examiner's test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Operation {
     OpenPaper,
@@ -135,7 +136,7 @@ pub struct Service {
 
 struct Shared {
     started_ms: u64,
-    limiter: RateLimiter<(Option<HallId>, Operation)>,
+    limiter: RateLimiter<(Option<HallId>, Option<ExamId>, Operation)>,
     wrong_codes: RateLimiter<IpAddr>,
     was_not_ready: AtomicBool,
     /// The faults that the last periodic health check found, or `None` before the first check.
@@ -182,6 +183,7 @@ impl Service {
 
     /// Imports a sealed answers file. The result has counts and reasons, never a candidate's answer.
     pub async fn import_answers(&self, caller: &Caller, file: Bytes) -> Result<Imported, Error> {
+        caller.refuse_test()?;
         self.admit(caller, Operation::ImportAnswers)?;
         let importer = Importer::new(self.deps.attempts.clone(), self.deps.feed.clone());
         let refused = |error: &_| tracing::warn!(%error, "a file of answers was not imported");
@@ -193,7 +195,7 @@ impl Service {
             .await
             .unwrap_or(Err(AppendError::Stopped.into()))
             .inspect_err(refused)?;
-        if imported.has_changed_anything() || caller.hall().is_some() {
+        if imported.has_changed_anything() || caller.scope().is_some() {
             self.deps
                 .attempts
                 .write_entry(key, &caller.author(), Act::AnswersFile)
@@ -206,7 +208,7 @@ impl Service {
     fn admit(&self, caller: &Caller, operation: Operation) -> Result<(), Error> {
         let (calls_max, advice) = operation.limit();
         let is_allowed = self.shared.limiter.try_acquire(
-            (caller.hall(), operation),
+            (caller.scope().map(|scope| scope.hall), caller.test(), operation),
             calls_max,
             self.deps.time.monotonic_ms(),
         );

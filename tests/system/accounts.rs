@@ -357,7 +357,9 @@ fn check_posts(posts: &BTreeMap<Role, Vec<&str>>) -> Result<()> {
             "ClaimProblem",
             "HandOutInvitations",
             "MakeHallSheets",
-            "ReplaceHallCode"
+            "ReplaceHallCode",
+            "MakeTestSheets",
+            "ReplaceTestCode"
         ]
     );
     assert_eq!(posts[&Role::Marker], ["GiveMark", "ImportMarks"]);

@@ -2,6 +2,7 @@
 //! sites have delivered their answers.
 
 pub(crate) mod amendments;
+pub(crate) mod board_days;
 pub(crate) mod cases;
 pub(crate) mod deliveries;
 pub(crate) mod halls;

@@ -73,7 +73,8 @@ function draw() {
 /** @param {string} current */
 function tabs(current) {
   const count = countOf(troubles());
-  return h("nav", {}, Object.keys(TABS).map((name) => h("a", { href: `#${name}`, "aria-current": name === current.replace(/candidate|report.*/u, "seats") && "page" },
+  const names = Object.keys(TABS).filter((name) => !hall.is_test || !["no-line", "servers"].includes(name));
+  return h("nav", {}, names.map((name) => h("a", { href: `#${name}`, "aria-current": name === current.replace(/candidate|report.*/u, "seats") && "page" },
     t(`tab.${name}`), name === "seats" && count > 0 && h("span.count", {}, count))));
 }
 
@@ -110,7 +111,7 @@ function leave() {
 /** The screen's address and the drafts stay, so that the work goes on with a new code. @param {Refusal | undefined} why */
 function forget(why) {
   remember({ token: "", name: why ? session.name : "" });
-  Object.assign(hall, { now: 0, tag: "", room: [], seats: [], aside: { exam: 0, tag: "", seats: [] } });
+  Object.assign(hall, { now: 0, is_test: false, tag: "", room: [], seats: [], aside: { exam: 0, tag: "", seats: [] } });
   [failure, ended] = [undefined, why];
 }
 

@@ -2,7 +2,7 @@
 import { correctButton, correctionOf } from "./correct.js";
 import { tell } from "./dialog.js";
 import { h } from "./dom.js";
-import { callFor, detailOf, digitsOf, examOf, isOpen, now, pathOf, seatOf, unlockedOf } from "./hall.js";
+import { callFor, detailOf, digitsOf, examOf, hall, isOpen, now, pathOf, seatOf, unlockedOf } from "./hall.js";
 import { allow, allowAhead, bringAnswers, giveCode, giveUpComputers, handIn, reopen } from "./help.js";
 import { incidentButtons, incidentFor, isCrossedOut, kindOf, slip } from "./incidents.js";
 import { computerNotes, waiveButtons } from "./lock.js";
@@ -86,7 +86,7 @@ function offers(seat, detail) {
       button(t("code.open"), () => giveCode(seat)),
       isOpen(seat) && button(t("hand-in.open"), () => handIn(seat, () => detail.answered)),
       seat.state === "handed-in" && !seat.closed && button(t("reopen.open"), () => reopen(seat)),
-      hasBegun && fileButton(t("file.open"), bringAnswers))),
+      hasBegun && !hall.is_test && fileButton(t("file.open"), bringAnswers))),
     h("section.block", {}, h("h2", {}, t("incident.title"), " ", h("span.plain.quiet", {}, t("incident.hint"))), h("div.buttons.even", {}, incidentButtons(seat))),
     detail.entries.length > 0 && written(seat, detail),
   ];

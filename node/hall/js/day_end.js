@@ -26,7 +26,7 @@ export function dayEndScreen() {
       h("div.ending", {},
         h("ul.list", {}, end && reasons(end)),
         h("section.side.stack", {},
-          state === "safe-here" && Boolean(end?.undelivered) && action(t("export.do"), takeFile, "primary"),
+          state === "safe-here" && !hall.is_test && Boolean(end?.undelivered) && action(t("export.do"), takeFile, "primary"),
           end && end.unreceived.length > 1 && button(t("checked.all"), () => giveUpComputers(end?.unreceived ?? [])),
           h("h2", {}, t("to-print")),
           sheetLinks(["attendance", "incidents"], hall.exams))),

@@ -33,6 +33,7 @@ export const hall = {
   tag: "",
   replicated: false,
   faulty: false,
+  is_test: false,
   /** @type {number | null} */ cut: null,
   /** The sittings that are on. @type {number[]} */ room: [],
   /** @type {Exam[]} */ exams: [],

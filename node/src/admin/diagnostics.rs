@@ -102,7 +102,7 @@ impl Diagnostics {
         let (others, occupant) = tokio::join!(join_all(peers.iter().copied().map(look)), occupant);
         // Compute the restart blockers last, so that they are as fresh as possible when somebody restarts the node.
         let now = deps.time.now();
-        let mut hindrances = restart_blockers::of_exams(&catalogue, deps.attempts.table(), now);
+        let mut hindrances = restart_blockers::of_exams(&catalogue, deps.attempts.table(), &deps.time);
         let silent = others.iter().filter(|(_, seen)| *seen == Err(Unanswered::Silent));
         hindrances.extend(silent.map(|(peer, _)| RestartBlocker::Alone(peer.name.clone())));
         let place = others.iter().filter(|(peer, _)| peer.id < deps.node).count();

@@ -4,18 +4,23 @@ use protocol::{ids::AttemptKey, sitting::Sitting, time::Instant};
 use upkeep::RestartBlocker;
 
 use crate::{
-    attempts::{AttemptTable, Completion, eligibility},
+    attempts::{AttemptTable, Completion, eligibility, wall},
+    clock::DistrictTime,
     feed::Catalogue,
 };
 
 const NAMED_MAX: usize = 3;
 
 /// Returns the restart blockers that are caused by exams. Candidates at a peer count too, because this node stores the
-/// copies of their answers. Drills do not count.
-pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> Vec<RestartBlocker> {
+/// copies of their answers. Drills do not count. Except on one PC, an examiner's test counts only from an hour before
+/// it opens, because some test is near on every day of the year.
+pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, time: &DistrictTime) -> Vec<RestartBlocker> {
+    let (now, is_one_pc) = (time.now(), time.is_one_pc());
     let mut found: Vec<RestartBlocker> = planned(catalogue)
         .filter_map(|sitting| {
-            RestartBlocker::of_sitting(sitting, now, || may_begin(catalogue, table, sitting))
+            let found = RestartBlocker::of_sitting(sitting, now, || may_begin(catalogue, table, sitting))?;
+            let is_near = matches!(found, RestartBlocker::Near(_));
+            (is_near || is_one_pc || wall::test_of(catalogue, sitting).is_none()).then_some(found)
         })
         .collect();
     found.sort_by_key(|one| !matches!(one, RestartBlocker::Near(_)));

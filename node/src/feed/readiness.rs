@@ -67,7 +67,12 @@ fn examine(catalogue: &Catalogue, program: &str, now: Instant) -> Findings {
         let Some(sitting) = catalogue.sittings.get(&gate.sitting) else {
             continue;
         };
-        if now >= sitting.closes || catalogue.stopped(sitting).is_some() {
+        // Readiness is about the board's exams, so examiners' tests do not count.
+        let test = sitting.exam().and_then(|exam| catalogue.test(exam));
+        if now >= sitting.closes
+            || catalogue.stopped(sitting).is_some()
+            || test.is_some_and(|one| one.is_walled)
+        {
             continue;
         }
         let extra_times = catalogue

@@ -25,6 +25,7 @@ pub const BASE_PATH: &str = "/api/v1";
 
 const WITHDRAWN: &str =
     "`withdrawn`: the paper was withdrawn, or the sitting cancelled; the detail says why.";
+const BOARD_DAY: &str = "`board-day`: no examiner's test is served on a day of the board's exams.";
 const NOT_STARTED: &str = "`not-started`: start the attempt at this node to go on.";
 
 /// Every route under [`BASE_PATH`].
@@ -42,7 +43,8 @@ fn without_token() -> [Route; 3] {
             .takes::<SignInForm>()
             .returns::<SignInReply>()
             .writes()
-            .problem(401, "`sign-in-refused`: number and code do not belong together, or `seated_at` says where the candidate sits."),
+            .problem(401, "`sign-in-refused`: number and code do not belong together, or `seated_at` says where the candidate sits.")
+            .problem(409, BOARD_DAY),
         Route::get("list_nodes", "/nodes", sign_in::district_nodes)
             .summary("List the district's nodes, this one first")
             .returns::<NodesReply>(),
@@ -75,6 +77,7 @@ fn before_the_exam() -> [Route; 4] {
             .conditional(&[])
             .in_district()
             .problem(404, "`no-paper`: not here (yet), or not this candidate's.")
+            .problem(409, BOARD_DAY)
             .problem(410, WITHDRAWN),
         Route::post("start", "/sittings/{id}/start", start::start)
             .summary("Start, resume or move my attempt, once the sitting is open and the paper released; a move needs the invigilator's unlock")
@@ -95,7 +98,8 @@ fn before_the_exam() -> [Route; 4] {
                  nobody's time begins); `clock-unconfirmed` (the node was off and does not know the time); `unlock-needed` (with \
                  `device`: once the invigilator has unlocked the attempt for it, the same request works); `lock-needed` (with \
                  `device`: the exam needs a locked computer, or the invigilator's leave for this one). Without: `closed`; \
-                 `open-elsewhere`; `other-exam-open` (another exam of the candidate is open). With `reopened_at` where people \
+                 `open-elsewhere`; `other-exam-open` (another exam of the candidate is open); `board-day` (an examiner's test \
+                 would touch a day of the board's exams). With `reopened_at` where people \
                  opened the attempt again after it was submitted.",
             )
             .problem(410, WITHDRAWN),

@@ -12,7 +12,8 @@ pub mod sittings;
 pub mod start;
 pub mod submit;
 
-use protocol::{receipt::SignedReceipt, receipt_text::ReceiptForm};
+use daemon::local_portal::PREFIX;
+use protocol::{ids::SittingId, receipt::SignedReceipt, receipt_text::ReceiptForm};
 
 use super::{backend::Backend, forms::SubmittedForm};
 use crate::attempts::HandedIn;
@@ -27,7 +28,16 @@ fn submitted_form(backend: &Backend, handed_in: &HandedIn) -> SubmittedForm {
         delivered: backend.is_delivered(&receipt.log, receipt.sequence),
         receipt: ReceiptForm::of(&handed_in.receipt, backend.endorsement()),
         already: handed_in.already,
+        marks_url: marks_url(backend, receipt.attempt.sitting),
     }
+}
+
+/// Returns where a test that closes by itself will show its marks. On one PC that is a path at this node.
+fn marks_url(backend: &Backend, sitting: SittingId) -> Option<String> {
+    let catalogue = backend.feed().catalogue();
+    let test = catalogue.test(catalogue.sittings.get(&sitting)?.exam()?);
+    let known = test.filter(|test| test.closes_itself)?.marks_url.clone();
+    known.or_else(|| backend.settings().portal_address.map(|_| format!("{PREFIX}/")))
 }
 
 fn existing_submission_form(backend: &Backend, receipt: SignedReceipt) -> SubmittedForm {

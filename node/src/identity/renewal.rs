@@ -23,7 +23,7 @@ use tokio::{sync::watch, time::sleep};
 
 pub use self::{files::CertificateFiles, status::RenewalStatus};
 use crate::{
-    attempts::AttemptTable,
+    attempts::{AttemptTable, wall},
     clock::DistrictTime,
     disk_work::disk_work,
     feed::{Catalogue, Feed},
@@ -40,6 +40,9 @@ const DAY_MS: i64 = 24 * 3_600_000;
 /// The HTTPS certificate is not changed within this time before a sitting. Devices are checked during these days, and
 /// remember the certificate that they saw.
 const NEAR_MS: i64 = 3 * DAY_MS;
+
+/// Replaces [`NEAR_MS`] for examiners' tests, of which a district holds some in every week.
+const TEST_NEAR_MS: i64 = 3_600_000;
 
 /// The remaining lifetime below which the HTTPS certificate is changed whenever nobody is sitting, even if a sitting is
 /// near.
@@ -230,8 +233,9 @@ fn may_change(catalogue: &Catalogue, table: &AttemptTable, now: Instant, left_ms
     let is_near = || {
         let mut sittings = catalogue.sittings.values();
         sittings.any(|sitting| {
+            let ahead_ms = wall::test_of(catalogue, sitting).map_or(NEAR_MS, |_| TEST_NEAR_MS);
             !catalogue.lapsed.contains(&sitting.id)
-                && now >= sitting.opens.plus_ms(-NEAR_MS)
+                && now >= sitting.opens.plus_ms(-ahead_ms)
                 && now < sitting.closes
         })
     };

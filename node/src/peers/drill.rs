@@ -97,7 +97,7 @@ impl Drills {
         if !drill.sitting.is_drill() || !self.is_in_time(&drill) {
             return Err("the drill's time is over, or the nodes' clocks differ".to_owned());
         }
-        let blockers = restart_blockers::of_exams(&self.feed.catalogue(), &self.table, self.time.now());
+        let blockers = restart_blockers::of_exams(&self.feed.catalogue(), &self.table, &self.time);
         if let Some(why) = blockers.iter().find(|why| why.holds_back(ForceLevel::ExamDays)) {
             return Err(format!("no drill now: {why}"));
         }

@@ -1,13 +1,17 @@
 //! The caller of an operation, and the check of which candidates they may act on.
 
 use protocol::{
+    exam::ExamId,
     hall::{Act, Day, EntryId, HallId, hall_key},
     ids::{CandidateId, SittingId},
 };
 use serde::{Deserialize, Serialize};
 
 use super::{Error, Service};
-use crate::attempts::{Author, placement};
+use crate::{
+    attempts::{Author, placement, wall},
+    feed::Catalogue,
+};
 
 /// An authenticated caller. The adapter that creates this value must have authenticated them.
 #[derive(Debug, Clone)]
@@ -38,6 +42,27 @@ pub(super) struct Session {
     /// hall that never had a sitting planned.
     pub(super) id: EntryId,
     pub(super) sitting: Option<SittingId>,
+    /// The examiner's test whose code was used. Its people have no hall, so `hall` is then the default hall.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) test: Option<ExamId>,
+}
+
+/// What a code is for: a hall of the board, or an examiner's test, on one day.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Scope {
+    pub(super) hall: HallId,
+    pub(super) day: Day,
+    pub(super) test: Option<ExamId>,
+}
+
+impl Session {
+    pub(super) fn scope(&self) -> Scope {
+        Scope {
+            hall: self.hall,
+            day: self.day,
+            test: self.test,
+        }
+    }
 }
 
 impl Invigilator {
@@ -48,9 +73,8 @@ impl Invigilator {
         }
     }
 
-    /// Returns the hall and the day that the invigilator's code is for.
-    pub(super) fn scope(&self) -> (HallId, Day) {
-        (self.session.hall, self.session.day)
+    pub(super) fn scope(&self) -> Scope {
+        self.session.scope()
     }
 
     /// Wraps this invigilator as a [`Caller`], for the operations that the command line also offers.
@@ -67,10 +91,25 @@ impl Caller {
         }
     }
 
-    pub(super) fn hall(&self) -> Option<HallId> {
+    pub(super) fn scope(&self) -> Option<Scope> {
         match self {
             Self::Operator => None,
-            Self::Invigilator(who) => Some(who.session.hall),
+            Self::Invigilator(who) => Some(who.scope()),
+        }
+    }
+
+    /// Returns the examiner's test whose code the caller signed in with.
+    pub(super) fn test(&self) -> Option<ExamId> {
+        self.scope()?.test
+    }
+
+    /// Refuses the holder of a test's code. Every operation that concerns the whole node, or moves a file, calls this.
+    pub(super) fn refuse_test(&self) -> Result<(), Error> {
+        match self.test() {
+            Some(_) => Err(Error::Unable(
+                "a test's code cannot do this; ask whoever looks after this exam server".into(),
+            )),
+            None => Ok(()),
         }
     }
 }
@@ -90,12 +129,14 @@ impl Service {
         let (catalogue, table) = (&*self.deps.feed.catalogue(), self.deps.attempts.table());
         let (hall, sitting) = (
             who.session.hall,
-            sitting.and_then(|id| catalogue.sittings.get(&id)),
+            sitting
+                .and_then(|id| catalogue.sittings.get(&id))
+                .filter(|one| wall::test_of(catalogue, one) == who.session.test),
         );
         let members = sitting.map(|sitting| placement::members(catalogue, table, hall, sitting));
         let is_here = |id: &CandidateId| match &members {
             Some(members) => members.binary_search(id).is_ok(),
-            None => placement::is_in_hall(catalogue, table, hall, *id),
+            None => self.sees(catalogue, who.scope(), *id),
         };
         if candidates.is_empty() || !candidates.iter().all(is_here) {
             return Err(Error::OtherHall);
@@ -104,6 +145,17 @@ impl Service {
             .filter(|sitting| self.is_in_scope(catalogue, who.scope(), sitting))
             .map(drop)
             .ok_or(Error::OtherDay)
+    }
+
+    /// Returns whether the holder of a code may see `candidate` at all.
+    pub(super) fn sees(&self, catalogue: &Catalogue, scope: Scope, candidate: CandidateId) -> bool {
+        match scope.test {
+            Some(test) => catalogue.is_listed(Some(test), candidate),
+            None => {
+                placement::is_in_hall(catalogue, self.deps.attempts.table(), scope.hall, candidate)
+                    && !wall::is_only_in_tests(catalogue, candidate)
+            }
+        }
     }
 
     /// Like [`Self::authorize`], for all candidates of the invigilator's hall in `sitting`.

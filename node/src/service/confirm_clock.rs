@@ -52,12 +52,13 @@ impl ConfirmedClock {
 }
 
 impl Service {
-    /// Sets district time from this machine's clock, or with `preview` only reports the effect. Any caller may do this.
+    /// Sets district time from this machine's clock, or with `preview` only reports the effect. A test's code cannot do this.
     pub async fn confirm_clock(
         &self,
         caller: &Caller,
         form: &ConfirmClockForm,
     ) -> Result<ConfirmedClock, Error> {
+        caller.refuse_test()?;
         let time = &self.deps.time;
         let before = time.now();
         if time.is_measured() {

@@ -138,9 +138,11 @@ impl Service {
             return Err(Error::Closed(sitting));
         }
         let (service, author) = (self.clone(), caller.author());
+        // The note raises an alarm for the board. A test has the entries in the attempts.
+        let is_noted = !form.preview && caller.test().is_none();
         let granted = self.run_to_completion("extension", async move {
             let answer = service.grant_all(&author, &form).await;
-            if !form.preview {
+            if is_noted {
                 note(&service, &form, &answer).await;
             }
             answer

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Caller, Service};
 use crate::{
-    attempts::{AttemptTable, eligibility, placement},
+    attempts::{AttemptTable, eligibility},
     feed::Catalogue,
 };
 
@@ -61,8 +61,8 @@ impl Service {
             needs.extend((one.extra_permille > 0).then_some(Need::Time));
             if !needs.is_empty()
                 && caller
-                    .hall()
-                    .is_none_or(|hall| placement::is_in_hall(&catalogue, attempts.table(), hall, one.id))
+                    .scope()
+                    .is_none_or(|scope| self.sees(&catalogue, scope, one.id))
             {
                 all.push(WithNeeds {
                     candidate: one.id,

@@ -32,6 +32,7 @@ impl Service {
         paper: &str,
         form: &OpenPaperForm,
     ) -> Result<OpenPaperReply, Error> {
+        caller.refuse_test()?;
         self.admit(caller, Operation::OpenPaper)?;
         let paper: PaperRef = paper.parse().map_err(|_| {
             Error::Invalid("that does not name a paper's version; write for example 1v1".into())

@@ -9,6 +9,7 @@ use std::{
 use daemon::machine::{files_alarm, open_files};
 use protocol::{
     hash::Hash,
+    ids::PaperRef,
     time::Instant,
     wire::{
         centre::{HEALTH_SITTINGS_MAX, Health},
@@ -20,6 +21,7 @@ use store::disk::Disk;
 
 use super::Service;
 use crate::{
+    attempts::wall,
     clock::{DistrictTime, Doubt},
     feed::Catalogue,
     reason::ReasonKind,
@@ -53,7 +55,7 @@ impl Service {
         let missing = catalogue
             .papers
             .values()
-            .filter(|notice| !deps.feed.has_blob(notice.blob))
+            .filter(|notice| !deps.feed.has_blob(notice.blob) && !is_only_for_tests(&catalogue, notice.paper))
             .count();
         if missing > 0 {
             let why = format!(
@@ -183,6 +185,7 @@ impl Service {
         let all = catalogue.sittings.values();
         let mut coming: Vec<_> = all
             .filter(|sitting| !sitting.id.is_drill() && now < sitting.closes)
+            .filter(|sitting| wall::test_of(&catalogue, sitting).is_none())
             .collect();
         coming.sort_by_key(|sitting| sitting.opens);
         let held = coming.into_iter().filter_map(|sitting| {
@@ -200,6 +203,13 @@ impl Service {
                 .and_then(crate::ship::Backlog::slow_line),
         }
     }
+}
+
+/// Returns whether only examiners' tests use `paper`. They do not count for readiness, which is about the board's exams.
+fn is_only_for_tests(catalogue: &Catalogue, paper: PaperRef) -> bool {
+    let all = catalogue.sittings.values();
+    let mut users = all.filter(|one| one.paper == paper).peekable();
+    users.peek().is_some() && users.all(|one| wall::test_of(catalogue, one).is_some())
 }
 
 /// Returns the reason for not being ready if the time needs confirmation or is contradicted by the centre.

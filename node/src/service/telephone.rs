@@ -43,6 +43,7 @@ impl Service {
     /// Verifies, logs and applies a telephone code. The log carries it to the site's other nodes, and later to the
     /// centre.
     pub async fn enter_code(&self, caller: &Caller, form: &CodeForm) -> Result<CodeEntered, Error> {
+        caller.refuse_test()?;
         self.admit(caller, Operation::EnterCode)?;
         let code = form
             .code

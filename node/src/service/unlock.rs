@@ -63,7 +63,10 @@ impl Service {
             unlock,
         )
         .await?;
-        note(&self.deps.attempts, &answer, author.request.record_id().0).await;
+        // The note raises an alarm for the board. A test has the entry in the attempt.
+        if caller.test().is_none() {
+            note(&self.deps.attempts, &answer, author.request.record_id().0).await;
+        }
         Ok(answer)
     }
 }

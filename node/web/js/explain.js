@@ -7,6 +7,7 @@ const WORDS = {
   "not-open": "waitsOpen", "not-released": "waitsRelease", "no-paper": "waitsPaper", "clock-unconfirmed": "waitsClock", closed: "closed", "open-elsewhere": "openElsewhere",
   "unlock-needed": "unlockNeeded", "lock-needed": "lockNeeded", withdrawn: "withdrawn", "other-exam-open": "otherExamOpen", busy: "tooMany", "too-many-requests": "tooMany",
   "not-ready": "serverNotReady", stopping: "serverNotReady", "disk-full": "serverNotReady", "too-slow": "noAnswer", "not-registered": "notRegistered",
+  "board-day": "otherExamDay",
 };
 
 /**

@@ -12,7 +12,7 @@ const say = (name, { detail } = {}) => (all[name] ?? assert.fail(`there is no te
 test("a problem that the page knows is told in its own words", () => {
   const known = [
     "not-open", "not-released", "no-paper", "clock-unconfirmed", "closed", "open-elsewhere", "unlock-needed", "withdrawn", "other-exam-open", "busy",
-    "not-ready", "stopping", "disk-full", "too-slow", "not-registered",
+    "not-ready", "stopping", "disk-full", "too-slow", "not-registered", "board-day",
   ];
   for (const slug of known) {
     const told = explained(say, new Problem({ slug, detail: "a node's words" }), { isInExam: false });

@@ -30,6 +30,20 @@ operations! {
         district: String,
     } with NewHallCode => HallSheets;
 
+    /// Returns the invigilator's sheets of an examiner's test, one for each of its next seven days. Their codes act
+    /// only on this test's people.
+    Post "/api/v1/exams/{exam}/hall-sheets", Halls,
+    MakeTestSheets { exam: String } => HallSheets;
+
+    /// Replaces the invigilator's code of an examiner's test for a day, and returns the new sheet. Whoever signed in
+    /// with the old code is signed out.
+    Post "/api/v1/exams/{exam}/hall-code", Halls,
+    ReplaceTestCode {
+        exam: String,
+        /// The day, such as `2027-01-31`. The default is today.
+        day: Option<String>,
+    } => HallSheets;
+
     /// Lists who began without being marked present, and whose medium, electives or seat a hall corrected.
     Get "/api/v1/sittings/{sitting}/attendance", Candidates [Shows("attendance")],
     GetAttendance { sitting: SittingId } => Attendance;

@@ -6,7 +6,7 @@ use ops_api::{
     download::BINARY,
     exam_day::monitoring::{GetBackup, GetHostStatus},
 };
-use protocol::sitting::Sitting;
+use protocol::{ids::NodeId, sitting::Sitting, time::Instant};
 use upkeep::RestartBlocker;
 
 use crate::{Caller, Handler, Service, ServiceError, blocking, exam_day::status, machines::heartbeats};
@@ -29,13 +29,18 @@ impl Handler for GetHostStatus {
             )
         });
         let (id, now) = (service.centre.id().0, service.now());
-        let sits = sessions
-            .values()
-            .any(|node| node.counts.open > 0 && heartbeats::is_connected(node, now));
+        let sits = sessions.values().any(|node| {
+            node.counts.open > 0
+                && heartbeats::is_connected(node, now)
+                && !service
+                    .centre
+                    .read(|state| holds_only_tests(state, node.node, now))
+        });
         let mut restart_blockers = Vec::from_iter(sits.then_some(RestartBlocker::Sitting));
         restart_blockers.extend(service.centre.read(|state| {
             let held = state
                 .sittings()
+                .filter(|sitting| state.delays_upkeep(sitting))
                 .flat_map(|sitting| state.all_terms(sitting))
                 .filter(state::Terms::takes_place);
             let found = held.filter_map(|terms| {
@@ -64,6 +69,15 @@ impl Handler for GetHostStatus {
             restart_blockers,
         })
     }
+}
+
+/// Returns whether the open attempts at `node` belong to examiners' tests. A node reports only their number, so this
+/// goes by the sittings that are running at its site.
+fn holds_only_tests(state: &state::State, node: NodeId, now: Instant) -> bool {
+    state.site_of_node(node).is_some_and(|site| {
+        let mut running = state.sittings_near(site, 0, now).peekable();
+        running.peek().is_some() && running.all(|terms| !state.delays_upkeep(terms.planned))
+    })
 }
 
 /// Streams an encrypted backup of everything that this coordinator has applied, while it keeps running.

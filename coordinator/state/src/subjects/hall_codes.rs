@@ -66,6 +66,13 @@ impl State {
             .unwrap_or_default()
     }
 
+    /// Whether the code of one more test may be replaced. A quarter of a district's replacements is kept for the board.
+    pub fn may_replace_test_code(&self, district: DistrictId, at: Instant) -> bool {
+        let row = self.subjects.hall_codes.by_district.get(&district);
+        let all = row.into_iter().flat_map(|(_, all)| all.keys());
+        all.filter(|(_, day)| day.0 >= Day::of(at).0 - 1).count() < REPLACED_MAX / 4 * 3
+    }
+
     pub(crate) fn hall_codes_revision(&self, district: DistrictId) -> Option<Revision> {
         Some(self.subjects.hall_codes.by_district.get(&district)?.0)
     }

@@ -199,6 +199,8 @@ impl State {
     }
 
     fn may_renew_hall_key(&self, site: Site, at: Instant) -> bool {
-        self.sittings_near(site, HALL_KEY_AHEAD_MS, at).next().is_none()
+        !self
+            .sittings_near(site, HALL_KEY_AHEAD_MS, at)
+            .any(|terms| self.delays_upkeep(terms.planned))
     }
 }

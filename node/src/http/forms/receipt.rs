@@ -22,6 +22,9 @@ pub struct SubmittedForm {
     /// Present and true if the attempt had already been submitted with another submission id.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub already: bool,
+    /// Where the marks will be shown, as a URL or as a path at this node. Only a test that closes by itself has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub marks_url: Option<String>,
 }
 
 /// The body of `POST receipts/check`.

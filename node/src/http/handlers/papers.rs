@@ -9,7 +9,7 @@ use axum::{
 use protocol::ids::{PaperId, PaperRef, PaperVersion};
 
 use crate::{
-    attempts::eligibility::is_theirs,
+    attempts::{eligibility::is_theirs, wall},
     http::{
         backend::{Backend, candidate, not_withdrawn},
         extract::SignedIn,
@@ -37,10 +37,13 @@ pub async fn paper(
     };
     let table = backend.attempts().table();
     let mut sittings = catalogue.sittings.values();
-    let is_theirs =
-        sittings.any(|sitting| sitting.paper == paper && is_theirs(&catalogue, table, sitting, candidate));
-    let notice = catalogue.papers.get(&paper).filter(|_| is_theirs);
-    let notice = notice.ok_or_else(|| Problem::no_paper(paper))?;
+    let sitting = sittings.find(|one| one.paper == paper && is_theirs(&catalogue, table, one, candidate));
+    let found = sitting.zip(catalogue.papers.get(&paper));
+    let (sitting, notice) = found.ok_or_else(|| Problem::no_paper(paper))?;
+    let now = backend.when().at;
+    if wall::test_of(&catalogue, sitting).is_some() && wall::has_board_day(&catalogue, now, now) {
+        return Err(Problem::board_day());
+    }
     not_withdrawn(&catalogue, paper)?;
     let sealed = backend.feed().blob(notice.blob);
     let sealed = sealed.ok_or_else(|| Problem::no_paper(paper))?;

@@ -18,7 +18,7 @@ use protocol::{
 
 use super::sittings::{Lobby, has_photo};
 use crate::{
-    attempts::{eligibility, spare_code},
+    attempts::{eligibility, spare_code, wall},
     feed::Catalogue,
     http::{
         backend::{Backend, district},
@@ -56,6 +56,10 @@ pub async fn sign_in(
     // with a disk image.
     let device = DeviceTag(rand::random());
     let now = backend.when().at;
+    // Even the lobby shows what an examiner wrote.
+    if wall::is_only_in_tests(&catalogue, candidate.id) && wall::has_board_day(&catalogue, now, now) {
+        return Err(Problem::board_day());
+    }
     if backend.limiter().is_sign_in_noted(candidate.id) {
         let keys = current_attempts(&backend, &catalogue, candidate, now);
         backend.attempts().signed_in(&keys, device).await?;

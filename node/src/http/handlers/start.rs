@@ -31,6 +31,7 @@ use crate::{
         rules::{Elsewhere, LockCheck, ReleaseState, StartRefusal, StartRequest, sees_questions},
         state::AttemptState,
         tokens::{Device, DeviceProof, Keys},
+        wall,
     },
     feed::Catalogue,
     http::{
@@ -59,6 +60,7 @@ pub async fn start(
     };
     not_stopped(&backend, &catalogue, sitting, key)?;
     let Device { claims, stay } = device(token_keys(&catalogue)?, key, &claims, &form);
+    not_on_board_day(&backend, &catalogue, sitting, candidate, stay)?;
     // If the device's token proves that the attempt has begun, skip the checks for a new attempt: the clock, the peers
     // and other open exams.
     if stay.is_none() {
@@ -183,6 +185,38 @@ fn not_stopped(
         Some(reason) if !backend.attempts().table().has_begun(key) => Err(Problem::cancelled(reason)),
         Some(_) | None => Ok(()),
     }
+}
+
+/// Refuses an examiner's test on a day of the board, even if the attempt has begun, because the reply has the paper's
+/// key. A new attempt is also refused if it could run over midnight into such a day.
+fn not_on_board_day(
+    backend: &Backend,
+    catalogue: &Catalogue,
+    sitting: &Sitting,
+    candidate: &Candidate,
+    stay: Option<AttemptClaim>,
+) -> Result<(), Problem> {
+    let Some(test) = wall::test_of(catalogue, sitting) else {
+        return Ok(());
+    };
+    let (now, listed) = (
+        backend.when().at,
+        catalogue.listing(Some(test), candidate).candidate,
+    );
+    let key = AttemptKey {
+        sitting: sitting.id,
+        candidate: candidate.id,
+    };
+    let until = if stay.is_some() || backend.attempts().table().has_begun(key) {
+        now
+    } else {
+        let more_ms = catalogue.amendment(sitting.id).time.more_ms;
+        deadline::at_start(sitting, now, listed.extra_permille).plus_ms(more_ms.into())
+    };
+    if wall::has_board_day(catalogue, now, until.max(now)) {
+        return Err(Problem::board_day());
+    }
+    Ok(())
 }
 
 /// Checks that a new attempt may begin: the time is confirmed, this node need not first catch up with a peer, and the

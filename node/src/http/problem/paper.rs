@@ -1,4 +1,4 @@
-//! The errors for a withdrawn paper, a cancelled sitting, and a candidate with another exam open.
+//! The errors for a withdrawn paper, a cancelled sitting, a day of the board, and a candidate with another exam open.
 
 use axum::http::StatusCode;
 use protocol::{ids::PaperRef, sitting::Sitting};
@@ -19,6 +19,16 @@ impl Problem {
             "this exam does not take place: {reason}; answers that were given are kept, ask the invigilator"
         );
         Self::new("withdrawn", "The exam was cancelled", StatusCode::GONE, detail)
+    }
+
+    /// Returns the 409 for an examiner's test on a day of the board. It does not name the board's exam.
+    pub fn board_day() -> Self {
+        Self::new(
+            "board-day",
+            "No test is held now",
+            StatusCode::CONFLICT,
+            "this exam server is kept for another exam at this time; ask the examiner for another day",
+        )
     }
 
     /// Returns the 409 for a start while the candidate has a running attempt in `other`.

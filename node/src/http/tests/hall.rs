@@ -5,6 +5,7 @@ mod corrections;
 mod lock;
 mod room;
 mod time;
+mod wall;
 
 use std::{
     net::Ipv4Addr,

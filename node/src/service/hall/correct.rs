@@ -3,6 +3,7 @@
 
 use protocol::{
     choices::{self, ELECTIVES_MAX, Elective, Electives},
+    exam::ExamId,
     hall::{Correction, Deed, Hall, HallId, Seat},
     ids::{AttemptKey, CandidateId, SittingId},
     language::Language,
@@ -12,11 +13,11 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     actions::{Written, seat_label},
-    days::{may_be_on, originals},
+    days::{may_be_on, originals_of},
     seat::{Exam, SeatState, SeatView},
 };
 use crate::{
-    attempts::placement::Placement,
+    attempts::{placement::Placement, wall},
     feed::Catalogue,
     service::{Error, Invigilator, Service, error::CorrectionRefusal as Refusal, lookup::exams_of},
 };
@@ -68,9 +69,10 @@ impl Offer {
             name: hall.name.clone(),
             own: id == own,
         };
-        let mut rooms: Vec<_> = rooms_beside(catalogue, own).map(room).collect();
-        rooms.sort_by(|one, other| one.name.cmp(&other.name));
         let sitting = catalogue.sittings.get(&sitting);
+        let test = sitting.and_then(|one| wall::test_of(catalogue, one));
+        let mut rooms: Vec<_> = rooms_beside(catalogue, own, test).map(room).collect();
+        rooms.sort_by(|one, other| one.name.cmp(&other.name));
         Self {
             offered: Vec::from_iter(sitting.map(|one| offered(catalogue, one)).unwrap_or_default()),
             mediums: Language::all().iter().map(medium).collect(),
@@ -111,7 +113,8 @@ impl Service {
         if correction != Correction::default() && view.deadline.is_some() {
             return Err(Refusal::Begun.into());
         }
-        correction.place = Some(place(catalogue, &now.seat, &form)?).filter(|place| *place != now.seat);
+        let wanted = place(catalogue, &now.seat, &form, who.session.test)?;
+        correction.place = Some(wanted).filter(|place| *place != now.seat);
         if let Some(place) = &correction.place {
             self.may_move(catalogue, key, place.hall.id(), &place.label)?;
         }
@@ -140,7 +143,7 @@ impl Service {
         let overlaps = |one: &&Sitting| {
             one.id == key.sitting || (one.opens < until && may_be_on(one, from.max(one.opens)))
         };
-        for sitting in originals(catalogue).filter(overlaps) {
+        for sitting in originals_of(catalogue, wall::test_of(catalogue, exam.original)).filter(overlaps) {
             let other = Exam::new(self, catalogue, sitting);
             let holder = other.seats_in(hall).find(|seat| {
                 !label.is_empty()
@@ -168,11 +171,11 @@ impl Service {
     }
 }
 
-fn place(catalogue: &Catalogue, now: &Seat, form: &CorrectForm) -> Result<Seat, Error> {
+fn place(catalogue: &Catalogue, now: &Seat, form: &CorrectForm, test: Option<ExamId>) -> Result<Seat, Error> {
     let own = now.hall.id();
     let hall = match form.room.filter(|room| *room != own) {
         None => &now.hall,
-        Some(room) => rooms_beside(catalogue, own)
+        Some(room) => rooms_beside(catalogue, own, test)
             .find_map(|(id, hall)| (id == room).then_some(hall))
             .ok_or_else(|| Refusal::NotOffered("a room outside this exam centre".into()))?,
     };
@@ -212,10 +215,14 @@ fn offered(catalogue: &Catalogue, sitting: &Sitting) -> Electives {
 }
 
 /// Returns the rooms of the venue that contains the hall `own`, including that hall. A node knows only rooms in which
-/// somebody is seated.
-fn rooms_beside(catalogue: &Catalogue, own: HallId) -> impl Iterator<Item = (HallId, &Hall)> {
+/// somebody is seated. An examiner's `test` has no room but its own.
+fn rooms_beside(
+    catalogue: &Catalogue,
+    own: HallId,
+    test: Option<ExamId>,
+) -> impl Iterator<Item = (HallId, &Hall)> {
     let halls = catalogue.halls();
     let centre = halls.get(&own).map(|(hall, _)| &hall.centre);
     let all = halls.iter().map(|(id, (hall, _))| (*id, hall));
-    all.filter(move |(_, hall)| Some(&hall.centre) == centre)
+    all.filter(move |(id, hall)| Some(&hall.centre) == centre && (test.is_none() || *id == own))
 }

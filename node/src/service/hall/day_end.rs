@@ -3,7 +3,10 @@
 
 use std::{collections::BTreeMap, sync::PoisonError};
 
-use protocol::hall::{Day, HallId};
+use protocol::{
+    exam::ExamId,
+    hall::{Day, HallId},
+};
 use serde::Serialize;
 
 use super::{
@@ -11,6 +14,7 @@ use super::{
     seat::{Exam, SeatState, SeatView},
 };
 use crate::{
+    attempts::wall,
     feed::Catalogue,
     service::{Invigilator, Service},
 };
@@ -18,6 +22,9 @@ use crate::{
 /// How long the list of the site's unfinished halls is cached. All halls poll at the same time, so they share one
 /// computation.
 const CACHED_MS: u64 = 1_000;
+
+/// A hall of the board, or an examiner's test with the default hall.
+type Room = (Option<ExamId>, HallId);
 
 #[derive(Debug, Serialize)]
 pub struct DayEnd {
@@ -52,7 +59,7 @@ struct Remaining {
 #[derive(Debug, Default)]
 pub(in crate::service) struct Unfinished {
     of: Option<(Day, u64)>,
-    halls: BTreeMap<HallId, Remaining>,
+    halls: BTreeMap<Room, Remaining>,
 }
 
 impl Service {
@@ -73,7 +80,15 @@ impl Service {
             };
         }
         let undelivered = presence.undelivered();
-        let others = unfinished.halls.keys().filter(|hall| **hall != who.session.hall);
+        let own = (who.session.test, who.session.hall);
+        // A test and the board's halls do not learn each other's names, only that the site is still in use.
+        let name = |(test, hall): &Room| match test.or(own.0) {
+            Some(_) => catalogue.site_name(),
+            None => Some(catalogue.halls().get(hall)?.0.to_string()),
+        };
+        let others = unfinished.halls.keys().filter(|room| **room != own);
+        let mut halls: Vec<_> = others.filter_map(name).collect();
+        halls.dedup();
         DayEnd {
             state: if !unfinished.halls.is_empty() {
                 Verdict::NotYet
@@ -82,27 +97,24 @@ impl Service {
             } else {
                 Verdict::SafeHere
             },
-            own: unfinished
-                .halls
-                .get(&who.session.hall)
-                .cloned()
-                .unwrap_or_default(),
-            halls: others
-                .filter_map(|hall| Some(catalogue.halls().get(hall)?.0.to_string()))
-                .collect(),
+            own: unfinished.halls.get(&own).cloned().unwrap_or_default(),
+            halls,
             undelivered,
         }
     }
 
-    fn remaining(&self, catalogue: &Catalogue, who: &Invigilator) -> BTreeMap<HallId, Remaining> {
-        let mut halls = BTreeMap::<HallId, Remaining>::new();
+    fn remaining(&self, catalogue: &Catalogue, who: &Invigilator) -> BTreeMap<Room, Remaining> {
+        let mut halls = BTreeMap::<Room, Remaining>::new();
         let now = self.deps.time.now();
         let is_of_day = |sitting| days_of(catalogue, sitting).contains(&who.session.day);
         for sitting in originals(catalogue).filter(|one| is_of_day(*one) || may_be_on(one, now)) {
-            let exam = Exam::new(self, catalogue, sitting);
+            let (exam, test) = (
+                Exam::new(self, catalogue, sitting),
+                wall::test_of(catalogue, sitting),
+            );
             let counts = |seat: &SeatView| is_of_day(sitting) || now.since_ms(exam.end_of(seat)) < MARGIN_MS;
             for seat in exam.all_seats().filter(counts) {
-                let hall = seat.hall.id();
+                let hall = (test, seat.hall.id());
                 match seat.state {
                     // Ignore a candidate who was removed from the list, because there may be no hall left that can
                     // check their computer.

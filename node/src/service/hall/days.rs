@@ -4,13 +4,18 @@
 use std::ops::RangeInclusive;
 
 use protocol::{
+    exam::ExamId,
     hall::{Day, HallId},
     sitting::Sitting,
     time::Instant,
 };
 
 use super::seat::Exam;
-use crate::{attempts::eligibility::OVERRUN_MS, feed::Catalogue, service::Service};
+use crate::{
+    attempts::{eligibility::OVERRUN_MS, wall},
+    feed::Catalogue,
+    service::{Service, caller::Scope},
+};
 
 /// A sitting counts as due in its hall from this long before it opens.
 const DUE_WITHIN_MS: i64 = 2 * 3_600_000;
@@ -26,6 +31,11 @@ pub(super) fn originals(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting>
         .sittings
         .values()
         .filter(|one| !one.id.is_drill() && catalogue.original_of(one.id) == one.id)
+}
+
+/// Returns the [`originals`] of one examiner's test, or for `None` those of no examiner's test.
+pub(super) fn originals_of(catalogue: &Catalogue, test: Option<ExamId>) -> impl Iterator<Item = &Sitting> {
+    originals(catalogue).filter(move |one| wall::test_of(catalogue, one) == test)
 }
 
 /// Returns the days on which a sitting may be sat. If the board has delayed its start, they still include the planned
@@ -46,20 +56,23 @@ pub(super) fn may_be_on(sitting: &Sitting, now: Instant) -> bool {
 }
 
 impl Service {
-    /// Returns whether an invigilator who signed in with the code for `hall` and `day` may act in `sitting`. They may
-    /// in a sitting of that day, and in any sitting that is running in the hall now.
+    /// Returns whether an invigilator who signed in with the code for `scope` may act in `sitting`. They may in a
+    /// sitting of that day, and in any sitting that is running in the hall now. Only its own code reaches a test.
     pub(in crate::service) fn is_in_scope(
         &self,
         catalogue: &Catalogue,
-        (hall, day): (HallId, Day),
+        scope: Scope,
         sitting: &Sitting,
     ) -> bool {
-        days_of(catalogue, sitting).contains(&day) || self.is_on(catalogue, hall, sitting)
+        wall::test_of(catalogue, sitting) == scope.test
+            && (days_of(catalogue, sitting).contains(&scope.day)
+                || self.is_on(catalogue, scope.hall, sitting))
     }
 
-    /// Returns whether the code for `hall` and `day`, and its sessions, are valid now. They are valid on that day, and
+    /// Returns whether the code for `scope`, and its sessions, are valid now. They are valid on that day, and
     /// after midnight while one of that day's sittings is still running in the hall.
-    pub(super) fn is_code_valid(&self, catalogue: &Catalogue, hall: HallId, day: Day) -> bool {
+    pub(super) fn is_code_valid(&self, catalogue: &Catalogue, scope: Scope) -> bool {
+        let Scope { hall, day, test } = scope;
         let (now, next) = (self.deps.time.now(), Day(day.0 + 1));
         let morning = next.begins().plus_ms(NIGHT_MS);
         let goes_on = |sitting: &Sitting| {
@@ -67,7 +80,7 @@ impl Service {
                 && sitting.closes.min(now) < morning
                 && self.is_on(catalogue, hall, sitting)
         };
-        Day::of(now) == day || (Day::of(now) == next && originals(catalogue).any(goes_on))
+        Day::of(now) == day || (Day::of(now) == next && originals_of(catalogue, test).any(goes_on))
     }
 
     fn is_on(&self, catalogue: &Catalogue, hall: HallId, sitting: &Sitting) -> bool {

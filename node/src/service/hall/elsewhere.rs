@@ -6,7 +6,7 @@
 use protocol::{hall::Day, roster::Candidate, time::Instant};
 use serde::Serialize;
 
-use super::{days::originals, seat::Exam};
+use super::{days::originals_of, seat::Exam};
 use crate::service::{Invigilator, Service};
 
 /// The maximum number of seats in one reply. Only namesakes produce more than two or three.
@@ -43,7 +43,7 @@ impl Service {
             .halls()
             .get(&who.session.hall)
             .map(|(hall, _)| &hall.centre);
-        let mut sittings: Vec<_> = originals(catalogue)
+        let mut sittings: Vec<_> = originals_of(catalogue, who.session.test)
             .filter(|one| Day::of(one.closes) >= who.session.day)
             .collect();
         sittings.sort_by_key(|one| (one.opens, one.id));

@@ -12,7 +12,6 @@ use protocol::{
 use upkeep::Findings;
 
 use crate::{
-    attempts::placement::is_in_hall,
     disk_work::disk_work,
     feed::bundles::Imported,
     photos::{Photo, PhotoError},
@@ -33,7 +32,8 @@ impl Service {
     }
 
     /// Returns the doctor's findings for this node, from the cache if they are recent.
-    pub async fn findings(&self, _: &Invigilator) -> Result<Findings, Error> {
+    pub async fn findings(&self, who: &Invigilator) -> Result<Findings, Error> {
+        who.caller().refuse_test()?;
         let (mut last, service) = (self.shared.findings.clone().lock_owned().await, self.clone());
         disk_work(move || match &*last {
             Some((at_ms, findings)) if service.deps.time.monotonic_ms() - at_ms < FINDINGS_CACHED_MS => {
@@ -54,12 +54,7 @@ impl Service {
     /// Returns the photo of a candidate, who must be in the caller's hall.
     pub async fn photo(&self, who: &Invigilator, candidate: CandidateId) -> Result<Option<Photo>, Error> {
         let catalogue = self.deps.feed.catalogue();
-        if !is_in_hall(
-            &catalogue,
-            self.deps.attempts.table(),
-            who.session.hall,
-            candidate,
-        ) {
+        if !self.sees(&catalogue, who.scope(), candidate) {
             return Err(Error::OtherHall);
         }
         let photos = self.deps.photos.clone();
@@ -74,6 +69,7 @@ impl Service {
         candidate: CandidateId,
         bytes: Vec<u8>,
     ) -> Result<(), Error> {
+        who.caller().refuse_test()?;
         let (catalogue, photos) = (self.deps.feed.catalogue(), self.deps.photos.clone());
         if !catalogue.knows(candidate) {
             return Err(PhotoError::NotOfDistrict(candidate).into());
@@ -82,15 +78,7 @@ impl Service {
         if let Some(free_bytes) = self.deps.attempts.log().disk().too_full() {
             return Err(crate::log::AppendError::DiskFull { free_bytes }.into());
         }
-        let (photo, is_own) = (
-            Photo::of(bytes)?,
-            is_in_hall(
-                &catalogue,
-                self.deps.attempts.table(),
-                who.session.hall,
-                candidate,
-            ),
-        );
+        let (photo, is_own) = (Photo::of(bytes)?, self.sees(&catalogue, who.scope(), candidate));
         let reader = photos.clone();
         let held = disk_work(move || reader.get(candidate)).await;
         if held.as_ref() != Some(&photo) {
@@ -130,6 +118,7 @@ impl Service {
         who: &Invigilator,
         file: impl Stream<Item = io::Result<Bytes>> + Send,
     ) -> Result<Imported, Error> {
+        who.caller().refuse_test()?;
         self.admit(&who.caller(), Operation::EnterCode)?;
         let imported = self
             .deps
@@ -148,6 +137,7 @@ impl Service {
         &self,
         who: &Invigilator,
     ) -> Result<impl Stream<Item = io::Result<Bytes>> + use<>, Error> {
+        who.caller().refuse_test()?;
         self.admit(&who.caller(), Operation::Export)?;
         let exporter = self.deps.exporter.as_ref().ok_or_else(|| {
             Error::Unable(

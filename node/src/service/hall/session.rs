@@ -3,20 +3,28 @@
 //!
 //! The board replaces a code by raising its generation. A node learns of that from the feed, or from a sign-in with the
 //! new code.
+//!
+//! An examiner's test has codes of its own. Its tokens are signed differently, because an older node would ignore their
+//! `test` claim and take them for the board's.
 
 use std::{collections::BTreeSet, net::IpAddr};
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use protocol::{
-    hall::{Act, Day, Deed, EntryId, GENERATIONS_AHEAD, HallId, NAME_CHARS_MAX, hall_key},
+    hall::{Act, Day, Deed, EntryId, GENERATIONS_AHEAD, Hall, HallId, NAME_CHARS_MAX, hall_key},
     hash::Hash,
 };
 use serde::Deserialize;
 
+use super::days::{days_of, originals, originals_of};
 use crate::{
+    attempts::wall,
     feed::Catalogue,
     log::AppendError,
-    service::{Error, Invigilator, Operation, Service, caller::Session},
+    service::{
+        Error, Invigilator, Operation, Service,
+        caller::{Scope, Session},
+    },
 };
 
 /// The maximum number of wrong codes per minute from one address. Beyond it the right code is refused too, because
@@ -51,19 +59,22 @@ impl Service {
         {
             return Err(Error::RateLimited("too many wrong codes; wait a minute"));
         }
-        let Some((hall, day, generation)) = self.hall_of(&catalogue, &key, &form.code) else {
+        let Some((scope, generation)) = self.scope_of(&catalogue, &key, &form.code) else {
             tracing::warn!(%from, "a wrong hall code was tried");
             return Err(Error::WrongCode);
         };
-        if generation < self.generation(&catalogue, hall, day) {
+        let (Scope { hall, day, test }, coded) = (scope, coded_hall(&key, scope));
+        if generation < self.generation(&catalogue, coded, day) {
             tracing::warn!(%from, "a replaced hall code was tried");
             return Err(Error::CodeReplaced);
         }
         self.shared.wrong_codes.release(&from);
-        let sitting = self
-            .exams_of_hall(&catalogue, hall, day)
-            .current
-            .map(|exam| exam.id);
+        if self.is_on_board_day(&catalogue, scope) {
+            return Err(Error::Unable(
+                "this exam server is kept for another exam today, so no test is held; ask the examiner for another day".into(),
+            ));
+        }
+        let sitting = self.exams_of_hall(&catalogue, scope).current.map(|exam| exam.id);
         let who = Invigilator {
             session: Session {
                 name,
@@ -72,18 +83,19 @@ impl Service {
                 generation,
                 id: request,
                 sitting,
+                test,
             },
             request,
         };
         self.admit(&who.caller(), Operation::SignIn)?;
-        if generation > self.deps.attempts.table().generation(hall, day) {
-            self.end_lower_codes(&who).await?;
+        if generation > self.deps.attempts.table().generation(coded, day) {
+            self.end_lower_codes(&who, coded).await?;
         }
         self.note_session(&who, Act::SignedIn { hall }.into()).await?;
         tracing::info!(%from, name = who.session.name, "an invigilator signed in");
         let claims =
             URL_SAFE_NO_PAD.encode(serde_json::to_vec(&who.session).expect("a session is plain data"));
-        Ok(format!("{claims}.{}", mac(&key, &claims)))
+        Ok(format!("{claims}.{}", mac(&key, &claims, &who.session)))
     }
 
     /// Logs the sign-out, which invalidates the token at every node that receives the entry.
@@ -117,19 +129,28 @@ impl Service {
     /// can confirm the clock.
     pub fn clock_witness(&self, token: &str, request: EntryId) -> Result<Invigilator, Error> {
         let catalogue = self.deps.feed.catalogue();
-        let session = open(&district_key(&catalogue)?, token).ok_or(Error::SignedOut)?;
-        let (hall, day) = (session.hall, session.day);
+        let key = district_key(&catalogue)?;
+        let session = open(&key, token).ok_or(Error::SignedOut)?;
+        let scope = session.scope();
         let entries = session
             .sitting
             .and_then(|sitting| self.deps.attempts.table().get(hall_key(sitting)));
         let has_ended = entries.is_some_and(|slot| slot.read(|state| state.has_entry(session.id.ending())));
-        if has_ended || !(self.deps.time.is_in_question() || self.is_code_valid(&catalogue, hall, day)) {
+        let is_valid = self.deps.time.is_in_question() || self.is_code_valid(&catalogue, scope);
+        if has_ended || !is_valid || self.is_on_board_day(&catalogue, scope) {
             return Err(Error::SignedOut);
         }
-        if session.generation < self.generation(&catalogue, hall, day) {
+        if session.generation < self.generation(&catalogue, coded_hall(&key, scope), scope.day) {
             return Err(Error::CodeReplaced);
         }
         Ok(Invigilator { session, request })
+    }
+
+    /// Returns whether `scope` is a test's while the board has the day. The hall page shows what the test's staff typed,
+    /// so it could carry notes as well as the test itself.
+    fn is_on_board_day(&self, catalogue: &Catalogue, scope: Scope) -> bool {
+        let now = self.deps.time.now();
+        scope.test.is_some() && wall::has_board_day(catalogue, now, now)
     }
 
     /// Returns the current generation of the hall's code, from the feed or the log. Codes of lower generations are
@@ -142,8 +163,8 @@ impl Service {
 
     /// Invalidates the hall's codes below the session's generation, and logs an entry from which the other nodes learn
     /// of that.
-    async fn end_lower_codes(&self, who: &Invigilator) -> Result<(), Error> {
-        let ((hall, day), generation) = (who.scope(), who.session.generation);
+    async fn end_lower_codes(&self, who: &Invigilator, hall: HallId) -> Result<(), Error> {
+        let (day, generation) = (who.session.day, who.session.generation);
         let author = Invigilator {
             request: EntryId::derived(format!("{} replaced", who.request.record_id().0).as_bytes()),
             ..who.clone()
@@ -158,31 +179,46 @@ impl Service {
         Ok(())
     }
 
-    /// Finds the hall, day and generation of the `typed` code, if its day is still valid. Recently replaced generations
+    /// Finds the scope and generation of the `typed` code, if its day is still valid. Recently replaced generations
     /// match too, so the caller must check the generation.
-    fn hall_of(&self, catalogue: &Catalogue, key: &Hash, typed: &str) -> Option<(HallId, Day, u32)> {
-        let (today, is_in_question) = (Day::of(self.deps.time.now()), self.deps.time.is_in_question());
-        let mut days = BTreeSet::from([Day(today.0 - 1), today]);
-        if is_in_question {
-            days.extend(
-                catalogue
-                    .sittings
-                    .values()
-                    .flat_map(|one| Day::between(one.opens, one.closes).take(DAYS_MAX)),
-            );
-        }
+    fn scope_of(&self, catalogue: &Catalogue, key: &Hash, typed: &str) -> Option<(Scope, u32)> {
         // Compare hashes, because `blake3::Hash` compares in constant time.
         let hashed = |code: &str| blake3::hash(code.replace(['-', ' '], "").as_bytes());
         let typed = hashed(typed);
-        let halls = catalogue.halls().keys();
-        let scopes = halls.flat_map(|hall| days.iter().map(|day| (*hall, *day)));
-        let mut all = scopes.flat_map(|(hall, day)| {
-            let known = self.generation(catalogue, hall, day);
+        let found = self.scopes(catalogue).into_iter().find_map(|scope| {
+            let hall = coded_hall(key, scope);
+            let known = self.generation(catalogue, hall, scope.day);
             (known.saturating_sub(GENERATIONS_AHEAD)..=known.saturating_add(GENERATIONS_AHEAD))
-                .map(move |generation| (hall, day, generation))
+                .find(|generation| hashed(&hall.code_of_generation(key, scope.day, *generation)) == typed)
+                .map(|generation| (scope, generation))
         });
-        all.find(|(hall, day, generation)| hashed(&hall.code_of_generation(key, *day, *generation)) == typed)
-            .filter(|(hall, day, _)| is_in_question || self.is_code_valid(catalogue, *hall, *day))
+        found.filter(|(scope, _)| self.deps.time.is_in_question() || self.is_code_valid(catalogue, *scope))
+    }
+
+    /// Returns the scopes whose codes a typed code is compared with. A test has codes only for the days of its batches.
+    fn scopes(&self, catalogue: &Catalogue) -> Vec<Scope> {
+        let today = Day::of(self.deps.time.now());
+        let near = [Day(today.0 - 1), today];
+        let mut days = BTreeSet::from(near);
+        if self.deps.time.is_in_question() {
+            let board = originals_of(catalogue, None);
+            days.extend(board.flat_map(|one| Day::between(one.opens, one.closes).take(DAYS_MAX)));
+        }
+        let mut all = BTreeSet::new();
+        for hall in catalogue.halls().keys() {
+            all.extend(days.iter().map(|day| (*hall, *day, None)));
+        }
+        for sitting in originals(catalogue) {
+            if let Some(test) = wall::test_of(catalogue, sitting) {
+                let own = near
+                    .into_iter()
+                    .filter(|day| days_of(catalogue, sitting).contains(day));
+                all.extend(own.map(|day| (Hall::default().id(), day, Some(test))));
+            }
+        }
+        all.into_iter()
+            .map(|(hall, day, test)| Scope { hall, day, test })
+            .collect()
     }
 
     async fn note_session(&self, who: &Invigilator, deed: Deed) -> Result<(), Error> {
@@ -210,8 +246,19 @@ pub(super) fn district_key(catalogue: &Catalogue) -> Result<Hash, Error> {
         .ok_or(Error::NoHalls)
 }
 
-fn mac(key: &Hash, claims: &str) -> blake3::Hash {
-    blake3::Hasher::new_derive_key("pariksha 2026-12 hall session v1")
+/// Returns the hall from which the codes of `scope` are derived, and under which their replacements are counted.
+fn coded_hall(key: &Hash, scope: Scope) -> HallId {
+    scope
+        .test
+        .map_or(scope.hall, |test| Hall::of_test(key, test).id())
+}
+
+fn mac(key: &Hash, claims: &str, session: &Session) -> blake3::Hash {
+    let context = match session.test {
+        Some(_) => "pariksha 2027-01 test session v1",
+        None => "pariksha 2026-12 hall session v1",
+    };
+    blake3::Hasher::new_derive_key(context)
         .update(key.as_bytes())
         .update(claims.as_bytes())
         .finalize()
@@ -219,8 +266,6 @@ fn mac(key: &Hash, claims: &str) -> blake3::Hash {
 
 fn open(key: &Hash, token: &str) -> Option<Session> {
     let (claims, signature) = token.split_once('.')?;
-    blake3::Hash::from_hex(signature)
-        .ok()
-        .filter(|signature| *signature == mac(key, claims))?;
-    serde_json::from_slice(&URL_SAFE_NO_PAD.decode(claims).ok()?).ok()
+    let session = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(claims).ok()?).ok()?;
+    (blake3::Hash::from_hex(signature).ok()? == mac(key, claims, &session)).then_some(session)
 }

@@ -6,7 +6,7 @@ use std::{
 };
 
 use protocol::{
-    hall::{Act, Day, EntryId, FullEntry, HallId, hall_key},
+    hall::{Act, EntryId, FullEntry, hall_key},
     ids::{AttemptKey, CandidateId, SittingId},
     merge::LatePolicy,
     sitting::Sitting,
@@ -16,14 +16,14 @@ use serde::Serialize;
 
 use super::{
     correct::Offer,
-    days::{MARGIN_MS, is_due, originals},
+    days::{MARGIN_MS, is_due, originals_of},
     seat::{Exam, SeatState, SeatView},
     signs,
 };
 use crate::{
     attempts::DeviceNumber,
     feed::Catalogue,
-    service::{Error, Invigilator, Service},
+    service::{Error, Invigilator, Service, caller::Scope},
 };
 
 /// A peer is shown as not answering after this long without a presence report. Peers report every two seconds.
@@ -34,6 +34,8 @@ pub struct HallView {
     now: Instant,
     /// The hall's name, or the district's if the roster names no halls.
     hall: String,
+    /// Whether the code is that of an examiner's test, whose title `hall` then is.
+    is_test: bool,
     /// The site's nodes, this one first.
     servers: Vec<Server>,
     /// Whether a peer is currently confirming copies of this node's answers.
@@ -115,7 +117,7 @@ impl Service {
     /// `known` is the `tag` of the seats that the page already has.
     pub fn hall_view(&self, who: &Invigilator, wanted: Option<SittingId>, known: &str) -> HallView {
         let (catalogue, hall) = (&*self.deps.feed.catalogue(), who.session.hall);
-        let exams = self.exams_of_hall(catalogue, hall, who.session.day);
+        let exams = self.exams_of_hall(catalogue, who.scope());
         let wanted = wanted.map(|id| catalogue.original_of(id));
         let wanted = exams.all.iter().copied().find(|one| Some(one.id) == wanted);
         let room = wanted.map_or_else(|| exams.room.clone(), |one| vec![one]);
@@ -134,12 +136,15 @@ impl Service {
             .get(&hall)
             .map(|(hall, _)| hall.to_string())
             .filter(|name| !name.is_empty());
+        let title = |test| catalogue.exam_titles.get(&test).cloned();
+        let name = who.session.test.and_then(title).or(name);
         let wan = *self.deps.ship.status().borrow();
         HallView {
             now: self.deps.time.now(),
             hall: name
                 .or_else(|| Some(catalogue.district.as_ref()?.name.clone()))
                 .unwrap_or_default(),
+            is_test: who.session.test.is_some(),
             servers: self.servers(catalogue),
             replicated: *self.deps.attempts.log().live_peers().borrow() > 0,
             faulty: self.was_not_ready(),
@@ -214,14 +219,14 @@ impl Service {
         all
     }
 
-    pub(super) fn exams_of_hall<'a>(&'a self, catalogue: &'a Catalogue, hall: HallId, day: Day) -> Exams<'a> {
+    pub(super) fn exams_of_hall<'a>(&'a self, catalogue: &'a Catalogue, scope: Scope) -> Exams<'a> {
         let any = |sitting, is_so: fn(&Exam<'a>, &SeatView) -> bool| {
             let exam = Exam::new(self, catalogue, sitting);
-            exam.seats_in(hall).any(|seat| is_so(&exam, &seat))
+            exam.seats_in(scope.hall).any(|seat| is_so(&exam, &seat))
         };
         let now = self.deps.time.now();
         let (mut all, mut others): (Vec<_>, Vec<_>) =
-            originals(catalogue).partition(|one| self.is_in_scope(catalogue, (hall, day), one));
+            originals_of(catalogue, scope.test).partition(|one| self.is_in_scope(catalogue, scope, one));
         all.retain(|one| any(*one, |_, _| true));
         all.sort_by_key(|one| (one.opens, one.id));
         if all.is_empty() {

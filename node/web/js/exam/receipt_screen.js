@@ -66,6 +66,8 @@ function showReceived(room) {
     h("p", {}, say(SUBMITTED_BY.get(submitted.receipt?.receipt?.by) ?? "submitted")), uncounted, file,
     h("p", {}, say("reference")), h("p", { class: "reference", "data-reference": submitted.reference }, submitted.reference),
     facts(room), reached.element, late,
+    Boolean(submitted.marks_url) && h("p", { "data-view": "marks-at" },
+      say("marksAt"), " ", h("b", { dir: "ltr" }, new URL(submitted.marks_url, location.href).href)),
     h("p", { class: "hint no-print" }, say(isLocked ? "noteReference" : "receiptHint")),
     h("div", { class: "row no-print" },
       button("print", say("print"), () => print(), { class: "main", hidden: isLocked }),

@@ -85,7 +85,7 @@ fn find(halls: &[&Hall], wanted: &str) -> Result<Hall, ServiceError> {
 }
 
 /// Returns a warning with instructions if a node of `sites` is offline, and so cannot learn of the new code.
-async fn cut_off(service: &Service, sites: &[Site], generation: u32) -> Option<String> {
+pub(super) async fn cut_off(service: &Service, sites: &[Site], generation: u32) -> Option<String> {
     let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
     service.centre.read(|state| {
         let mut joined = sites

@@ -27,7 +27,7 @@ use crate::{
 /// The first node version that serves the hall page.
 const SERVED_SINCE: &str = "0.4.0";
 /// The maximum number of days for which one hall gets sheets in one request. A sitting may stay open for months.
-const DAYS_MAX: usize = 7;
+pub(super) const DAYS_MAX: usize = 7;
 const SHEETS_MAX: usize = 20_000;
 const DAY_SECONDS: i64 = 86_400;
 
@@ -96,7 +96,8 @@ impl Handler for MakeHallSheets {
 }
 
 /// Groups the candidates `ids` by hall, keeping only the registrations and roster entries that satisfy `is_wanted`. It
-/// reads in chunks, so that the state's lock never delays applying Raft entries for long.
+/// reads in chunks, so that the state's lock never delays applying Raft entries for long. The people of examiners'
+/// tests are in no hall of the board.
 pub(crate) fn halls(
     service: &Service,
     ids: &[CandidateId],
@@ -106,7 +107,8 @@ pub(crate) fn halls(
     for ids in ids.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
             let all = ids.iter().flat_map(|id| state.entrants(*id));
-            for one in all.filter(|one| !one.is_removed && is_wanted(one)) {
+            let of_board = all.filter(|one| !state.is_examiners_exam(one.group.exam()));
+            for one in of_board.filter(|one| !one.is_removed && is_wanted(one)) {
                 let hall = state
                     .seat_of(&one)
                     .map(|seat| seat.hall.clone())
@@ -171,10 +173,7 @@ fn of_hall(
     if let Some(day) = only {
         days = [(day, days.remove(&day).unwrap_or_default())].into();
     }
-    let joined = state.nodes_at(site).filter_map(|(_, row)| row.contact.as_ref());
-    let addresses: Vec<_> = joined
-        .map(|node| format!("{}/hall", node.candidate_url.trim_end_matches('/')))
-        .collect();
+    let addresses = addresses(state, site);
     let sheet = |(day, exams)| HallSheet {
         district: district_name(state, site.district),
         centre: hall.centre.clone(),
@@ -190,6 +189,14 @@ fn of_hall(
         exams,
     };
     days.into_iter().take(DAYS_MAX).map(sheet).collect()
+}
+
+/// Returns the URL of the hall page at each node of `site`.
+pub(super) fn addresses(state: &State, site: Site) -> Vec<String> {
+    let joined = state.nodes_at(site).filter_map(|(_, row)| row.contact.as_ref());
+    joined
+        .map(|node| format!("{}/hall", node.candidate_url.trim_end_matches('/')))
+        .collect()
 }
 
 /// Returns warnings about the sites whose sheets have no address because no node has joined there.
@@ -291,7 +298,7 @@ pub(crate) fn parse_day(text: &str) -> Result<Day, ServiceError> {
     })
 }
 
-fn format_day(day: Day) -> String {
+pub(crate) fn format_day(day: Day) -> String {
     Timestamp::from_second(day.0.saturating_mul(DAY_SECONDS))
         .unwrap_or(Timestamp::MAX)
         .strftime("%Y-%m-%d")

@@ -54,6 +54,7 @@ struct Hall {
     planned: SittingId,
     opens: Instant,
     /// Whether the sitting has been open for `BEGUN_WITHIN_MS`, and the last candidate to begin may still be answering.
+    /// It is never set for an examiner's test, which raises no alarm.
     is_going_on: bool,
     counts: SittingCounts,
 }
@@ -77,7 +78,9 @@ impl Attendance {
                     .iter()
                     .any(|site| site.write_off.is_none())
             };
-            let all = state.originals();
+            let all = state
+                .originals()
+                .filter(|one| !state.is_examiners_exam(one.exam()));
             all.filter(|one| is_counted(state, one, now) || is_awaited(one))
                 .cloned()
                 .collect()
@@ -121,7 +124,7 @@ impl Attendance {
         self.halls.entry(key).or_insert(Hall {
             planned: planned.id,
             opens: terms.opens(),
-            is_going_on: may_sit.contains(&now),
+            is_going_on: may_sit.contains(&now) && !state.is_examiners_exam(terms.exam),
             counts: SittingCounts::default(),
         });
         let names = self.names.entry(planned.id);

@@ -18,10 +18,14 @@ const OVERDUE_AFTER_MS: i64 = 10 * 60_000;
 const WRITTEN_OFF_LISTED_MS: i64 = 7 * 24 * 60 * 60_000;
 
 /// Returns the sites that have not delivered an ended sitting, and their alarms. A site with a disconnected node raises
-/// an alarm at once, and any other once it is overdue.
+/// an alarm at once, and any other once it is overdue. A test's answers are its examiner's business.
 pub(super) fn of(state: &State, sessions: &Sessions, now: Instant) -> (Vec<OutstandingSite>, Vec<Alarm>) {
     let (mut listed, mut alarms) = (Vec::new(), Vec::new());
-    for original in state.unsettled_sittings() {
+    let unsettled = state.unsettled_sittings();
+    for original in unsettled.filter(|one| !state.is_examiners_exam(one.exam())) {
+        if state.is_examiners_exam(original.exam()) {
+            continue;
+        }
         let mut shortfalls = shortfalls::ended(state, original, now);
         shortfalls.retain(|one| {
             one.write_off

@@ -51,6 +51,10 @@ pub(super) struct SiteSitting {
 pub(super) fn sittings_by_site(state: &State, now: Instant) -> BTreeMap<Site, Vec<SiteSitting>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for sitting in counted_sittings(state, now) {
+        // Readiness and alarms are about the board's exams. An examiner watches her own test.
+        if state.is_examiners_exam(sitting.exam()) {
+            continue;
+        }
         for site in state.sites_of(sitting) {
             let terms = state.terms(sitting, site);
             if terms.takes_place() {

@@ -1,0 +1,82 @@
+//! Tells an examiner what stands against her test at her district's nodes: a day that the board has, or nodes that are
+//! too old. The texts name only days and nodes, never an exam or a paper of the board.
+
+use protocol::{
+    gate::VersionRange,
+    ids::{DistrictId, SittingId},
+    time::Instant,
+};
+use state::State;
+
+use super::halls::sheets::format_day;
+use crate::{Service, machines::heartbeats, prepare::venues::names::some_of, query::district_name};
+
+/// The first node version that is sent examiners' tests.
+const SERVED_SINCE: &str = "0.8.0";
+
+/// Returns the warnings for an examiner's test that would be sat in `district` from `opens` to `closes`.
+pub(crate) async fn warnings(
+    service: &Service,
+    district: DistrictId,
+    opens: Instant,
+    closes: Instant,
+) -> Vec<String> {
+    let taken = service
+        .centre
+        .read(|state| taken_days(state, district, opens, closes));
+    taken
+        .into_iter()
+        .chain(too_old(service, district).await)
+        .collect()
+}
+
+/// Returns whether `sitting` is a batch of an examiner's test that touches a day of the board.
+pub(crate) fn blocked(state: &State, sitting: SittingId) -> bool {
+    warning(state, sitting).is_some()
+}
+
+/// Returns the sentence for a batch that is [`blocked`].
+pub(crate) fn warning(state: &State, sitting: SittingId) -> Option<String> {
+    let planned = state
+        .sitting(sitting)
+        .filter(|one| state.is_examiners_exam(one.exam()))?;
+    let terms = state.terms(planned, state.test_of_sitting(sitting)?.district);
+    if terms.is_cancelled() {
+        return None;
+    }
+    taken_days(state, terms.district, terms.opens(), terms.ends())
+}
+
+fn taken_days(state: &State, district: DistrictId, opens: Instant, closes: Instant) -> Option<String> {
+    let days = state.board_days(district, opens, closes);
+    (!days.is_empty()).then(|| {
+        format!(
+            "the exam servers of {} are kept for another exam on {}, and start no test then; choose another day",
+            district_name(state, district),
+            some_of(days.into_iter().map(format_day))
+        )
+    })
+}
+
+/// Names the district's own nodes that are known to run a version which is sent no examiner's test.
+pub(crate) async fn too_old(service: &Service, district: DistrictId) -> Option<String> {
+    let sessions = heartbeats::all_sessions(service).await;
+    let serving = VersionRange {
+        min: SERVED_SINCE.into(),
+        max: String::new(),
+    };
+    let old: Vec<_> = service.centre.read(|state| {
+        let old = state.nodes_at(district.into()).filter(|(id, _)| {
+            sessions
+                .get(id)
+                .is_some_and(|heard| !heard.version.is_empty() && serving.refuses(&heard.version).is_some())
+        });
+        old.map(|(_, row)| row.name.clone()).collect()
+    });
+    (!old.is_empty()).then(|| {
+        format!(
+            "these exam servers cannot hold a test until they run version {SERVED_SINCE}: {}; ask for their upgrade",
+            some_of(old)
+        )
+    })
+}

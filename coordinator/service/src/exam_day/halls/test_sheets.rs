@@ -1,0 +1,154 @@
+//! Makes the invigilator's sheets of an examiner's test, and replaces their codes. The codes are those of
+//! [`Hall::of_test`], so they open no hall of the board and no other test.
+
+use std::collections::BTreeMap;
+
+use ops_api::{
+    Permission,
+    exam_day::halls::{HallExam, HallSheet, HallSheets, MakeTestSheets, ReplaceTestCode},
+};
+use protocol::{
+    exam::ExamId,
+    hall::{Day, Hall},
+    hash::Hash,
+    ids::DistrictId,
+};
+use state::{Command, State, SubjectCommand, hall_codes::HallCodeCommand};
+
+use super::{
+    codes::cut_off,
+    sheets::{DAYS_MAX, addresses, format_day, parse_day, telephone_key},
+};
+use crate::{Caller, Handler, Service, ServiceError, exam_day::board_days, lookup, query::district_name};
+
+/// A test, with what its codes are derived from.
+struct TestHall {
+    exam: ExamId,
+    title: String,
+    district: DistrictId,
+    key: Hash,
+}
+
+impl Handler for MakeTestSheets {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let test = TestHall::find(&service, &caller, &self.exam)?;
+        let today = Day::of(service.now());
+        let sheets = service.centre.read(|state| test.sheets(state, today));
+        if !sheets.is_empty() {
+            let subject = format!("test {}", self.exam);
+            service.propose(&caller, Command::NoteHallSheets(subject)).await?;
+        }
+        Ok(HallSheets {
+            sheets,
+            warnings: Vec::from_iter(board_days::too_old(&service, test.district).await),
+        })
+    }
+}
+
+impl Handler for ReplaceTestCode {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (test, now) = (TestHall::find(&service, &caller, &self.exam)?, service.now());
+        let day = self.day.as_deref().map_or(Ok(Day::of(now)), parse_day)?;
+        let (district, hall) = (test.district, Hall::of_test(&test.key, test.exam));
+        let id = hall.id();
+        let generation = service.centre.read(|state| {
+            if !test.batches(state, day).contains_key(&day) {
+                return Err(ServiceError::bad_request(format!(
+                    "this test has no batch on {}; name the day of the sheet",
+                    format_day(day)
+                )));
+            }
+            if !state.may_replace_test_code(district, now) {
+                return Err(ServiceError::conflict(
+                    "too many codes were replaced in this district; try again in two days",
+                ));
+            }
+            Ok(state.hall_code_generation(district, id, day).saturating_add(1))
+        })?;
+        let command = HallCodeCommand::Replace {
+            district,
+            hall,
+            day,
+            generation,
+            reason: format!("for test {}, asked by {}", self.exam, caller.audit_name()),
+        };
+        // The state cannot tell this hall from the board's, and so lets no examiner replace a code.
+        let command = Command::Subject(SubjectCommand::HallCodes(command));
+        service.centre.propose("coordinator", command).await?;
+        let mut sheets = service
+            .wait_until_applied(|state| {
+                (state.hall_code_generation(district, id, day) >= generation).then(|| test.sheets(state, day))
+            })
+            .await?;
+        sheets.truncate(1);
+        Ok(HallSheets {
+            sheets,
+            warnings: Vec::from_iter(cut_off(&service, &[district.into()], generation).await),
+        })
+    }
+}
+
+impl TestHall {
+    fn find(service: &Service, caller: &Caller, name: &str) -> Result<Self, ServiceError> {
+        service.centre.read(|state| {
+            let found = lookup::exam_in(state, name)?;
+            let exam = found.id();
+            let test = state.test(exam).filter(|_| state.is_examiners_exam(Some(exam)));
+            let district = test.map(|test| test.district).ok_or_else(|| {
+                ServiceError::conflict(format!(
+                    "exam {name} is not an examiner's test; its invigilators use the hall sheets"
+                ))
+            })?;
+            if !caller.scope(Permission::Halls).sees(district) {
+                return Err(ServiceError::forbidden(format!(
+                    "test {name} is held in another district; ask its examiner for the sheet"
+                )));
+            }
+            let key = telephone_key(service, state, district.into())
+                .ok_or_else(|| ServiceError::fault("a district has no key for hall codes"))?;
+            Ok(Self {
+                exam,
+                title: found.settings.title.clone(),
+                district,
+                key,
+            })
+        })
+    }
+
+    /// Returns the test's batches by day, from `first` on.
+    fn batches(&self, state: &State, first: Day) -> BTreeMap<Day, Vec<HallExam>> {
+        let all = state.sittings_in(Some(self.exam));
+        let mut coming: Vec<_> = all
+            .map(|one| state.terms(one, self.district))
+            .filter(|terms| terms.takes_place() && first.begins() <= terms.ends())
+            .collect();
+        coming.sort_by_key(state::Terms::opens);
+        let mut days = BTreeMap::<_, Vec<_>>::new();
+        for terms in coming {
+            for day in Day::between(terms.opens().max(first.begins()), terms.ends()).take(DAYS_MAX) {
+                days.entry(day).or_default().push(HallExam {
+                    title: terms.planned.title.clone(),
+                    opens: terms.opens().0,
+                    candidates: state.members_at(terms.site, &terms).len(),
+                });
+            }
+        }
+        days
+    }
+
+    fn sheets(&self, state: &State, first: Day) -> Vec<HallSheet> {
+        let id = Hall::of_test(&self.key, self.exam).id();
+        let sheet = |(day, exams): (Day, Vec<HallExam>)| HallSheet {
+            district: district_name(state, self.district),
+            centre: String::new(),
+            hall: self.title.clone(),
+            day: format_day(day),
+            code: id.code_of_generation(&self.key, day, state.hall_code_generation(self.district, id, day)),
+            candidates: exams.iter().map(|one| one.candidates).sum(),
+            addresses: addresses(state, self.district.into()),
+            exams,
+        };
+        let days = self.batches(state, first).into_iter();
+        days.take(DAYS_MAX).map(sheet).collect()
+    }
+}

@@ -1,0 +1,47 @@
+//! Keeps examiners' tests apart from the board's exams at a node that serves both. Pure.
+//!
+//! An examiner writes a test's questions, titles and notices. On a day of the board, a candidate could read them at a
+//! locked computer. So this node then serves no examiner's test, whichever of the two was planned first.
+
+use protocol::{exam::ExamId, hall::Day, ids::CandidateId, sitting::Sitting, time::Instant};
+
+use crate::feed::Catalogue;
+
+/// Returns the examiner's test that `sitting` belongs to. Returns `None` for the board's sittings, and for the tests of
+/// one PC's sole officer.
+pub fn test_of(catalogue: &Catalogue, sitting: &Sitting) -> Option<ExamId> {
+    sitting.exam().filter(|exam| is_walled(catalogue, *exam))
+}
+
+/// Returns whether only examiners' tests list this candidate.
+pub fn is_only_in_tests(catalogue: &Catalogue, id: CandidateId) -> bool {
+    let mut lists = catalogue
+        .lists()
+        .filter(|list| catalogue.is_listed(*list, id))
+        .peekable();
+    lists.peek().is_some() && lists.all(|list| list.is_some_and(|exam| is_walled(catalogue, exam)))
+}
+
+/// Returns whether the board has any day between `from` and `until`. A sitting has every day on which it may be sat,
+/// allowing for extra time of up to its duration. The centre predicts this in `State::board_days`.
+pub fn has_board_day(catalogue: &Catalogue, from: Instant, until: Instant) -> bool {
+    catalogue.sittings.values().any(|sitting| {
+        Day::of(sitting.opens) <= Day::of(until)
+            && Day::of(from) <= Day::of(sitting.closes.plus_ms(sitting.duration_ms.into()))
+            && claims_its_days(catalogue, sitting)
+    })
+}
+
+fn is_walled(catalogue: &Catalogue, exam: ExamId) -> bool {
+    catalogue.test(exam).is_some_and(|test| test.is_walled)
+}
+
+/// Every exam that is no test claims its days, and so does a sole officer's test that requires locked computers.
+fn claims_its_days(catalogue: &Catalogue, sitting: &Sitting) -> bool {
+    let test = sitting.exam().and_then(|exam| catalogue.test(exam));
+    test.is_none_or(|test| !test.is_walled && catalogue.needs_lock(sitting))
+        && !sitting.id.is_drill()
+        && !catalogue.lapsed.contains(&catalogue.original_of(sitting.id))
+        && catalogue.stopped(sitting).is_none()
+        && catalogue.is_selected(sitting.id)
+}

@@ -23,9 +23,6 @@ pub(super) fn of(state: &State, sessions: &Sessions, now: Instant) -> (Vec<Outst
     let (mut listed, mut alarms) = (Vec::new(), Vec::new());
     let unsettled = state.unsettled_sittings();
     for original in unsettled.filter(|one| !state.is_examiners_exam(one.exam())) {
-        if state.is_examiners_exam(original.exam()) {
-            continue;
-        }
         let mut shortfalls = shortfalls::ended(state, original, now);
         shortfalls.retain(|one| {
             one.write_off

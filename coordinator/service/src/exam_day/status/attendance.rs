@@ -54,7 +54,6 @@ struct Hall {
     planned: SittingId,
     opens: Instant,
     /// Whether the sitting has been open for `BEGUN_WITHIN_MS`, and the last candidate to begin may still be answering.
-    /// It is never set for an examiner's test, which raises no alarm.
     is_going_on: bool,
     counts: SittingCounts,
 }
@@ -124,7 +123,7 @@ impl Attendance {
         self.halls.entry(key).or_insert(Hall {
             planned: planned.id,
             opens: terms.opens(),
-            is_going_on: may_sit.contains(&now) && !state.is_examiners_exam(terms.exam),
+            is_going_on: may_sit.contains(&now),
             counts: SittingCounts::default(),
         });
         let names = self.names.entry(planned.id);

@@ -27,7 +27,11 @@ impl Handler for CheckReceipt {
         };
         let (contradicted, attempts, later) = blocking::run(look).await??;
         let mut answer = attempts.read(|state, attempts| {
-            let attempt = attempts.get(signed.receipt.attempt.candidate);
+            let admitted = later
+                .admitted
+                .clone()
+                .filter(|one| is_handed_in(one, &signed.receipt));
+            let attempt = admitted.or_else(|| attempts.get(signed.receipt.attempt.candidate));
             answer(state, attempt, &signed, contradicted, &later)
         });
         if let Some(set) = service

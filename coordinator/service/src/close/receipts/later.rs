@@ -20,6 +20,8 @@ pub(super) struct LaterAnswers {
     statuses: BTreeMap<ItemNo, LaterAnswerStatus>,
     /// For each item that has a later answer on the sheet, the index of the chosen answer. It is 0 until a decision.
     pub(super) chosen: BTreeMap<ItemNo, usize>,
+    /// The attempt as the sheet was made from it. It is read only if the sheet has an answer under review.
+    pub(super) admitted: Option<MergedAttempt>,
 }
 
 impl LaterAnswers {
@@ -36,27 +38,26 @@ impl LaterAnswers {
                 .and_then(|sitting| sitting.exam().and_then(|_| attempts.get(key.candidate)));
             (merged, state.is_closed(key.sitting), state.sheet_attempt(key))
         });
-        let Some(merged) = merged.filter(may_have_later_answer) else {
-            return Ok(found);
-        };
-        let policy = sheet
-            .as_ref()
-            .map_or(LatePolicy::InTimeOnly, SheetAttempt::policy);
-        let recorded = service
-            .sheets()
-            .recorded_attempts(loaded, [key.candidate], |_| policy)?;
-        let tied: BTreeSet<_> = merged.under_review().collect();
-        let later_in = |one: &SheetAttempt| &one.disputed_items().collect::<BTreeSet<_>>() - &tied;
-        let status = if is_closed {
-            LaterAnswerStatus::NeedsException
-        } else {
-            LaterAnswerStatus::AwaitsClosing
-        };
-        let items = recorded.values().flatten().flat_map(later_in);
-        found.statuses.extend(items.map(|item| (item, status)));
-        if let Some(sheet) = &sheet {
+        if let Some(merged) = merged.as_ref().filter(|one| may_have_later_answer(one)) {
+            let policy = sheet
+                .as_ref()
+                .map_or(LatePolicy::InTimeOnly, SheetAttempt::policy);
+            let recorded = service
+                .sheets()
+                .recorded_attempts(loaded, [key.candidate], |_| policy)?;
+            let status = if is_closed {
+                LaterAnswerStatus::NeedsException
+            } else {
+                LaterAnswerStatus::AwaitsClosing
+            };
+            let items = recorded.values().flatten().flat_map(|one| later_in(one, merged));
+            found.statuses.extend(items.map(|item| (item, status)));
+        }
+        let sheet = sheet.filter(|one| one.disputed_items().next().is_some());
+        found.admitted = sheet.as_ref().and_then(|_| admitted_attempt(service, key));
+        if let (Some(sheet), Some(merged)) = (&sheet, found.admitted.as_ref().or(merged.as_ref())) {
             let on_sheet = sheet.merged(receipt.paper);
-            for item in later_in(sheet) {
+            for item in later_in(sheet, merged) {
                 let index = loaded.read(|state, _| chosen_index(state, key, item, &on_sheet));
                 let status = match index {
                     None => LaterAnswerStatus::UnderReview,
@@ -78,6 +79,23 @@ impl LaterAnswers {
         let row = |(&item, &status)| LaterAnswer { item, status };
         self.statuses.iter().map(row).collect()
     }
+}
+
+/// Returns the items for which `sheet` has several answers, although `merged` has no tie between them.
+fn later_in(sheet: &SheetAttempt, merged: &MergedAttempt) -> BTreeSet<ItemNo> {
+    &sheet.disputed_items().collect::<BTreeSet<_>>() - &merged.under_review().collect::<BTreeSet<_>>()
+}
+
+/// Merges only the records that count towards the sheet, because later ones may come from somebody who has read the
+/// answer key. Returns `None` if the logs cannot be read.
+fn admitted_attempt(service: &Service, key: AttemptKey) -> Option<MergedAttempt> {
+    let sheets = service.sheets();
+    let exam = service.centre.read(|state| state.sitting(key.sitting)?.exam())?;
+    let basis = sheets.bases(exam, None).remove(&key.sitting)?;
+    let all = sheets
+        .admitted_attempts(key.sitting, &basis, &[key.candidate].into())
+        .inspect_err(|error| tracing::warn!(%error, "a receipt is checked against all stored records"));
+    all.ok()?.get(key.candidate)
 }
 
 /// Returns the index of the answer that officers chose for an item of the attempt `on_sheet`.

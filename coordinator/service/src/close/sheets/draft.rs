@@ -212,17 +212,7 @@ impl Sheets {
         basis: &Basis,
         who: &BTreeSet<CandidateId>,
     ) -> Result<Attempts, SheetError> {
-        let mut folded = ReloadedAttempts::new(sitting);
-        for (log, end) in basis.ends().into_iter().filter(|_| !who.is_empty()) {
-            if self.centre.read(|state| state.watermark(&log).sequence) < end {
-                return Err(SheetError::LogMissing(log));
-            }
-            self.centre.visit_frames(log, (Sequence(0), end), |frame| {
-                folded.add_if(frame, |sequence, record| {
-                    who.contains(&record.attempt.candidate) && basis.admits(&log, sequence, record)
-                });
-            })?;
-        }
+        let folded = self.admitted_attempts(sitting, basis, who)?;
         let merged = who.iter().map(|id| (*id, folded.get(*id)));
         with_later_answers(
             sitting,
@@ -234,6 +224,27 @@ impl Sheets {
                 })
             },
         )
+    }
+
+    /// Merges the records of the candidates in `who` that `basis` admits. Blocks the thread.
+    pub(crate) fn admitted_attempts(
+        &self,
+        sitting: SittingId,
+        basis: &Basis,
+        who: &BTreeSet<CandidateId>,
+    ) -> Result<ReloadedAttempts, SheetError> {
+        let mut folded = ReloadedAttempts::new(sitting);
+        for (log, end) in basis.ends().into_iter().filter(|_| !who.is_empty()) {
+            if self.centre.read(|state| state.watermark(&log).sequence) < end {
+                return Err(SheetError::LogMissing(log));
+            }
+            self.centre.visit_frames(log, (Sequence(0), end), |frame| {
+                folded.add_if(frame, |sequence, record| {
+                    who.contains(&record.attempt.candidate) && basis.admits(&log, sequence, record)
+                });
+            })?;
+        }
+        Ok(folded)
     }
 
     fn all_registered(&self, exam: ExamId) -> Vec<CandidateId> {

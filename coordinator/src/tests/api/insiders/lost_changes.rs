@@ -108,6 +108,26 @@ async fn reconciliation(board: &Board) -> String {
         .to_string()
 }
 
+/// Root on the old exam server writes this once the key is known. Neither the review nor a receipt's check may heed it.
+async fn claim_that_the_right_answer_was_handed_in(board: &Board) {
+    let responses = WRONG.map(|option| Response::Choice(OptionId(option)));
+    let forged = HandedInPart {
+        submission: [7; 16],
+        digest: digest::of_responses((1..).map(ItemNo).zip(&responses)),
+        at: Instant(Board::now()),
+        heard: Vec::new(),
+        answers: vec![HandedInAnswer {
+            item: ItemNo(1),
+            epoch: Epoch::first(DeviceTag(9)),
+            seq: ResponseSeq(1),
+            response: Some(Response::Choice(OptionId(RIGHT[0]))),
+            marked: false,
+            late: false,
+        }],
+    };
+    board.record(0, (1, 1), vec![Event::HandedIn(forged)]).await;
+}
+
 /// Two officers choose first the answer that was handed in, and then the later one.
 async fn officers_decide(board: &Board, receipt: &Value) {
     assert_eq!(check(board, receipt).await, json!(["under-review", null, 0]));
@@ -162,6 +182,10 @@ async fn a_lost_change_that_is_imported_before_the_closing_is_put_under_review()
     assert_eq!(preview["disputed"]["first"], json!([1]));
     board.close().await;
     officers_decide(&board, &receipt).await;
+    let review = board.get("asha", "sittings/1/review").await;
+    claim_that_the_right_answer_was_handed_in(&board).await;
+    assert_eq!(board.get("asha", "sittings/1/review").await, review);
+    assert_eq!(check(&board, &receipt).await, json!(["counts", false, 1]));
     board.stop().await;
 }
 

@@ -2,4 +2,5 @@
 
 pub mod closings;
 pub mod differences;
+pub mod endings;
 pub mod screening;

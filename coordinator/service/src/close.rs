@@ -5,6 +5,7 @@
 
 pub(crate) mod closings;
 pub(crate) mod differences;
+pub(crate) mod endings;
 pub(crate) mod receipts;
 pub(crate) mod screening;
 pub mod sheets;

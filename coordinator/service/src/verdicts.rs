@@ -215,17 +215,18 @@ pub(crate) fn all_still_sat(
     sittings: &BTreeSet<SittingId>,
 ) -> impl Iterator<Item = Sitting> {
     let now = service.now();
-    let recent: Vec<Sitting> = service.centre.read(|state| {
+    let mut recent: Vec<Sitting> = service.centre.read(|state| {
         let papers: BTreeSet<PaperRef> = sittings
             .iter()
             .filter_map(|id| Some(state.sitting(*id)?.paper))
             .collect();
-        let recent = state
-            .sittings()
-            .filter(|one| !state.is_closed(one.id))
-            .filter(|one| papers.contains(&one.paper) && now < state.last_close(one).plus_ms(OVERRUN_MS));
+        let recent = papers
+            .into_iter()
+            .flat_map(|paper| state.sittings_on(paper))
+            .filter(|one| !state.is_closed(one.id) && now < state.last_close(one).plus_ms(OVERRUN_MS));
         recent.cloned().collect()
     });
+    recent.sort_by_key(|one| one.id);
     recent.into_iter().filter(move |sitting| {
         let candidates = service.centre.read(|state| state.candidates_of([sitting.id]));
         // An open sitting that is empty or may be refilled still counts, because one officer can empty a sitting and

@@ -6,7 +6,7 @@
 
 mod cancellations;
 pub(crate) mod conditions;
-mod differences;
+pub(crate) mod differences;
 pub(crate) mod exceptions;
 mod further;
 mod included;
@@ -21,6 +21,7 @@ use ops_api::{
         PreviewClosing,
     },
     download::{NDJSON, TEXT},
+    prepare::namesakes::PeopleToCheck,
 };
 use papers::plural;
 use protocol::{
@@ -89,34 +90,50 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
         .closings
         .get(exam, version, findings(service, exam, &sittings))
         .await?;
-    let repeats = crate::prepare::repeats::of_sittings(service, &sittings).await?;
     let differences = differences::preview(service, exam, &sittings).await?;
-    let people = crate::prepare::namesakes::to_check(service, exam).await?;
+    // An examiner's test has no irregularities, and its people are never compared with the board's.
+    let (irregularities, people) = if service.centre.read(|state| state.is_examiners_exam(Some(exam))) {
+        (Vec::new(), PeopleToCheck::default())
+    } else {
+        (
+            irregularities(service, &sittings, &found).await?,
+            crate::prepare::namesakes::to_check(service, exam).await?,
+        )
+    };
     let (scale, _) = crate::publish::scale::at_closing(service, exam).await?;
-    Ok(service.centre.read(|state| {
+    Ok(service.centre.read(|state| ClosingPreview {
+        people,
+        scale,
+        differences,
+        refusal,
+        is_closed: state.is_closing_complete(exam),
+        signs_differently,
+        cases: crate::exam_day::cases::warning(state, exam, service.now()),
+        irregularities,
+        sittings: sittings.iter().copied().collect(),
+        registered: state.registration_count(exam),
+        nodes,
+        outstanding,
+        ..ClosingPreview::clone(&found)
+    }))
+}
+
+/// Describes what could influence a result in these sittings. `found` is the outcome of [`findings`].
+async fn irregularities(
+    service: &Service,
+    sittings: &BTreeSet<SittingId>,
+    found: &ClosingPreview,
+) -> Result<Vec<String>, ServiceError> {
+    let mut all: Vec<_> = service.centre.read(|state| {
         let own = state
             .irregularities()
             .filter(|one| sittings.contains(&one.sitting));
-        ClosingPreview {
-            people,
-            scale,
-            differences,
-            refusal,
-            is_closed: state.is_closing_complete(exam),
-            signs_differently,
-            cases: crate::exam_day::cases::warning(state, exam, service.now()),
-            irregularities: own
-                .map(|one| format!("sitting {}: {}", one.sitting, one.text()))
-                .chain(found.irregularities.clone())
-                .chain(repeats)
-                .collect(),
-            sittings: sittings.iter().copied().collect(),
-            registered: state.registration_count(exam),
-            nodes,
-            outstanding,
-            ..ClosingPreview::clone(&found)
-        }
-    }))
+        own.map(|one| format!("sitting {}: {}", one.sitting, one.text()))
+            .collect()
+    });
+    all.extend(found.irregularities.iter().cloned());
+    all.extend(crate::prepare::repeats::of_sittings(service, sittings).await?);
+    Ok(all)
 }
 
 /// Computes the parts of a closing's preview that require a scan of all attempts.
@@ -189,14 +206,21 @@ impl Handler for AdoptSittings {
 }
 
 impl Handler for ListEditions {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?.id();
-        Ok(service.centre.read(|state| {
+        let mut rows: Vec<_> = service.centre.read(|state| {
             state
                 .editions(exam)
                 .map(|row| shown(&service, state, exam, row))
                 .collect()
-        }))
+        });
+        if caller.examiner().is_some() {
+            // The audit log's length and hash depend on everything that the board does.
+            for row in &mut rows {
+                (row.audit_entries, row.audit_hash) = (0, String::new());
+            }
+        }
+        Ok(rows)
     }
 }
 

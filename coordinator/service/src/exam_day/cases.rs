@@ -77,7 +77,9 @@ impl Handler for GetCase {
             )));
         }
         let found = service.centre.read(|state| {
-            let case = state.case(id, now)?;
+            let case = state
+                .case(id, now)
+                .filter(|_| !state.is_examiners_sitting(id.sitting))?;
             Some(shown(
                 state,
                 case,
@@ -144,7 +146,9 @@ pub(crate) fn open(state: &State, now: Instant) -> Vec<OpenCases> {
 /// Returns a warning about an exam's open cases, for the officers who close or publish it. Open cases block neither
 /// step, because results can be withheld only after the closing.
 pub(crate) fn warning(state: &State, exam: ExamId, now: Instant) -> Option<String> {
-    let own = originals(state).filter(|one| one.exam() == Some(exam));
+    let own = state
+        .originals_in(exam)
+        .filter(|_| !state.is_examiners_exam(Some(exam)));
     let kinds: Vec<_> = own
         .flat_map(|one| open_in(state, one, now))
         .map(|case| case.kind)
@@ -169,13 +173,11 @@ fn open_in<'a>(state: &'a State, sitting: &'a Sitting, now: Instant) -> impl Ite
         .filter(|case| case.decision.is_none())
 }
 
+/// Returns the sittings that can have cases. The board decides nothing in an examiner's test.
 fn originals(state: &State) -> impl Iterator<Item = &Sitting> {
-    let is_original = |one: &&Sitting| {
-        state
-            .original_of(one.id)
-            .is_ok_and(|original| original.id == one.id)
-    };
-    state.sittings().filter(is_original)
+    state
+        .originals()
+        .filter(|one| !state.is_examiners_exam(one.exam()))
 }
 
 fn is_recent(state: &State, sitting: &Sitting, now: Instant) -> bool {

@@ -34,7 +34,8 @@ impl Choice {
             .sittings_in(Some(exam))
             .filter(|one| shifts::is_shift(state, one));
         let has_slips = state.slips_since(exam).is_some();
-        let is_test = has_slips && state.registration_count(exam) < u64::from(CANDIDATES_MIN);
+        let is_test = state.is_examiners_exam(Some(exam))
+            || (has_slips && state.registration_count(exam) < u64::from(CANDIDATES_MIN));
         let has_choice = !is_test && planned.map(|one| one.paper).collect::<BTreeSet<_>>().len() > 1;
         if !has_choice && rules.scale.is_empty() {
             return None;

@@ -25,8 +25,9 @@ pub(crate) fn counted_sittings(state: &State, now: Instant) -> impl Iterator<Ite
         .filter(move |sitting| is_counted(state, sitting, now))
 }
 
+/// Returns whether the board's status and alarms cover a sitting. They never cover an examiner's test.
 pub(crate) fn is_counted(state: &State, sitting: &Sitting, now: Instant) -> bool {
-    now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS)
+    now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS) && !state.is_examiners_exam(sitting.exam())
 }
 
 /// Returns rows for the `wanted` sittings, restricted to the districts for which `sees` returns true.

@@ -125,7 +125,7 @@ impl State {
         if let Some(name) = name.filter(|name| self.editions(ExamId::of(name)).next().is_some()) {
             return Err(Rejection::NotPossible(format!(
                 "exam {name} is closed; {} can plan a resit in it",
-                self.approvers()
+                self.approvers_in(exam)
             )));
         }
         let mut why = None;

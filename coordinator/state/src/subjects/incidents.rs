@@ -81,6 +81,7 @@ impl State {
         let notes = notes.into_iter().rev();
         let irregular = self
             .irregularities()
+            .filter(|one| !self.is_examiners_sitting(one.sitting))
             .map(|one| (one.id(), IncidentSource::Irregular(one.clone())));
         let of_portals = self
             .portal_irregularities()

@@ -4,6 +4,8 @@
 //!
 //! A cluster without officers, or in which one officer approves alone, records only the irregularities found in frames,
 //! such as answers after a closing. Whoever runs it is accountable to nobody.
+//!
+//! An examiner's test has none. Only its answers after a closing are recorded, and they are no incident.
 
 use std::collections::BTreeSet;
 
@@ -335,6 +337,10 @@ impl State {
         at: Instant,
         changes: &mut Changes,
     ) {
+        // A test's result must still say whose answers do not count yet.
+        if kind != Kind::AfterClosing && self.is_examiners_sitting(sitting) {
+            return;
+        }
         let (all, key) = (
             &mut self.subjects.irregularities.all,
             (sitting, number(&format!("{} {by}", kind as u8))),

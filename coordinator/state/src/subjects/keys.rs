@@ -142,7 +142,7 @@ impl State {
         if self.sittings_sealing(paper).next().is_some() {
             return Some(format!(
                 "the answer key of paper {paper} stays sealed until {} have closed exam {exam}; scoring, marking and key corrections begin then",
-                self.approvers()
+                self.approvers_in(Some(ExamId::of(exam)))
             ));
         }
         let unused = || format!("nobody sat paper {paper} in exam {exam}, so its answer key stays sealed");

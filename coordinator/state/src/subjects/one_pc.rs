@@ -97,6 +97,15 @@ impl State {
         }
     }
 
+    /// Like [`Self::approvers`], for an act in `exam`, which may be an examiner's test.
+    pub(crate) fn approvers_in(&self, exam: Option<ExamId>) -> &'static str {
+        if self.is_examiners_exam(exam) {
+            "its examiners"
+        } else {
+            self.approvers()
+        }
+    }
+
     /// Whether the link that creates the first account is valid. It becomes valid again if the only officer is removed.
     pub fn awaits_first_account(&self) -> bool {
         self.approves_alone() && self.registry.consent.active().next().is_none()

@@ -75,7 +75,7 @@ impl State {
             {
                 return refused(format!(
                     "the key of paper {paper} has left the main server; {} can move or cancel it",
-                    self.approvers()
+                    self.approvers_in(held.exam())
                 ));
             }
             if self.schedule(paper).is_some() {
@@ -103,6 +103,7 @@ impl State {
         if !DURATION_MS.contains(&plan.duration_ms) {
             return Err(Rejection::SittingDuration(plan.duration_ms));
         }
+        self.check_replanned_batch(held, (plan.opens, plan.closes), plan.duration_ms)?;
         let new = plan.of(held);
         let terms: Vec<_> = registry.all_terms(&new).collect();
         registry.check_overlap(&terms, Clashes::NotWithdrawn)?;

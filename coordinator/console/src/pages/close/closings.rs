@@ -34,6 +34,8 @@ struct Closing {
     request: Option<PendingRequest>,
     /// Whether the exam has sittings that no closing covers.
     is_open: bool,
+    /// An examiner has no observer and no safe, and so gets no files.
+    is_examiner: bool,
 }
 
 #[derive(Template)]
@@ -49,6 +51,8 @@ struct ClosingPreviewPage<'a> {
     /// The candidates who have begun and not handed in.
     open: ops_api::NamedCandidates,
     lacks_old_disk: bool,
+    /// Whether the preview names an exam server that has not delivered.
+    lacks_answers: bool,
 }
 
 /// The printable record of an edition's root hash, which the observer takes away.
@@ -85,12 +89,18 @@ async fn with_editions(cx: &Context) -> Result<(ExamRow, Vec<EditionRow>), Servi
 pub(crate) async fn page(cx: Context) -> PageResult {
     let (exam, mut closings) = with_editions(&cx).await?;
     closings.retain(|edition| !edition.is_exception);
-    let mut requests = cx.call(ListRequests {}).await?.into_iter();
-    let request =
-        requests.find(|one| one.kind == ops_api::ActKind::Closing && one.exam.as_ref() == Some(&exam.name));
+    let requests = if cx.is_examiner() {
+        Vec::new()
+    } else {
+        cx.call(ListRequests {}).await?
+    };
+    let request = requests
+        .into_iter()
+        .find(|one| one.kind == ops_api::ActKind::Closing && one.exam.as_ref() == Some(&exam.name));
     Reply::page(
         t("closings.closing_of_title").with("title", &exam.title),
         &Closing {
+            is_examiner: cx.is_examiner(),
             is_open: !matches!(exam.step, ExamStep::Closing | ExamStep::Closed),
             exam,
             closings,
@@ -107,7 +117,8 @@ pub(crate) async fn preview(cx: Context) -> PageResult {
         })
         .await?;
     let differences = found.differences.count.to_string();
-    let absentees = class_test::has_finished(&exam, &found).then(|| class_test::absentees(&exam, &found));
+    let has_finished = class_test::has_finished(&cx, &exam, &found).await?;
+    let absentees = has_finished.then(|| class_test::absentees(&exam, &found));
     if exam.has_slips() {
         class_test::omit_healthy_nodes(&mut found);
     }
@@ -115,6 +126,7 @@ pub(crate) async fn preview(cx: Context) -> PageResult {
         found.open.clone(),
         exam.has_slips() && class_test::lacks_old_disk(&found),
     );
+    let lacks_answers = found.outstanding.iter().any(|site| site.written_off.is_none());
     let shown = approval_steps::show(&cx, &exam.name, found).await?;
     Reply::fragment(&ClosingPreviewPage {
         cx: &cx,
@@ -124,6 +136,7 @@ pub(crate) async fn preview(cx: Context) -> PageResult {
         absentees,
         open,
         lacks_old_disk,
+        lacks_answers,
     })
 }
 

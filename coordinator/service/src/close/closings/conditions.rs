@@ -7,6 +7,7 @@ use protocol::{
     exam::ExamId,
     ids::{AttemptKey, SittingId},
     sitting::Sitting,
+    time::Instant,
 };
 use state::{State, time_in_india};
 
@@ -77,38 +78,69 @@ pub(crate) async fn running_sitting(
     blocking::run(move || verdicts::still_sat(&worker, &sittings)).await
 }
 
+/// Who can still answer in a sitting.
+pub(crate) struct Running {
+    /// The number of candidates who have begun and not handed in.
+    pub(crate) begun: usize,
+    not_begun: usize,
+    /// When nobody can begin any more. It is never in the past.
+    closes: Instant,
+    /// When nobody can answer any more.
+    pub(crate) until: Instant,
+}
+
+impl Running {
+    /// Blocks the thread.
+    pub(crate) fn of(service: &Service, sitting: &Sitting) -> Self {
+        let now = service.now();
+        let (candidates, closes) = service.centre.read(|state| {
+            let held = state
+                .all_terms(sitting)
+                .filter(|terms| !terms.is_cancelled() && !terms.is_withdrawn);
+            let closes = held.map(|terms| terms.closes()).fold(now, Ord::max);
+            (state.candidates_of([sitting.id]), closes)
+        });
+        let (mut until, mut begun, mut not_begun) = (closes, 0_usize, 0_usize);
+        for piece in candidates.chunks(CANDIDATES_AT_ONCE) {
+            service.centre.read(|state| {
+                for &candidate in piece {
+                    let Some(end) =
+                        verdicts::answers_until(state, sitting, candidate).filter(|end| now < *end)
+                    else {
+                        continue;
+                    };
+                    until = until.max(end);
+                    let key = AttemptKey {
+                        sitting: sitting.id,
+                        candidate,
+                    };
+                    if state.milestones(key).deadline.is_some() {
+                        begun += 1;
+                    } else {
+                        not_begun += 1;
+                    }
+                }
+            });
+        }
+        Self {
+            begun,
+            not_begun,
+            closes,
+            until,
+        }
+    }
+}
+
 /// Returns the number of candidates who are still answering, and a message that explains why the sitting is still
 /// running and until when. Blocks the thread.
 fn why_running(service: &Service, sitting: &Sitting) -> (usize, String) {
+    let Running {
+        begun,
+        not_begun,
+        closes,
+        until,
+    } = Running::of(service, sitting);
     let now = service.now();
-    let (candidates, closes) = service.centre.read(|state| {
-        let held = state
-            .all_terms(sitting)
-            .filter(|terms| !terms.is_cancelled() && !terms.is_withdrawn);
-        let closes = held.map(|terms| terms.closes()).fold(now, Ord::max);
-        (state.candidates_of([sitting.id]), closes)
-    });
-    let (mut until, mut begun, mut not_begun) = (closes, 0_usize, 0_usize);
-    for piece in candidates.chunks(CANDIDATES_AT_ONCE) {
-        service.centre.read(|state| {
-            for &candidate in piece {
-                let Some(end) = verdicts::answers_until(state, sitting, candidate).filter(|end| now < *end)
-                else {
-                    continue;
-                };
-                until = until.max(end);
-                let key = AttemptKey {
-                    sitting: sitting.id,
-                    candidate,
-                };
-                if state.milestones(key).deadline.is_some() {
-                    begun += 1;
-                } else {
-                    not_begun += 1;
-                }
-            }
-        });
-    }
     let have = |count: usize| plural::counted(count, "candidate has", "candidates have");
     let why = match (begun, not_begun) {
         (0, 0) => "candidates can still be added to it".to_owned(),

@@ -63,7 +63,7 @@ async fn first_starts(
 
 /// Refuses an officer's approval of a closing if the exam was changed after their preview. `seen` is the number of
 /// changes that the preview listed, and `None` skips the check.
-pub(super) async fn require_seen(
+pub(crate) async fn require_seen(
     service: &Service,
     exam: ExamId,
     seen: Option<u64>,

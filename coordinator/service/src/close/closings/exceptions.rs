@@ -8,9 +8,12 @@ use exams::{
     edition::{Edition, Exception, Heads, Scope},
     sheet::{Sheet, SheetAttempt},
 };
-use ops_api::close::closings::{
-    self as api, Admit, AdmitException, Arrivals, AttemptArrival, DistrictArrival, ExceptionPreview,
-    ListArrivals, NewDetails, PreviewException, SheetChange,
+use ops_api::{
+    close::closings::{
+        self as api, Admit, AdmitException, Arrivals, AttemptArrival, DistrictArrival, ExceptionPreview,
+        ListArrivals, NewDetails, PreviewException, SheetChange,
+    },
+    prepare::namesakes::OtherExam,
 };
 use papers::plural;
 use protocol::{
@@ -142,11 +145,11 @@ fn with_late_answers(sheets: &Sheets, exam: ExamId) -> Vec<CandidateId> {
 }
 
 impl Handler for PreviewException {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?.id();
         let also = self.body.also.clone();
         let mut found = preview(&service, exam, resolve(&service, exam, self.body).await?).await?;
-        other_exams::include(&service, &mut found.other_exams, &also)?;
+        included_exams(&service, &caller, &mut found, &also)?;
         Ok(found)
     }
 }
@@ -163,7 +166,7 @@ impl Handler for AdmitException {
                 "{what} would change no answer sheet, so nothing was done; the list of exceptions shows what does not count yet"
             )));
         }
-        let others = other_exams::include(&service, &mut found.other_exams, &also)?;
+        let others = included_exams(&service, &caller, &mut found, &also)?;
         let act = act(ClosingCommand::Except(exam, new.clone()));
         let mut decided = approvals::decide(&service, &caller, act).await?;
         for other in others {
@@ -178,6 +181,26 @@ impl Handler for AdmitException {
         }
         Ok(decided)
     }
+}
+
+/// Returns the other exams that get the same personal details. An examiner's exception changes and names only the one
+/// test, because the same people may be in a test that is not hers.
+fn included_exams(
+    service: &Service,
+    caller: &Caller,
+    found: &mut ExceptionPreview,
+    also: &BTreeSet<String>,
+) -> Result<Vec<OtherExam>, ServiceError> {
+    if caller.examiner().is_none() {
+        return other_exams::include(service, &mut found.other_exams, also);
+    }
+    if !also.is_empty() {
+        return Err(ServiceError::bad_request(
+            "an exception changes one test; make it in each test separately",
+        ));
+    }
+    found.other_exams.clear();
+    Ok(Vec::new())
 }
 
 /// Builds the exception that applies the same corrections of personal details, `patches`, to another closed exam.

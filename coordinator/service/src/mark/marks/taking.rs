@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{MarksTaken, SittingItem, mark::marks::ImportMarks};
+use ops_api::{MarksTaken, Permission, SittingItem, mark::marks::ImportMarks};
 use papers::manual::Mark;
 use protocol::{
     ids::{CandidateId, ItemNo, SittingId},
@@ -38,6 +38,9 @@ pub(super) async fn take(
     let mut file = file::read(&request.body.0)?;
     let mut items = Vec::new();
     for (sitting, lines) in file.lines {
+        if service.centre.read(|state| is_hidden(state, caller, sitting)) {
+            return Err(unknown_sitting(sitting));
+        }
         items.extend(check(service, sitting, lines, request.clone(), only).await?);
     }
     let mut remedy = None;
@@ -81,6 +84,14 @@ pub(super) async fn take(
             .extend(checked.is_suspected_copy.then_some(SittingItem { sitting, item }));
     }
     Ok(taken)
+}
+
+/// Whether a sitting that a file names is kept from the caller. Only its examiners and officers mark an examiner's test.
+fn is_hidden(state: &State, caller: &Caller, sitting: SittingId) -> bool {
+    match caller.examiner() {
+        Some(examiner) => !state.runs_sitting(examiner, sitting),
+        None => state.is_examiners_sitting(sitting) && !caller.has(Permission::Officers),
+    }
 }
 
 async fn check(

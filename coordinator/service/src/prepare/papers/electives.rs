@@ -60,6 +60,7 @@ pub(crate) async fn alarms(service: &Service) -> Vec<Alarm> {
         state
             .sittings()
             .filter(|sitting| state.electives(sitting.paper).is_some() && is_ahead(sitting))
+            .filter(|sitting| !state.is_examiners_exam(sitting.exam()))
             .cloned()
             .collect()
     });

@@ -27,7 +27,7 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
         service.centre.is_leader()
             && service.centre.read(|state| {
                 !state
-                    .exams_where(|id| state.schedule_revision(id).is_some())
+                    .scheduled_exams()
                     .is_empty()
             })
     };
@@ -115,7 +115,7 @@ fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
         })
     };
     state
-        .exams_where(|id| state.timings(id).next().is_some())
+        .exams_where(|id| state.timings(id).next().is_some() && !state.is_examiners_exam(Some(id)))
         .into_iter()
         .filter_map(of_exam)
         .collect()

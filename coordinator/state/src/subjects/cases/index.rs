@@ -131,7 +131,7 @@ impl State {
     }
 
     /// Whether a record has arrived that anybody began the sitting `original` or one of its reserves.
-    pub(crate) fn has_anybody_begun(&self, original: SittingId) -> bool {
+    pub fn has_anybody_begun(&self, original: SittingId) -> bool {
         let all = (original, Offset(0))..=(original, Offset(u32::MAX));
         self.subjects.cases.begun.range(all).next().is_some()
     }

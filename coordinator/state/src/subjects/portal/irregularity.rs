@@ -130,7 +130,7 @@ impl State {
             .timings(exam)
             .any(|(of, held)| of == number && held.live_at == new.live_at);
         let is_late = new.live_at > published.at.plus_ms(CORRECTION_WITHIN_MS).max(at);
-        (is_late && !is_held)
+        (is_late && !is_held && !self.is_examiners_exam(Some(exam)))
             .then(|| PortalChange::LateCorrection(self.exam_name(exam).to_owned(), number, new.live_at))
     }
 

@@ -5,10 +5,13 @@ use std::time::Duration;
 
 use ops_api::{
     OutstandingNode,
-    close::closings::{CloseExam, ClosingPreview, Confirmation, PreviewClosing},
+    close::{
+        closings::ClosingPreview,
+        endings::{CloseTest, GetEnding, TestClosing},
+    },
     prepare::{
         class_tests::EndEarly,
-        exams::{ExamAction, ExamRow, ExamStep},
+        exams::{ExamRow, ExamStep},
     },
     publish::results::GetResultProgress,
 };
@@ -20,16 +23,19 @@ use crate::{pages::prepare::exams, prelude::*, texts::is_alone};
 const POLLS_MAX: usize = 200;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Returns whether only its absentees keep a test from being closed.
-pub(super) fn has_finished(exam: &ExamRow, found: &ClosingPreview) -> bool {
-    let is_known = awaited(found).all(|node| node.is_heard || node.is_removed);
-    // Require signs that the test was sat, except for a make-up test, which may end although nobody came.
-    let may_be_sat = found.attempts > 0 || lacks_old_disk(found) || exam.can(ExamAction::Results);
-    exam.can(ExamAction::EndEarly)
-        && is_known
-        && found.refusal.is_some()
-        && may_be_sat
-        && found.open.count == 0
+/// Returns whether only its absentees keep a test from being closed. Where two officers decide, it is not offered
+/// while an exam server is cut off.
+pub(super) async fn has_finished(
+    cx: &Context,
+    exam: &ExamRow,
+    found: &ClosingPreview,
+) -> Result<bool, ServiceError> {
+    let is_known = is_alone() || awaited(found).all(|node| node.is_heard || node.is_removed);
+    if !exam.has_slips() || found.refusal.is_none() || !is_known {
+        return Ok(false);
+    }
+    let exam = exam.name.clone();
+    Ok(cx.call(GetEnding { exam }).await?.may_close)
 }
 
 /// Counts the candidates of the unclosed sittings who have not begun.
@@ -75,37 +81,25 @@ pub(super) fn omit_healthy_nodes(found: &mut ClosingPreview) {
     }
 }
 
-/// Withdraws the paper, so that no absentee can begin. An officer who approves alone also closes the exam in the same
-/// step, unless a fresh preview shows a new obstacle.
+/// Ends and closes the test. Where two officers decide, it only asks to withdraw the paper, so that no absentee can
+/// begin.
 pub(crate) async fn end_early(cx: Context) -> PageResult {
-    let exam = exams::named(&cx).await?;
-    let preview = || {
-        cx.call(PreviewClosing {
-            exam: exam.name.clone(),
-        })
-    };
-    let (before, seen) = (preview().await?, cx.form.get::<u64>("differences")?);
-    if !has_finished(&exam, &before) || before.differences.count != seen {
+    let exam = cx.form.text("exam");
+    if is_alone() {
+        let body = TestClosing {
+            without_missing: cx.form.has("without_missing"),
+            differences: cx.form.get("differences")?,
+            code: None,
+        };
+        cx.call(CloseTest { exam, body }).await?;
+        return to_results(&cx).await;
+    }
+    if !cx.call(GetEnding { exam: exam.clone() }).await?.may_close {
         return Ok(Reply::done("", t("slips.look_again")));
     }
-    cx.call(EndEarly {
-        exam: exam.name.clone(),
-    })
-    .await?;
-    if !is_alone() {
-        return Ok(Reply::done(format!("/exams/{}", exam.name), ""));
-    }
-    let found = preview().await?;
-    if found.refusal.is_some() || awaited(&found).any(|node| !node.is_removed) {
-        return Ok(Reply::done("", t("slips.look_again")));
-    }
-    let request = CloseExam {
-        exam: exam.name.clone(),
-        differences: Some(found.differences.count),
-        body: Confirmation::default(),
-    };
-    cx.call(request).await?;
-    to_results(&cx).await
+    let to = format!("/exams/{exam}");
+    cx.call(EndEarly { exam }).await?;
+    Ok(Reply::done(to, ""))
 }
 
 /// Waits until the sheets are signed, which is quick for a class, and then opens the ranking. If answers still need
@@ -114,13 +108,6 @@ pub(super) async fn to_results(cx: &Context) -> PageResult {
     for _ in 0..POLLS_MAX {
         let exam = exams::named(cx).await?;
         if exam.step == ExamStep::Closed {
-            // End the sitting, or the rest of its window would keep the same people from their next test.
-            if is_alone() {
-                cx.call(EndEarly {
-                    exam: exam.name.clone(),
-                })
-                .await?;
-            }
             let progress = cx
                 .call_if_allowed(GetResultProgress {
                     exam: exam.name.clone(),

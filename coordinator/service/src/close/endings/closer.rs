@@ -1,0 +1,166 @@
+//! The leader's task that closes tests by themselves, and then shows their marks without the key. It uses the ordinary
+//! operations under the owner's name, and remembers nothing that a new leader would need.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use cluster::clock::Confidence;
+use daemon::{CancellationToken, Clock as _};
+use futures::{StreamExt as _, stream::FuturesUnordered};
+use ops_api::close::endings::{CloseTest, TestClosing};
+use protocol::{exam::ExamId, time::Instant};
+use state::State;
+use tokio::time::MissedTickBehavior;
+
+use super::automatic::{self, Step};
+use crate::{
+    Caller, Handler as _, Service, ServiceError, close::closings::conditions,
+    publish::results::class_marks::show_marks_only,
+};
+
+/// How often the watched tests are looked at.
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// How often all tests are searched for those that have a step to take.
+const SEARCH_EVERY_MS: u64 = 10_000;
+/// The most tests that take a step at once. With `STEP_WITHIN`, it keeps a stuck test from holding up the others.
+const AT_ONCE: usize = 8;
+const STEP_WITHIN: Duration = Duration::from_mins(1);
+/// The pause after a step that failed. It doubles with each further failure.
+const RETRY_MS_MIN: u64 = 2_000;
+const RETRY_MS_MAX: u64 = 5 * 60_000;
+
+/// The tests that will take a step, now or later. All times are monotonic.
+#[derive(Default)]
+struct Watch {
+    tests: BTreeMap<ExamId, Watched>,
+    next_search_ms: u64,
+}
+
+#[derive(Default)]
+struct Watched {
+    /// The step that is being taken.
+    running: Option<Step>,
+    /// The last showing that succeeded. It leaves no trace in the state if the marks had not changed.
+    shown: Option<Step>,
+    pause_ms: u64,
+    next_try_ms: u64,
+}
+
+pub(crate) async fn run(service: Service, stop: CancellationToken) {
+    let work = async {
+        let (mut watch, mut busy) = (Watch::default(), FuturesUnordered::new());
+        let mut ticks = tokio::time::interval(LOOK_EVERY);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        loop {
+            let finished = tokio::select! {
+                _ = ticks.tick() => None,
+                Some(finished) = busy.next() => Some(finished),
+            };
+            if let Some((exam, outcome)) = finished {
+                watch.finish(exam, &outcome, service.clock.monotonic_ms());
+            } else if service.centre.is_leader() && service.clock.confidence() == Confidence::Confirmed {
+                for (exam, step, owner) in watch.start_due(&service, AT_ONCE - busy.len()) {
+                    busy.push(take_in_time(service.clone(), exam, step, owner));
+                }
+            }
+        }
+    };
+    stop.run_until_cancelled(work).await;
+}
+
+impl Watch {
+    /// Notes a running step for at most `count` tests, and returns each with that step and its owner.
+    fn start_due(&mut self, service: &Service, count: usize) -> Vec<(ExamId, Step, Caller)> {
+        let (now, now_ms) = (service.now(), service.clock.monotonic_ms());
+        if self.next_search_ms <= now_ms {
+            self.next_search_ms = now_ms + SEARCH_EVERY_MS;
+            service.centre.read(|state| self.search(state, now));
+        }
+        let mut due = Vec::new();
+        let idle = self.tests.iter_mut().filter(|(_, one)| one.running.is_none());
+        for (&exam, watched) in idle.filter(|(_, one)| one.next_try_ms <= now_ms) {
+            if due.len() == count {
+                break;
+            }
+            let found = service.centre.read(|state| {
+                let step =
+                    automatic::next_step(state, exam, now).filter(|step| Some(*step) != watched.shown)?;
+                let owner = automatic::owner(state, exam)?;
+                automatic::is_due(state, exam, step, now).then_some((exam, step, owner))
+            });
+            watched.running = found.as_ref().map(|(_, step, _)| *step);
+            due.extend(found);
+        }
+        due
+    }
+
+    fn search(&mut self, state: &State, now: Instant) {
+        let mut before = std::mem::take(&mut self.tests);
+        for (exam, test) in state.tests() {
+            if test.options.closes_itself && automatic::next_step(state, exam, now).is_some() {
+                self.tests.insert(exam, before.remove(&exam).unwrap_or_default());
+            }
+        }
+        self.tests
+            .extend(before.into_iter().filter(|(_, one)| one.running.is_some()));
+    }
+
+    fn finish(&mut self, exam: ExamId, outcome: &Result<(), ServiceError>, now_ms: u64) {
+        let watched = self.tests.entry(exam).or_default();
+        let pause_ms = match outcome {
+            Ok(()) => 0,
+            Err(error) => {
+                tracing::warn!(?exam, %error, "a test could not end by itself yet, and will try again");
+                (2 * watched.pause_ms).clamp(RETRY_MS_MIN, RETRY_MS_MAX)
+            }
+        };
+        *watched = Watched {
+            running: None,
+            shown: watched
+                .running
+                .filter(|step| outcome.is_ok() && *step != Step::Close),
+            pause_ms,
+            next_try_ms: now_ms + pause_ms,
+        };
+    }
+}
+
+async fn take_in_time(
+    service: Service,
+    exam: ExamId,
+    step: Step,
+    owner: Caller,
+) -> (ExamId, Result<(), ServiceError>) {
+    let taken = Box::pin(take(&service, exam, step, owner));
+    let outcome = tokio::time::timeout(STEP_WITHIN, taken).await;
+    let timed_out = |_| Err(ServiceError::unavailable("the step took too long"));
+    (exam, outcome.unwrap_or_else(timed_out))
+}
+
+async fn take(service: &Service, exam: ExamId, step: Step, owner: Caller) -> Result<(), ServiceError> {
+    let (name, sittings) = service.centre.read(|state| {
+        let sittings = state.unclosed_sittings(exam).map(|one| one.id).collect();
+        (state.exam(exam).map(|one| one.name.clone()), sittings)
+    });
+    let name = name.unwrap_or_default();
+    match step {
+        Step::Close => {
+            // A person may shut the absentees out, but this task must wait for them.
+            if conditions::running_sitting(service, exam, sittings)
+                .await?
+                .is_some()
+            {
+                return Ok(());
+            }
+            let close = CloseTest {
+                exam: name,
+                body: TestClosing::default(),
+            };
+            close.run(service.clone(), owner).await?;
+        }
+        Step::Show(_) if automatic::has_essays(service, exam) => {}
+        Step::Show(_) => {
+            show_marks_only(service, &owner, &name).await?;
+        }
+    }
+    Ok(())
+}

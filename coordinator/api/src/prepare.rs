@@ -16,6 +16,7 @@ pub mod paper_file;
 pub mod papers;
 pub mod registrations;
 pub(crate) mod release;
+pub mod shared_banks;
 pub mod shares;
 pub mod shifts;
 pub mod sittings;

@@ -50,6 +50,8 @@ pub(crate) enum PortalTask {
     Sync,
     /// The leader restores the objections that the portal has lost.
     Refill,
+    /// The leader sends the files of tests.
+    Tests,
 }
 
 type WebCheck = (bool, Option<(Instant, Instant)>);
@@ -89,6 +91,10 @@ pub(crate) struct Caches {
     /// Locked from the choice of a paper's number until the paper is published, because the number is sealed into the
     /// paper.
     pub(crate) numbering_paper: tokio::sync::Mutex<()>,
+    /// Locked while a class test is created, so that a repeated request waits for the first and finds its work done.
+    pub(crate) creating_test: tokio::sync::Mutex<()>,
+    /// Locked from the proposal of a draw until its number is known.
+    pub(crate) numbering_draw: tokio::sync::Mutex<()>,
     /// The item analysis of each set of scores, with a histogram from whole marks to the number of candidates.
     pub(crate) analysis: Cache<ScoreSetKey, (Analysis, BTreeMap<i64, u32>)>,
     /// The item reports shown beside objections. They are cached apart from `analysis`, which each expert's answer

@@ -20,6 +20,8 @@ pub enum ActKind {
     Shares,
     /// Draws papers from a bank.
     Draw,
+    /// Shares a bank with examiners, or ends its sharing.
+    Sharing,
     /// Changes officers, accounts, tokens or strict mode.
     Access,
     /// Plans a sitting of an exam on a paper that somebody may already know.
@@ -55,6 +57,8 @@ pub enum ActKind {
     Publication,
     /// Changes the list of debarred people.
     Debarment,
+    /// Changes who runs a test, or its options.
+    Test,
     /// The centre is older and sends no kind, or is newer and sends a kind that this client does not know.
     #[default]
     #[serde(other)]

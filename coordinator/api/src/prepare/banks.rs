@@ -19,7 +19,8 @@ operations! {
         reuse: bool,
     } => BankCounts;
 
-    /// Lists the random draws of papers from a question bank, the oldest first.
+    /// Lists the random draws of papers from a question bank, the oldest first. An examiner gets her own, and
+    /// everybody else the board's.
     Get "/api/v1/draws", Content,
     ListDraws {} => Vec<PaperDrawRow>;
 
@@ -28,7 +29,7 @@ operations! {
     PreviewDraw {} with NewDraw => DrawPreview;
 
     /// Draws papers from the source papers, which are permanently withdrawn. The new papers are sealed in the
-    /// background after the last approval.
+    /// background after the last approval. An examiner draws alone, from her own banks and the shared ones.
     Post "/api/v1/draws", Officers,
     DrawPapers {} with NewDraw => Decided;
 

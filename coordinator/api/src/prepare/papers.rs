@@ -43,7 +43,8 @@ operations! {
     } with Upload => PaperImported;
 
     /// Exports a released paper as a file that can be imported again. It is `{pariksha_paper: 1, paper, key}`. `key` is
-    /// null until the paper's exam is closed or, outside an exam, its last sitting is over.
+    /// null until the paper's exam is closed or, outside an exam, its last sitting is over. The owner of a test's paper
+    /// gets it with its key at any time.
     Get "/api/v1/papers/{paper}/content", Content,
     ExportPaper { paper: String } => Document as [JSON];
 

@@ -6,6 +6,7 @@ mod draw;
 mod dry_run;
 pub(crate) mod input;
 mod sealed;
+mod shared_banks;
 mod template;
 
 use ops_api::{
@@ -142,6 +143,7 @@ pub(crate) async fn run(command: PaperCommand, client: &Client, output: &Output)
             output.show(&rows, |rows| papers(rows))
         }
         PaperCommand::Draw(command) => draw::run(command, client, output).await,
+        PaperCommand::Bank(command) => shared_banks::run(command, client, output).await,
         PaperCommand::Release(command) => release::run(command, client, output).await,
     }
 }

@@ -16,7 +16,7 @@ use protocol::{
 };
 use state::{
     AccessChange, Act, Command, Profile, State, SubjectCommand, cases::CaseCommand, closings::ClosingCommand,
-    deliveries::DeliveryCommand, departures::DepartureCommand, locks::LockCommand, results::ResultCommand,
+    deliveries::DeliveryCommand, departures::DepartureCommand, examiners::ExaminerCommand, locks::LockCommand, results::ResultCommand,
     shares::ShareCommand, shifts::ShiftCommand,
 };
 
@@ -134,8 +134,23 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
                 .warns(crate::prepare::banks::in_words(service, sources, blueprint))
                 .needs(crate::prepare::banks::require_enough(service, sources, blueprint))
         }
+        SubjectCommand::Examiners(command) => of_test(state, command),
+        SubjectCommand::SharedBanks(command) => Declaration::new(ActKind::Sharing, None)
+            .with(|request| request.warning = Some(crate::prepare::shared_banks::in_words(state, command))),
+        SubjectCommand::ShownMarks(state::shown_marks::ShownMarksCommand::Show(exam, _)) => about_exam(ActKind::Publication, state, *exam).needs_code(),
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),
+        _ => undeclared(),
+    }
+}
+
+fn of_test<'a>(state: &State, command: &ExaminerCommand) -> Declaration<'a> {
+    match command {
+        ExaminerCommand::SetOptions(exam, _) => about_exam(ActKind::Test, state, *exam),
+        ExaminerCommand::SetColleagues(exam, _) | ExaminerCommand::Give(exam, _) => {
+            about_exam(ActKind::Test, state, *exam)
+                .with(|request| request.warning = Some(risks::OF_NEW_EXAMINER.into()))
+        }
         _ => undeclared(),
     }
 }

@@ -2,46 +2,61 @@
 //!
 //! `bank` opens the source papers, [`super::questions`] knows the past of their questions, and `plan` finds a deal.
 //! `assemble` turns a hand into a paper, and the leader's `dealer` seals the papers. Only the dealer ever has the
-//! random seed.
+//! random seed. `supply` previews a draw, and `begin` begins it.
 
 mod assemble;
 mod bank;
+mod begin;
 pub(crate) mod dealer;
 mod minimums;
 mod plan;
+mod supply;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use exams::blueprint::{self, Blueprint};
+use exams::blueprint;
 use ops_api::prepare::banks::{
-    BankCounts, CountBank, DrawPapers, DrawPreview, ListDraws, NewDraw, PaperDrawRow, PreviewDraw,
-    TracePaper, TracedQuestion,
+    BankCounts, CountBank, DrawPapers, ListDraws, NewDraw, PaperDrawRow, PreviewDraw, TracePaper,
+    TracedQuestion,
 };
 use protocol::{
     choices::Elective,
     ids::{ItemNo, PaperRef},
 };
 use state::{
-    Act, SubjectCommand,
-    banks::{BankCommand, Draw},
+    banks::Draw,
+    examiners::{ExaminerId, Side},
 };
 
 use self::bank::Bank;
-use super::deals::{self, Deal};
-use super::questions::History;
-use crate::{Caller, Handler, Service, ServiceError, access::approvals, blocking, lookup};
+pub(crate) use self::{
+    begin::draw_for,
+    supply::{in_words, require_enough},
+};
+use super::{
+    deals::{self, Deal},
+    papers::unsealed,
+    pools::{self, Pool},
+    questions::History,
+};
+use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 
 impl Handler for CountBank {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sources = parse_sources(self.sources.unwrap_or_default().split_terminator(','))?;
-        service.centre.read(|state| state.check_sources(&sources))?;
+        let owner = owner_of(&service, &caller, &sources);
+        let reuse = service.centre.read(|state| {
+            pools::check_takes(state, owner, &sources)?;
+            state.check_sources(&sources)?;
+            Ok::<_, ServiceError>(self.reuse || sources.iter().any(|paper| state.is_shared(*paper)))
+        })?;
         blocking::run(move || {
             let bank = Bank::open(&service, &sources)?;
-            let history = History::visible(&service, &bank.prints)?;
+            let history = History::visible(&service, Pool::of_owner(owner), &bank.prints)?;
             let mut all: Vec<_> = bank.groups.iter().flatten().collect();
             all.retain(|one| {
                 let ruling = bank.ruling(&history, one);
-                !ruling.is_faulty && !ruling.is_disputed && (self.reuse || !history.is_used(&one.prints))
+                !ruling.is_faulty && !ruling.is_disputed && (reuse || !history.is_used(&one.prints))
             });
             let all = all.into_iter();
             let mut tags = BTreeMap::new();
@@ -67,7 +82,7 @@ impl Handler for CountBank {
 }
 
 impl Handler for ListDraws {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let row = |(number, draw): (u32, &Draw)| PaperDrawRow {
             number,
             request: NewDraw {
@@ -80,18 +95,22 @@ impl Handler for ListDraws {
             is_running: draw.is_running(),
             failure: draw.failure.clone(),
         };
+        let pool = Pool::of_owner(caller.examiner());
         Ok(service
             .centre
-            .read(|state| state.paper_draws().map(row).collect()))
+            .read(|state| pool.draws(state).into_iter().map(row).collect()))
     }
 }
 
 impl Handler for PreviewDraw {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        preview(
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let sources = parse_sources(self.body.sources.iter().map(String::as_str))?;
+        let blueprint = supply::with_shared_reuse(&service, &sources, self.body.blueprint);
+        supply::preview(
             &service,
-            &parse_sources(self.body.sources.iter().map(String::as_str))?,
-            &self.body.blueprint,
+            owner_of(&service, &caller, &sources),
+            &sources,
+            &blueprint,
         )
         .await
     }
@@ -99,37 +118,45 @@ impl Handler for PreviewDraw {
 
 impl Handler for DrawPapers {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        service.has_room()?;
         let sources = parse_sources(self.body.sources.iter().map(String::as_str))?;
-        let next = service.centre.read(|state| state.paper_draws().count()) as u32 + 1;
-        let act = Act::Subject(SubjectCommand::Banks(BankCommand::Draw(
-            sources,
-            self.body.blueprint.into(),
-        )));
-        let decided = approvals::decide(&service, &caller, act).await?;
-        if decided.done {
-            service
-                .wait_until_applied(|state| state.paper_draw(next).map(drop))
-                .await?;
-        }
-        Ok(decided)
+        let owner = owner_of(&service, &caller, &sources);
+        Ok(
+            begin::draw(&service, &caller, owner, sources, self.body.blueprint)
+                .await?
+                .0,
+        )
     }
 }
 
+/// Returns for whom the caller draws from `sources`, or `None` for the board. One PC's sole officer draws for her tests if
+/// any source is not the board's.
+fn owner_of(service: &Service, caller: &Caller, sources: &BTreeSet<PaperRef>) -> Option<ExaminerId> {
+    service.centre.read(|state| {
+        let is_for_tests = |paper: &PaperRef| state.side_of_paper(*paper) != Side::Board;
+        lookup::test_owner(state, caller)
+            .filter(|owner| *owner != ExaminerId::OFFICER || sources.iter().any(is_for_tests))
+    })
+}
+
 impl Handler for TracePaper {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = lookup::paper_ref(&self.paper)?;
         let (number, draw) = service.centre.read(|state| {
+            let is_own = unsealed::is_own(state, &caller, paper);
+            let is_boards = caller.examiner().is_none() && Pool::of_paper(state, paper) == Pool::Board;
             let found = state
                 .draw_of(paper)
+                .filter(|_| is_own || is_boards)
                 .and_then(|number| Some((number, state.paper_draw(number)?.clone())));
             let found =
                 found.ok_or_else(|| ServiceError::not_found(format!("no draw has made a paper {paper}")))?;
-            state.key_opened(paper).map(|_| found).ok_or_else(|| {
-                ServiceError::forbidden(format!(
-                    "the questions of paper {paper} are traced once it was sat and its exam is closed"
-                ))
-            })
+            (is_own || state.key_opened(paper).is_some())
+                .then_some(found)
+                .ok_or_else(|| {
+                    ServiceError::forbidden(format!(
+                        "the questions of paper {paper} are traced once it was sat and its exam is closed"
+                    ))
+                })
         })?;
         let deal = Deal::read(&service, number)?.unwrap_or_default();
         let hands = draw
@@ -151,63 +178,6 @@ impl Handler for TracePaper {
             });
         Ok(traced.collect())
     }
-}
-
-/// Describes a draw for the second officer to read before approving it.
-pub(crate) async fn in_words(
-    service: &Service,
-    sources: &BTreeSet<PaperRef>,
-    blueprint: &Blueprint,
-) -> Result<Option<String>, ServiceError> {
-    let found = preview(service, sources, blueprint).await?;
-    let rows = found
-        .rows
-        .iter()
-        .map(|one| format!("{} of {} ({})", one.row.questions, one.available, one.row));
-    let penalty = blueprint
-        .penalty
-        .as_ref()
-        .map(|marks| format!(" A wrong answer costs {marks}."))
-        .unwrap_or_default();
-    let reuse = if blueprint.reuse {
-        " Used questions may be drawn again."
-    } else {
-        ""
-    };
-    Ok(Some(format!(
-        "{found}. Each paper takes {}.{penalty}{reuse} The sources can never be sat",
-        rows.collect::<Vec<_>>().join("; ")
-    )))
-}
-
-/// Refuses the approval of a draw if the bank has too few questions for its blueprint.
-pub(crate) async fn require_enough(
-    service: &Service,
-    sources: &BTreeSet<PaperRef>,
-    blueprint: &Blueprint,
-) -> Result<(), ServiceError> {
-    preview(service, sources, blueprint)
-        .await?
-        .shortage()
-        .map_or(Ok(()), |why| Err(ServiceError::conflict(why)))
-}
-
-async fn preview(
-    service: &Service,
-    sources: &BTreeSet<PaperRef>,
-    blueprint: &Blueprint,
-) -> Result<DrawPreview, ServiceError> {
-    service.require_level(11, "drawing papers")?;
-    service
-        .centre
-        .read(|state| state.check_paper_draw(sources, blueprint))?;
-    let (service, sources, blueprint) = (service.clone(), sources.clone(), blueprint.clone());
-    blocking::run(move || {
-        let bank = Bank::open(&service, &sources)?;
-        let history = History::visible(&service, &bank.prints)?;
-        Ok(plan::rehearse(&bank, &history, &blueprint)?.0)
-    })
-    .await?
 }
 
 fn parse_sources<'a>(names: impl Iterator<Item = &'a str>) -> Result<BTreeSet<PaperRef>, ServiceError> {

@@ -6,6 +6,7 @@ pub(crate) mod electives;
 pub(crate) mod publish;
 mod release;
 mod shares;
+mod sides;
 pub(crate) mod tags;
 pub(crate) mod unsealed;
 pub(crate) mod versions;

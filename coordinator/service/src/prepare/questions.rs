@@ -3,11 +3,12 @@
 //!
 //! `fingerprints` and `spelling` recognise a question, and `index` caches what each paper and draw contains. `uses`
 //! finds the papers and draws that had a question. `decisions` reads the key corrections, and `carry` fits one to
-//! another copy.
+//! another copy. All of them stay within one [`Pool`]. Only `crossing` looks from the board's at the others.
 //!
 //! Nothing here is stored, and everything blocks the thread. No reply may depend on [`History::complete`].
 
 mod carry;
+pub(crate) mod crossing;
 mod decisions;
 pub(crate) mod fingerprints;
 mod index;
@@ -29,7 +30,7 @@ pub(crate) use self::{
     index::Index,
     uses::{in_common, repeats, sharing},
 };
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, prepare::pools::Pool};
 
 /// The past of some questions, by their fingerprints.
 pub(crate) struct History {
@@ -61,17 +62,32 @@ enum Reader {
 impl History {
     /// Returns the history on which a reply may depend. A secret draw counts with its rehearsal instead of its deal,
     /// and the corrections of sealed keys are left out.
-    pub(crate) fn visible(service: &Service, asked: &HashSet<u64>) -> Result<Self, ServiceError> {
-        Self::read(service, asked, Reader::Staff)
+    pub(crate) fn visible(service: &Service, pool: Pool, asked: &HashSet<u64>) -> Result<Self, ServiceError> {
+        Self::read(service, pool, asked, Reader::Staff)
     }
 
     /// Returns the true history, which only an approved draw may use.
-    pub(crate) fn complete(service: &Service, asked: &HashSet<u64>) -> Result<Self, ServiceError> {
-        Self::read(service, asked, Reader::Dealer)
+    pub(crate) fn complete(
+        service: &Service,
+        pool: Pool,
+        asked: &HashSet<u64>,
+    ) -> Result<Self, ServiceError> {
+        Self::read(service, pool, asked, Reader::Dealer)
     }
 
-    fn read(service: &Service, asked: &HashSet<u64>, reader: Reader) -> Result<Self, ServiceError> {
-        let decisions = decisions::about(service, asked, reader);
+    fn read(
+        service: &Service,
+        pool: Pool,
+        asked: &HashSet<u64>,
+        reader: Reader,
+    ) -> Result<Self, ServiceError> {
+        // Nothing of an examiner's own papers is secret from her.
+        let reader = if pool == Pool::Board {
+            reader
+        } else {
+            Reader::Dealer
+        };
+        let decisions = decisions::about(service, pool, asked, reader);
         let mut decided = HashMap::<u64, Vec<usize>>::new();
         for (index, decision) in decisions.iter().enumerate() {
             for print in &decision.prints {
@@ -79,7 +95,7 @@ impl History {
             }
         }
         Ok(Self {
-            used: uses::used(service, asked, reader)?,
+            used: uses::used(service, pool, asked, reader)?,
             decisions,
             decided,
         })

@@ -15,7 +15,7 @@ use ops_api::prepare::shifts::{PaperUse, PlannedRelease, PreviewRelease, Release
 use protocol::{exam::ExamId, ids::PaperRef, sitting::Sitting, time::Instant};
 use state::State;
 
-use super::questions::late_corrections;
+use super::questions::{crossing, late_corrections};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, publish::scale};
 
 /// How a paper's key leaves the centre.
@@ -78,6 +78,9 @@ fn compute(service: &Service, ways: &Ways) -> Result<ReleasesPreview, ServiceErr
             Ok::<(), ServiceError>(())
         })?;
     }
+    found
+        .warnings
+        .extend(crossing::warnings(service, ways.keys().copied()));
     found.releases.sort_by_key(|one| one.at);
     found
         .warnings

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use import::{KeepOrder, format::Format};
 
-use super::{draw::DrawCommand, template::TemplateFormat};
+use super::{draw::DrawCommand, shared_banks::BankCommand, template::TemplateFormat};
 use crate::prepare::{
     import_flags::{ColumnFlags, PaperFlags},
     release::ReleaseCommand,
@@ -168,6 +168,8 @@ pub(crate) enum PaperCommand {
     List,
     #[command(flatten)]
     Draw(DrawCommand),
+    #[command(flatten)]
+    Bank(BankCommand),
     #[command(flatten)]
     Release(ReleaseCommand),
 }

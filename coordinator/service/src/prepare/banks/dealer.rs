@@ -1,11 +1,12 @@
-//! The leader's task that carries out approved draws of papers, one at a time. The chosen questions are stored before
-//! the first paper is sealed, so a new leader continues with the same ones. The seed itself is never stored.
+//! The leader's task that carries out approved draws of papers, one at a time and the board's first. The chosen
+//! questions are stored before the first paper is sealed, so a new leader continues with the same ones. The seed itself
+//! is never stored.
 
 use std::{sync::Arc, time::Duration};
 
 use daemon::CancellationToken;
 use state::{
-    Command, SubjectCommand,
+    Command, State, SubjectCommand,
     banks::{BankCommand, Draw},
 };
 
@@ -15,44 +16,59 @@ use crate::{
     Caller, Service, ServiceError, blocking,
     prepare::{
         papers::publish::{self, Hand, Sealing},
+        pools::Pool,
         questions::History,
     },
 };
 
 const POLL_EVERY: Duration = Duration::from_millis(500);
+const BETWEEN_DRAWS: Duration = Duration::from_millis(20);
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 pub(crate) async fn run(service: Service, stop: CancellationToken) {
     let work = async {
+        let mut last = 0;
         loop {
-            tokio::time::sleep(POLL_EVERY).await;
-            let due = service.centre.read(|state| {
-                let (number, draw) = state.paper_draws().find(|(_, draw)| draw.is_running())?;
-                Some((number, draw.clone()))
-            });
-            if let Some((number, draw)) = due.filter(|_| service.centre.is_leader())
-                && let Err(error) = carry_out(&service, number, draw).await
-            {
+            let due = service.centre.read(|state| next_draw(state, last));
+            let Some((number, draw)) = due.filter(|_| service.centre.is_leader()) else {
+                tokio::time::sleep(POLL_EVERY).await;
+                continue;
+            };
+            last = number;
+            if let Err(error) = carry_out(&service, number, draw).await {
                 tracing::warn!(number, %error, "a draw of papers broke off, and will continue");
                 tokio::time::sleep(RETRY_AFTER).await;
             }
+            tokio::time::sleep(BETWEEN_DRAWS).await;
         }
     };
     stop.run_until_cancelled(work).await;
 }
 
+/// Returns the board's oldest running draw, or else an examiner's. The examiners' take turns after draw `last`, so one that
+/// keeps breaking off holds up no other.
+fn next_draw(state: &State, last: u32) -> Option<(u32, Draw)> {
+    let running = state.paper_draws().filter(|(_, draw)| draw.is_running());
+    let (number, draw) = running.min_by_key(|(number, _)| {
+        let is_examiners = Pool::of_draw(state, *number) != Pool::Board;
+        (is_examiners, is_examiners && *number <= last, *number)
+    })?;
+    Some((number, draw.clone()))
+}
+
 async fn carry_out(service: &Service, number: u32, draw: Draw) -> Result<(), ServiceError> {
     let (worker, sealed, title) = (service.clone(), draw.papers.len(), draw.blueprint.title.clone());
+    let pool = service.centre.read(|state| Pool::of_draw(state, number));
     let read = move || {
         let bank = Bank::open(&worker, &draw.sources)?;
-        let history = History::complete(&worker, &bank.prints)?;
+        let history = History::complete(&worker, pool, &bank.prints)?;
         Ok::<_, ServiceError>(Arc::new((bank, history, draw.blueprint)))
     };
     let inputs = blocking::run(read).await??;
     if service.centre.read(|state| state.wrapped_deal(number).is_none()) {
         let (worker, own) = (service.clone(), inputs.clone());
         let deal = move || {
-            let visible = History::visible(&worker, &own.0.prints)?;
+            let visible = History::visible(&worker, pool, &own.0.prints)?;
             Ok::<_, ServiceError>(plan::deal(&own.0, (&visible, &own.1), &own.2, rand::random()))
         };
         let step = match blocking::run(deal).await?? {

@@ -38,23 +38,28 @@ use protocol::{
     paper::Paper,
 };
 use state::{
-    Command, Outcome, Rejection, State, SubjectCommand, banks::BankCommand, languages::LanguageCommand,
+    Command, Outcome, Rejection, State, SubjectCommand,
+    banks::BankCommand,
+    examiners::{ExaminerCommand, Side},
+    languages::LanguageCommand,
 };
 
-use super::tags;
+use super::{answer_key, sides, tags};
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
 
 /// The maximum number of attempts to publish a paper. Another coordinator may take the next number between the lookup
 /// and the proposal, and the paper is then sealed again.
 const NUMBER_TRIES_MAX: usize = 5;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Sealing {
     /// The title under which staff see the paper.
     pub(crate) title: String,
     pub(crate) version_of: Option<PaperId>,
     pub(crate) tags: BTreeMap<ItemNo, Tags>,
     pub(crate) hand: Option<Hand>,
+    /// Whose the paper is. An examiner's paper is always her own, and a drawn paper goes with its draw.
+    pub(crate) side: Side,
 }
 
 /// Identifies a paper that was drawn from a question bank: the draw's number, and the paper's index in that draw.
@@ -87,10 +92,13 @@ pub(crate) async fn languages(
 }
 
 impl Handler for ListPapers {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         Ok(service.centre.read(|state| {
-            let recent = query::Recent::new(state, service.now());
-            query::papers(state, |paper| !self.recent || recent.has_paper(paper))
+            let listed = query::Listed::new(state, &caller);
+            let recent = query::Recent::new(state, listed, service.now());
+            query::papers(state, |paper| {
+                listed.has_paper(paper) && (!self.recent || recent.has_paper(paper))
+            })
         }))
     }
 }
@@ -105,53 +113,96 @@ pub(crate) fn opened(service: &Service, paper: PaperRef) -> Result<Paper, Servic
 
 impl Handler for ImportPaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        service.has_room()?;
-        let (title, version_of) = (
-            self.title.clone().unwrap_or_default(),
-            self.version_of.map(PaperId),
-        );
-        let (parts, skipped) = blocking::run(move || read_parts(&self)).await??;
-        let (count, mut sealed, mut warnings) = (parts.len(), Vec::new(), Vec::new());
-        if count > 1 {
-            service.require_level(11, "a file of more than 1,000 questions")?;
-            if version_of.is_some() {
-                return Err(ServiceError::bad_request(
-                    "a file of more than 1,000 questions is a bank, and cannot be a version of a paper",
-                ));
-            }
-        }
-        for (place, Part { imported, tags, .. }) in (1..).zip(parts) {
-            warnings.extend(imported.warnings.into_iter().map(InputError::from));
-            let title = if count > 1 {
-                format!("{title}, part {place} of {count}")
-            } else {
-                title.clone()
-            };
-            let sealing = Sealing {
-                title,
-                version_of,
-                tags,
-                hand: None,
-            };
-            sealed.push(
-                publish(&service, &caller, (imported.paper, imported.key.into()), &sealing)
-                    .await?
-                    .to_string(),
-            );
-        }
-        let mut further = service
-            .wait_until_applied(|state| {
-                let rows = query::papers(state, |paper| sealed.contains(&paper.to_string()));
-                (rows.len() == count).then_some(rows)
-            })
-            .await?;
-        Ok(PaperImported {
-            row: further.remove(0),
-            further,
-            skipped,
-            warnings,
-        })
+        import(&service, &caller, self, Side::Board).await
     }
+}
+
+/// Seals a file as one paper, or as several if it has more than 1,000 questions.
+pub(crate) async fn import(
+    service: &Service,
+    caller: &Caller,
+    file: ImportPaper,
+    side: Side,
+) -> Result<PaperImported, ServiceError> {
+    service.has_room()?;
+    let (title, version_of) = (
+        file.title.clone().unwrap_or_default(),
+        file.version_of.map(PaperId),
+    );
+    let (parts, skipped) = blocking::run(move || read_parts(&file)).await??;
+    let (count, mut sealed, mut warnings) = (parts.len(), Vec::new(), Vec::new());
+    if count > 1 {
+        service.require_level(11, "a file of more than 1,000 questions")?;
+        if version_of.is_some() {
+            return Err(ServiceError::bad_request(
+                "a file of more than 1,000 questions is a bank, and cannot be a version of a paper",
+            ));
+        }
+    }
+    for (place, Part { imported, tags, .. }) in (1..).zip(parts) {
+        warnings.extend(imported.warnings.into_iter().map(InputError::from));
+        let title = if count > 1 {
+            format!("{title}, part {place} of {count}")
+        } else {
+            title.clone()
+        };
+        let sealing = Sealing {
+            title,
+            version_of,
+            tags,
+            hand: None,
+            side,
+        };
+        sealed.push(publish(service, caller, (imported.paper, imported.key.into()), &sealing).await?);
+    }
+    let mut further = service
+        .wait_until_applied(|state| {
+            let rows = query::papers(state, |paper| sealed.contains(&paper));
+            (rows.len() == count).then_some(rows)
+        })
+        .await?;
+    Ok(PaperImported {
+        row: further.remove(0),
+        further,
+        skipped,
+        warnings,
+    })
+}
+
+/// Seals the questions of `source` as a new paper or version, with its newest key and its tags, and waits until that is
+/// applied here. The board gets no copy of a test's paper, and an examiner none of the board's.
+pub(crate) async fn copy(
+    service: &Service,
+    caller: &Caller,
+    source: PaperRef,
+    sealing: &Sealing,
+) -> Result<PaperRef, ServiceError> {
+    let side = service
+        .centre
+        .read(|state| sides::of_copy(state, caller, source, sealing.side))?;
+    service.has_room()?;
+    let worker = service.clone();
+    let read = move || {
+        let content = (opened(&worker, source)?, answer_key::newest(&worker, source)?);
+        Ok::<_, ServiceError>((content, tags::read(&worker, source)?))
+    };
+    let (content, tags) = blocking::run(read).await??;
+    let sealing = Sealing {
+        tags,
+        side,
+        ..sealing.clone()
+    };
+    let paper = publish(service, caller, content, &sealing).await?;
+    if service.centre.read(|state| state.is_from_shared_bank(source)) {
+        let note = SubjectCommand::ShownMarks(state::shown_marks::ShownMarksCommand::NoteSharedCopy(paper));
+        service
+            .centre
+            .propose(&caller.audit_name(), Command::Subject(note))
+            .await?;
+    }
+    service
+        .wait_until_applied(|state| state.paper(paper).map(|_| paper))
+        .await
 }
 
 /// Parses a paper file as an import does. Returns its parts, and the errors of whatever was skipped. There are several
@@ -220,6 +271,9 @@ pub(crate) async fn publish(
         let why = "electives, and more than 500 questions, are possible once the upgrade of the main server is finished";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
     }
+    let side = service
+        .centre
+        .read(|state| sides::of_new(state, caller, sealing.version_of, sealing.side))?;
     let _turn = service.caches.numbering_paper.lock().await;
     let mut number = service
         .centre
@@ -235,7 +289,7 @@ pub(crate) async fn publish(
             sealing.hand,
         )
         .await?;
-        let blob = put_blob(service, caller, &sealed.bytes).await?;
+        let blob = put_blob(service, caller, &sealed.bytes, side).await?;
         note_for_nodes(service, caller, blob, (&texts, &keys)).await?;
         tags::store(service, caller, (number, blob), &sealing.tags).await?;
         let mut command = Command::PublishPaper {
@@ -330,8 +384,17 @@ fn seal_and_wrap(
     })
 }
 
-async fn put_blob(service: &Service, caller: &Caller, bytes: &Bytes) -> Result<Hash, ServiceError> {
+async fn put_blob(
+    service: &Service,
+    caller: &Caller,
+    bytes: &Bytes,
+    side: Side,
+) -> Result<Hash, ServiceError> {
     let hash = Hash::blake3(bytes);
+    if side != Side::Board {
+        let own = SubjectCommand::Examiners(ExaminerCommand::OwnBlob(hash, side));
+        service.propose(caller, Command::Subject(own)).await?;
+    }
     let total = bytes.len() as u32;
     let mut rest = bytes.clone();
     while !rest.is_empty() {

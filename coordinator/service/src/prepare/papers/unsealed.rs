@@ -1,16 +1,20 @@
 //! Lets a paper's authors read it back: to keep it, to print it, or to prove that it matches the file that a second
 //! setter checked. **Nobody can read a paper here before it is released, nor its answer key before its last sitting is
-//! over.**
+//! over.** The exception is a test's paper, which its owner reads at any time.
 
 use import::exported_paper::ExportedPaper;
 use ops_api::{
-    Document, KeyChange, PaperCompared,
+    Document, KeyChange, PaperCompared, Permission,
     download::JSON,
     prepare::papers::{ComparePaper, ExportPaper, ImportPaper},
 };
 use papers::{KeySet, difference::differences, medium_names};
-use protocol::ids::KeyVersion;
-use state::{Command, State, SubjectCommand, keys::KeyCommand};
+use protocol::ids::{KeyVersion, PaperRef};
+use state::{
+    Command, State, SubjectCommand,
+    examiners::{ExaminerId, Side},
+    keys::KeyCommand,
+};
 
 use super::{
     answer_key,
@@ -18,7 +22,7 @@ use super::{
 };
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, blocking,
-    lookup::{paper_ref, unknown_paper},
+    lookup::{self, paper_ref, unknown_paper},
     verdicts,
 };
 
@@ -41,6 +45,9 @@ impl Handler for ExportPaper {
         let paper = paper_ref(&self.paper)?;
         let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
         let version = version.ok_or_else(|| unknown_paper(paper))?;
+        if service.centre.read(|state| is_own(state, &caller, paper)) {
+            return export_with_key(service, paper).await;
+        }
         let (is_released, is_withdrawn) = service
             .centre
             .read(|state| (state.is_released(paper), state.withdrawal(paper).is_some()));
@@ -60,16 +67,36 @@ impl Handler for ExportPaper {
             let set = (is_open && verdicts::is_over(&service, paper))
                 .then(|| answer_key::set_of_version(&service, paper, version))
                 .transpose()?;
-            let mediums = set.iter().flat_map(KeySet::corrected_mediums);
-            let mediums = mediums.map(str::to_owned).collect();
-            let mut exported =
-                ExportedPaper::new(publish::opened(&service, paper)?, set.map(|set| set.common));
-            exported.corrected_mediums = mediums;
-            serde_json::to_vec(&exported).map_err(ServiceError::fault)
+            export(&service, paper, set)
         };
-        let json = blocking::run(work).await??;
-        Ok(Document::new(JSON, json))
+        blocking::run(work).await?
     }
+}
+
+/// Whether the caller owns a test's paper or a bank for tests.
+pub(crate) fn is_own(state: &State, caller: &Caller, paper: PaperRef) -> bool {
+    match lookup::test_owner(state, caller) {
+        Some(ExaminerId::OFFICER) => {
+            caller.has(Permission::Officers)
+                && state.side_of_paper(paper) == Side::Examiner(ExaminerId::OFFICER)
+        }
+        Some(examiner) => state.has_paper(examiner, paper),
+        None => false,
+    }
+}
+
+/// Exports a paper with its newest key. The caller has checked who asks.
+pub(crate) async fn export_with_key(service: Service, paper: PaperRef) -> Result<Document, ServiceError> {
+    blocking::run(move || export(&service, paper, Some(answer_key::newest(&service, paper)?))).await?
+}
+
+fn export(service: &Service, paper: PaperRef, set: Option<KeySet>) -> Result<Document, ServiceError> {
+    let mediums = set.iter().flat_map(KeySet::corrected_mediums);
+    let mediums = mediums.map(str::to_owned).collect();
+    let mut exported = ExportedPaper::new(publish::opened(service, paper)?, set.map(|set| set.common));
+    exported.corrected_mediums = mediums;
+    let json = serde_json::to_vec(&exported).map_err(ServiceError::fault)?;
+    Ok(Document::new(JSON, json))
 }
 
 /// Compares the sealed paper, as it was published, with a file. It reports which questions differ, but none of their

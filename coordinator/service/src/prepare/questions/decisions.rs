@@ -22,7 +22,10 @@ use super::{
 };
 use crate::{
     Service, ServiceError,
-    prepare::papers::{answer_key, publish},
+    prepare::{
+        papers::{answer_key, publish},
+        pools::Pool,
+    },
 };
 
 pub(super) const FIRST_KEY: KeyVersion = KeyVersion(1);
@@ -50,9 +53,14 @@ struct CorrectedPaper {
 }
 
 /// Returns the decisions about the `asked` fingerprints, the oldest first. A paper that cannot be decrypted is skipped.
-pub(super) fn about(service: &Service, asked: &HashSet<u64>, reader: Reader) -> Vec<Arc<Decision>> {
+pub(super) fn about(
+    service: &Service,
+    pool: Pool,
+    asked: &HashSet<u64>,
+    reader: Reader,
+) -> Vec<Arc<Decision>> {
     let now = service.now();
-    let mut papers = service.centre.read(|state| corrected_papers(state, now));
+    let mut papers = service.centre.read(|state| corrected_papers(state, pool, now));
     papers.sort_by_key(|one| (one.since, one.paper));
     let mut found = Vec::new();
     for one in papers {
@@ -81,16 +89,16 @@ pub(super) fn about(service: &Service, asked: &HashSet<u64>, reader: Reader) -> 
     found
 }
 
-fn corrected_papers(state: &State, now: Instant) -> Vec<CorrectedPaper> {
-    let open = known::with_open_keys(state, now);
-    let corrected = state.papers().filter(|(_, row)| row.key_version != FIRST_KEY);
-    corrected
-        .filter_map(|(paper, row)| {
+fn corrected_papers(state: &State, pool: Pool, now: Instant) -> Vec<CorrectedPaper> {
+    pool.papers(state)
+        .into_iter()
+        .filter_map(|paper| {
+            let row = state.paper(paper).filter(|row| row.key_version != FIRST_KEY)?;
             Some(CorrectedPaper {
                 paper,
                 version: row.key_version,
                 since: state.answer_key(paper, row.key_version)?.since,
-                is_key_open: open.contains(&paper),
+                is_key_open: known::is_key_open(state, paper, now),
                 may_be_source: state.check_sources(&BTreeSet::from([paper])).is_ok(),
             })
         })

@@ -1,34 +1,28 @@
 //! Decides from the state alone which papers people may know, and which draws are still secret.
 
-use std::collections::BTreeSet;
-
 use protocol::{ids::PaperRef, sitting::Sitting, time::Instant};
 use state::{State, banks::Draw};
 
-/// Returns the papers whose answer keys have been unsealed. Outside an exam, unsealing is recorded only if the cluster
+use crate::prepare::pools::Pool;
+
+/// Whether a paper's answer key has been unsealed. Outside an exam, unsealing is recorded only if the cluster
 /// has officers, so a scored sitting's paper counts too. That paper must have been sat: otherwise one officer could
 /// score an empty sitting with guessed questions, and test them against a sealed paper.
-pub(super) fn with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
-    let is_open = |one: &&Sitting| {
-        state.key_opened(one.paper).is_some()
-            || (state.current_scores(one.id).is_some() && state.was_sat(one.paper, now))
-    };
-    state.sittings().filter(is_open).map(|one| one.paper).collect()
+pub(super) fn is_key_open(state: &State, paper: PaperRef, now: Instant) -> bool {
+    state.sittings_on(paper).any(|one| {
+        state.key_opened(paper).is_some()
+            || (state.current_scores(one.id).is_some() && state.was_sat(paper, now))
+    })
 }
 
-/// Returns the papers that were sat in exams that are not closed yet, and whose sittings had all ended by `until`. It
-/// must not be later than `now`, because an earlier answer would confirm a guess at a sealed question.
-pub(super) fn sat_by(state: &State, until: Instant, now: Instant) -> BTreeSet<PaperRef> {
-    let is_over = |paper| {
-        let mut all = state.sittings_on(paper).flat_map(|one| state.all_terms(one));
-        all.all(|terms| terms.ends() <= until)
-    };
-    let open = state
-        .sittings()
-        .filter(|one| one.exam().is_some() && !state.is_closed(one.id));
-    open.map(|one| one.paper)
-        .filter(|paper| is_over(*paper) && state.was_sat(*paper, now))
-        .collect()
+/// Whether a paper was sat in an exam that is not closed yet, and all its sittings had ended by `until`. That must not be
+/// later than `now`, because an earlier answer would confirm a guess at a sealed question.
+pub(super) fn was_sat_by(state: &State, paper: PaperRef, until: Instant, now: Instant) -> bool {
+    let is_open = |one: &Sitting| one.exam().is_some() && !state.is_closed(one.id);
+    let mut all = state.sittings_on(paper).flat_map(|one| state.all_terms(one));
+    state.sittings_on(paper).any(is_open)
+        && all.all(|terms| terms.ends() <= until)
+        && state.was_sat(paper, now)
 }
 
 pub(super) fn last_opening(state: &State, paper: PaperRef) -> Option<Instant> {
@@ -38,12 +32,12 @@ pub(super) fn last_opening(state: &State, paper: PaperRef) -> Option<Instant> {
 
 /// Returns the papers whose questions a draw avoids. Staff can read a released paper, so a preview may count it. A
 /// paper that was opened with officers' shares is sat without a release.
-pub(super) fn seen(state: &State, now: Instant) -> BTreeSet<PaperRef> {
-    let all = state.papers().map(|(paper, _)| paper);
-    all.filter(|paper| state.is_released(*paper))
-        .chain(with_open_keys(state, now))
-        .chain(sat_by(state, now, now))
-        .collect()
+pub(super) fn seen(state: &State, pool: Pool, now: Instant) -> Vec<PaperRef> {
+    let mut all = pool.papers(state);
+    all.retain(|paper| {
+        state.is_released(*paper) || is_key_open(state, *paper, now) || was_sat_by(state, *paper, now, now)
+    });
+    all
 }
 
 /// Whether replies must hide which questions a draw has dealt. Its deal is stored before its first paper is sealed.

@@ -7,27 +7,28 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use ops_api::prepare::sittings::RepeatedQuestions;
 use protocol::ids::{ItemNo, PaperRef, PaperVersion};
-use state::State;
+use state::{State, examiners::Side};
 
 use super::{
-    Reader,
+    Reader, crossing,
     index::{self, Print},
     known,
 };
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, prepare::pools::Pool};
 
 /// Returns those of the `asked` fingerprints that any draw has dealt, or that stood in a paper that was released or
 /// sat.
 pub(super) fn used(
     service: &Service,
+    pool: Pool,
     asked: &HashSet<u64>,
     reader: Reader,
 ) -> Result<HashSet<u64>, ServiceError> {
     let now = service.now();
     let (draws, papers): (Vec<_>, _) = service.centre.read(|state| {
-        let draws = state.paper_draws();
+        let draws = pool.draws(state).into_iter();
         let draws = draws.map(|(number, draw)| (number, known::is_secret(state, draw)));
-        (draws.collect(), known::seen(state, now))
+        (draws.collect(), known::seen(state, pool, now))
     });
     let mut found = HashSet::new();
     for (number, is_secret) in draws {
@@ -58,17 +59,27 @@ pub(super) fn used(
 ///
 /// For a sealed paper of a draw, the draw's sources are compared instead, so the count is only an upper bound. It is
 /// the same for all the draw's papers, and for every deal.
+///
+/// An examiner's questions and those of shared banks are meant to be used again, so they get no warning.
 pub(crate) fn repeats(service: &Service, paper: PaperRef) -> Result<Option<RepeatedQuestions>, ServiceError> {
     let now = service.now();
     let Some((questions, bank, open, sat)) = service.centre.read(|state| {
-        let questions = state.paper(paper)?.outline.items.len();
+        let row = state
+            .paper(paper)
+            .filter(|_| Pool::of_paper(state, paper) == Pool::Board)?;
+        let questions = row.outline.items.len();
         let bank = state
             .draw_of(paper)
             .filter(|_| state.has_officers() && !state.is_released(paper))
             .and_then(|number| Some((number, state.paper_draw(number)?.sources.clone())));
         let last_opening = known::last_opening(state, paper).filter(|_| bank.is_none());
-        let sat = known::sat_by(state, last_opening.map_or(now, |opens| opens.min(now)), now);
-        Some((questions, bank, known::with_open_keys(state, now), sat))
+        let until = last_opening.map_or(now, |opens| opens.min(now));
+        let (open, mut sat): (BTreeSet<_>, BTreeSet<_>) = Pool::Board
+            .papers(state)
+            .into_iter()
+            .partition(|other| known::is_key_open(state, *other, now));
+        sat.retain(|other| known::was_sat_by(state, *other, until, now));
+        Some((questions, bank, open, sat))
     }) else {
         return Ok(None);
     };
@@ -78,10 +89,14 @@ pub(crate) fn repeats(service: &Service, paper: PaperRef) -> Result<Option<Repea
         return Ok(None);
     }
     let draw = bank.as_ref().map(|(number, _)| *number);
-    let own = numbered(
+    let mut own = numbered(
         service,
         bank.map_or_else(|| BTreeSet::from([paper]), |(_, sources)| sources),
     );
+    if service.centre.read(|state| state.side_of_paper(paper)) != Side::Board {
+        let shared = crossing::shared_prints(service);
+        own.retain(|print, _| !shared.contains(print));
+    }
     let dealt = draw.map(|number| index::of_draw(service, number)).transpose()?;
     let dealt: HashSet<u64> = dealt
         .iter()

@@ -29,8 +29,8 @@ impl State {
                     total: *total,
                     bytes,
                 };
-                self.blobs
-                    .put(&piece, stamped.at, self.registry.capacity().blobs_bytes, changes)
+                let (examiners, bytes_max) = (&self.subjects.examiners, self.registry.capacity().blobs_bytes);
+                self.blobs.put(&piece, stamped.at, bytes_max, |blob| examiners.is_examiners_blob(blob), changes)
             }
             Command::PublishPaper {
                 paper,
@@ -81,6 +81,10 @@ impl State {
                 given: new.bytes,
             });
         }
-        self.registry.publish_paper(new, stamped.at, changes)
+        let outcome = self.registry.publish_paper(new, stamped.at, changes)?;
+        if let Outcome::Paper(paper) = outcome {
+            self.index_owned_paper(paper, changes);
+        }
+        Ok(outcome)
     }
 }

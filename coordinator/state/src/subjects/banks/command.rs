@@ -134,6 +134,7 @@ impl Rules for BankCommand {
                 )?;
                 if let Outcome::Paper(paper) = outcome {
                     state.subjects.banks.drawn.put(changes, paper, *number);
+                    state.index_owned_paper(paper, changes);
                     update(state, *number, changes, |draw| draw.papers.push(paper));
                 }
                 return Ok(outcome);

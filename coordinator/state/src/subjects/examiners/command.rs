@@ -7,7 +7,7 @@ use numbered::numbered;
 use protocol::{
     exam::ExamId,
     hash::Hash,
-    ids::{CandidateId, DistrictId, PaperRef},
+    ids::{CandidateId, DistrictId, PaperRef, Revision},
     time::Instant,
 };
 use serde::{Deserialize, Serialize};
@@ -137,9 +137,10 @@ impl Rules for ExaminerCommand {
                     colleagues: BTreeSet::new(),
                     district: new.district,
                     options: new.options,
-                    revision: state.registry.bump(changes),
+                    revision: Revision(0),
                 };
-                state.subjects.examiners.tests.put(changes, exam, test);
+                state.subjects.examiners.tests.hold(exam, test);
+                state.send_test(exam, at, changes);
             }
             Self::OwnBlob(blob, side) => state.subjects.examiners.blobs.put(changes, *blob, *side),
             Self::ReserveNumbers(exam, count) => {
@@ -158,11 +159,14 @@ impl Rules for ExaminerCommand {
                     .examiners
                     .draws
                     .put(changes, Offset(number), *owner);
+                state.index_owned_draw(*owner, number, changes);
             }
             Self::SetOptions(exam, options) => {
                 let mut test = known_test(state, *exam)?.clone();
-                (test.options, test.revision) = (*options, state.registry.bump(changes));
-                state.subjects.examiners.tests.put(changes, *exam, test);
+                test.options = *options;
+                state.subjects.examiners.tests.hold(*exam, test);
+                state.send_test(*exam, at, changes);
+                state.revise_shown_test(*exam, at, changes);
             }
             Self::SetColleagues(exam, colleagues) => {
                 let mut test = known_test(state, *exam)?.clone();
@@ -173,7 +177,8 @@ impl Rules for ExaminerCommand {
             Self::Give(exam, to) => {
                 let mut test = known_test(state, *exam)?.clone();
                 (test.owner, test.colleagues) = (*to, BTreeSet::new());
-                state.subjects.examiners.tests.put(changes, *exam, test);
+                state.subjects.examiners.tests.hold(*exam, test);
+                state.send_test(*exam, at, changes);
             }
         }
         Ok(Outcome::Done)
@@ -207,6 +212,15 @@ impl Rules for ExaminerCommand {
 }
 
 impl State {
+    /// Gives a test's notice a new revision and writes the test's row. Returns the test's district.
+    pub(crate) fn renew_test_revision(&mut self, exam: ExamId, changes: &mut Changes) -> Option<DistrictId> {
+        let mut test = self.test(exam)?.clone();
+        test.revision = self.registry.bump(changes);
+        let district = test.district;
+        self.subjects.examiners.tests.put(changes, exam, test);
+        Some(district)
+    }
+
     /// Returns the name of a test's owner or colleague, even if the account was removed.
     pub fn examiner_name(&self, id: ExaminerId) -> &str {
         let account = self.registry.access.accounts.get(&Number(id.0));

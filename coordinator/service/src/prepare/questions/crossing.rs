@@ -1,0 +1,94 @@
+//! The one thing that crosses between the pools of questions: before a release, officers are warned if an examiner's test or
+//! a shared bank has one of the paper's questions.
+//!
+//! An officer may also be an examiner, and put guessed questions into tests. So a drawn paper is represented by its sources
+//! until its release, and the warning is the same for every deal.
+
+use std::collections::{BTreeSet, HashSet};
+
+use protocol::{ids::PaperRef, sitting::Sitting, wording::first_few};
+use state::{State, examiners::Side};
+
+use super::index;
+use crate::{Service, prepare::pools::Pool};
+
+const NAMED_MAX: usize = 10;
+
+/// Returns a warning for each of the board's `papers` that has a question which examiners know. Other papers get none.
+pub(crate) fn warnings(service: &Service, papers: impl Iterator<Item = PaperRef>) -> Vec<String> {
+    let is_boards =
+        |paper: &PaperRef| service.centre.read(|state| state.side_of_paper(*paper)) == Side::Board;
+    let papers: Vec<_> = papers.filter(is_boards).collect();
+    if papers.is_empty() {
+        return Vec::new();
+    }
+    let known = service.centre.read(known_to_examiners);
+    if known.is_empty() {
+        return Vec::new();
+    }
+    papers
+        .into_iter()
+        .filter_map(|paper| warning(service, paper, &known))
+        .collect()
+}
+
+fn warning(service: &Service, paper: PaperRef, known: &[(PaperRef, String)]) -> Option<String> {
+    let sources = service.centre.read(|state| {
+        let draw = state.paper_draw(state.draw_of(paper)?)?;
+        (state.has_officers() && !state.is_released(paper)).then(|| draw.sources.clone())
+    });
+    let (subject, own) = match sources {
+        Some(sources) => (format!("the bank from which paper {paper} was drawn"), sources),
+        None => (format!("paper {paper}"), BTreeSet::from([paper])),
+    };
+    let own = prints(service, own);
+    let has_one = |other: PaperRef| {
+        index::of_paper(service, other)
+            .iter()
+            .any(|one| own.contains(&one.hash))
+    };
+    let places: BTreeSet<_> = known
+        .iter()
+        .filter(|(other, _)| has_one(*other))
+        .map(|(_, name)| name)
+        .collect();
+    (!places.is_empty()).then(|| {
+        format!(
+            "{subject} has a question that examiners know, because it is also in {}; consider another paper",
+            first_few(places, NAMED_MAX)
+        )
+    })
+}
+
+/// Returns the papers of examiners' tests and of all banks that were ever shared, each with the name of its test or bank.
+fn known_to_examiners(state: &State) -> Vec<(PaperRef, String)> {
+    let mut found = Vec::new();
+    for (_, bank) in state.shared_banks() {
+        let all = bank.papers.union(&bank.former);
+        found.extend(all.map(|paper| (*paper, format!("the shared bank “{}”", bank.title))));
+    }
+    for (paper, _) in state.papers() {
+        if matches!(Pool::of_paper(state, paper), Pool::Examiner(_)) {
+            let test = state.sittings_on(paper).find_map(Sitting::exam_name);
+            found.extend(test.map(|name| (paper, format!("test {name}"))));
+        }
+    }
+    found
+}
+
+/// Returns the fingerprints of all banks that were ever shared.
+pub(super) fn shared_prints(service: &Service) -> HashSet<u64> {
+    let papers = service.centre.read(|state| {
+        let all = state.shared_banks();
+        all.flat_map(|(_, bank)| &bank.papers | &bank.former).collect()
+    });
+    prints(service, papers)
+}
+
+fn prints(service: &Service, papers: BTreeSet<PaperRef>) -> HashSet<u64> {
+    let mut found = HashSet::new();
+    for paper in papers {
+        found.extend(index::of_paper(service, paper).iter().map(|one| one.hash));
+    }
+    found
+}

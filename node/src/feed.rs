@@ -23,6 +23,7 @@ mod logging;
 mod paged;
 mod peer_papers;
 mod readiness;
+mod retired_tests;
 mod retirement;
 mod stored;
 #[cfg(test)]
@@ -393,7 +394,7 @@ impl Feed {
     /// Lapsed documents (those that the centre lost in a restore) are left out, except `Edition` documents, which
     /// record that an exam was closed. The centre may not know that it lacks those: their loss may be known only from a
     /// bundle, or the centre may have been restored again. They are listed with revision 0, because their revisions are
-    /// meaningless now.
+    /// meaningless now. Retired tests are left out, so that the list fits into one message while their logs remain.
     fn held(&self) -> Vec<HeldDocument> {
         let disk = self.disk();
         let named = |held: HeldDocument| match held.key {
@@ -404,7 +405,11 @@ impl Feed {
             }),
             _ => None,
         };
-        let documents = disk.documents.values();
+        let retired = retired_tests::keys(&disk.documents);
+        let documents = disk
+            .documents
+            .values()
+            .filter(|one| !retired.contains(&one.key()));
         documents.map(Stored::held).filter_map(named).collect()
     }
 

@@ -12,8 +12,9 @@
 //!          .. 64 Ed25519 by the cluster over: context, BLAKE3 of the head, the piece's index (4), BLAKE3 of its n bytes
 //! ```
 //! The documents come first, in the order of their revisions. Each is the link version that introduced its kind (2
-//! bytes), followed by a [`FeedEntry`]. The sealed papers follow. Every recipient knows the file's key and could forge
-//! a ciphertext, so each piece is also signed.
+//! bytes), followed by a [`FeedEntry`]. A document of an examiner's test has link version 16 and the byte 255 before
+//! its entry, so that older nodes skip it. The sealed papers follow. Every recipient knows the file's key and could
+//! forge a ciphertext, so each piece is also signed.
 
 mod cipher;
 mod reader;
@@ -45,6 +46,10 @@ const PIECE_CONTEXT: &[u8] = b"pariksha bundle piece v1\0";
 const SIGNATURE_BYTES: usize = 64;
 const TAG_BYTES: usize = 16;
 const LENGTH_BYTES: usize = 4;
+
+/// Precedes each document of an examiner's test. No varint begins with this byte, so an older node cannot decode the
+/// document, and never takes the test for an exam of the board.
+const TEST_MARK: &[u8] = &[0xff];
 
 /// The maximum size of the head. It has room for all the nodes that a cluster may have.
 pub const HEAD_BYTES_MAX: usize = 256 * 1024;

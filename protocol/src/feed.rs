@@ -2,11 +2,15 @@
 //! document with the same [`Document::key`]. A node requests the documents that it lacks or has in an older revision.
 
 mod retired;
+mod test_notice;
 
 use numbered::numbered;
 use serde::{Deserialize, Serialize};
 
-pub use self::retired::Retired;
+pub use self::{
+    retired::Retired,
+    test_notice::{RetiredTests, TestDocuments, TestNotice},
+};
 use crate::{
     amendment::{Replacement, SittingAmendment},
     checkpoint::PublicKey,
@@ -62,6 +66,10 @@ pub const EXAMS_SINCE: u16 = 13;
 
 /// The first link version in which a node reads [`Document::Languages`].
 pub const LANGUAGES_SINCE: u16 = 14;
+
+/// The first link version in which a node reads [`Document::Test`] and [`Document::RetiredTests`]. An older node gets no
+/// document of an examiner's test.
+pub const TESTS_SINCE: u16 = 16;
 
 /// A document with its revision in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -167,6 +175,11 @@ pub enum Document {
     Lock(ExamLock) = 26,
     /// The codes of the languages in which a sealed paper is complete. Sent since link version [`LANGUAGES_SINCE`].
     Languages(PaperRef, Vec<String>) = 27,
+    /// Marks an exam as a test. If the test is walled, this has a lower revision than all its other documents. Sent
+    /// since link version [`TESTS_SINCE`].
+    Test(ExamId, TestNotice) = 28,
+    /// The rule by which a node finds the tests that it no longer needs.
+    RetiredTests(RetiredTests) = 29,
 }
 
 /// The identity of a document. A newer document replaces an older one with the same key.
@@ -227,6 +240,10 @@ pub enum DocumentKey {
     Lock(ExamId) = 24,
     /// A paper's languages.
     Languages(PaperRef) = 25,
+    /// What makes an exam a test.
+    Test(ExamId) = 26,
+    /// The tests that the nodes no longer need.
+    RetiredTests = 27,
 }
 
 impl Document {
@@ -259,6 +276,8 @@ impl Document {
             Self::Retired(_) => DocumentKey::Retired,
             Self::Lock(lock) => DocumentKey::Lock(lock.exam),
             Self::Languages(paper, _) => DocumentKey::Languages(*paper),
+            Self::Test(exam, _) => DocumentKey::Test(*exam),
+            Self::RetiredTests(_) => DocumentKey::RetiredTests,
         }
     }
 
@@ -290,6 +309,15 @@ impl Document {
             | Self::Retired(_)
             | Self::Lock(_) => EXAMS_SINCE,
             Self::Languages(..) => LANGUAGES_SINCE,
+            Self::Test(..) | Self::RetiredTests(_) => TESTS_SINCE,
+        }
+    }
+
+    /// Returns the plan of a sitting, reserve or resit, or `None` for any other document.
+    pub fn as_sitting(&self) -> Option<&Sitting> {
+        match self {
+            Self::Sitting(sitting) | Self::Replacement(sitting, _) => Some(sitting),
+            _ => None,
         }
     }
 }

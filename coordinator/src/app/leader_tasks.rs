@@ -229,7 +229,7 @@ impl LeaderTasks {
     async fn make_gates(&self) -> bool {
         let now = self.now();
         let current: Vec<(SittingId, Vec<DistrictId>)> = self.centre.read(|state| {
-            let sittings = state.sittings();
+            let sittings = state.active_sittings();
             sittings
                 .filter(|sitting| now < state.last_close(sitting).plus_ms(GATES_AFTER_MS))
                 .map(|sitting| (sitting.id, sitting.districts.clone()))

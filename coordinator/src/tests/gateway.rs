@@ -12,6 +12,7 @@ mod introduction;
 mod joining;
 mod leaving;
 mod lost;
+mod many_tests;
 mod renewal;
 mod scores;
 mod scoring;

@@ -35,6 +35,7 @@ mod gates;
 mod golden;
 mod left;
 mod lost;
+mod many_tests;
 mod marks;
 mod one_pc;
 mod paging;

@@ -10,7 +10,10 @@ use protocol::{
     amendment::{Amendment, Replacement},
     choices::{Choices, ElectiveItems},
     exam::{Entrant, ExamId},
-    feed::{Directory, District, Document, DocumentKey, FormerTokenKey, NodeEntry, PaperNotice, Reopening},
+    feed::{
+        Directory, District, Document, DocumentKey, FormerTokenKey, NodeEntry, PaperNotice, Reopening,
+        TestNotice,
+    },
     gate::SittingGate,
     hall::{Hall, HallCodes, HallId, Seat},
     hash::Hash,
@@ -22,7 +25,7 @@ use protocol::{
     sitting::Sitting,
 };
 
-use super::{document_file::Documents, paged::Paged, stored::Stored};
+use super::{document_file::Documents, paged::Paged, retired_tests, stored::Stored};
 
 /// A snapshot of everything that this node knows from the centre.
 #[derive(Debug, Clone, Default)]
@@ -43,6 +46,8 @@ pub struct Catalogue {
     pub entrants: BTreeMap<ExamId, Arc<Paged<Entrant>>>,
     /// Each exam's title as candidates see it.
     pub exam_titles: HashMap<ExamId, String>,
+    /// The exams that are tests. Read by [`Self::test`].
+    pub tests: HashMap<ExamId, TestNotice>,
     /// The lockdown settings of the exams that require a locked-down computer, or did earlier.
     pub locks: HashMap<ExamId, ExamLock>,
     /// The candidates who were on the roster or in an exam, and are now on no list. See
@@ -146,9 +151,11 @@ impl Catalogue {
                 | Document::Choices(_)
                 | Document::Entrants(_)
                 | Document::Retired(_)
+                | Document::RetiredTests(_)
                 | Document::Amendment(_) => {}
                 Document::ExamTitle(exam, title) => drop(catalogue.exam_titles.insert(*exam, title.clone())),
                 Document::Languages(paper, codes) => catalogue.languages.extend([(*paper, codes.clone())]),
+                Document::Test(exam, notice) => catalogue.tests.extend([(*exam, notice.clone())]),
                 Document::Lock(lock) => catalogue.locks.extend([(lock.exam, *lock)]),
                 Document::Edition(notice) => catalogue.closed.extend(&notice.sittings),
                 Document::HallCodes(codes) => catalogue.hall_codes = codes.clone(),
@@ -190,9 +197,10 @@ impl Catalogue {
         catalogue
     }
 
+    /// Leaves out retired tests, because their pages no longer get a person's new access code.
     fn updated_entrants(&self, documents: &Documents) -> BTreeMap<ExamId, Arc<Paged<Entrant>>> {
-        let mut all = BTreeMap::new();
-        for key in documents.keys() {
+        let (mut all, retired) = (BTreeMap::new(), retired_tests::keys(documents));
+        for key in documents.keys().filter(|key| !retired.contains(*key)) {
             if let DocumentKey::Entrants(exam, _) = *key {
                 let held = || self.entrants.get(&exam).cloned().unwrap_or_default();
                 all.entry(exam)
@@ -205,6 +213,12 @@ impl Catalogue {
     /// Returns a value that changes whenever the documents do, for use as a cache key.
     pub fn cache_key(&self) -> CacheKey {
         (self.revision, self.world, self.revisions_sum)
+    }
+
+    /// Returns `None` for an exam of the board. A walled test's notice arrives before its sittings and people, and
+    /// leaves after them.
+    pub fn test(&self, exam: ExamId) -> Option<&TestNotice> {
+        self.tests.get(&exam)
     }
 
     pub fn exam_title(&self, sitting: &Sitting) -> Option<&str> {

@@ -12,7 +12,7 @@ use std::{
 use bytes::Bytes;
 use protocol::{feed::DocumentKey, hash::Hash, ids::Revision, time::Instant};
 
-use super::{Disk, Feed, FeedError, Stored, as_of::AsOf, retirement};
+use super::{Disk, Feed, FeedError, Stored, as_of::AsOf, retired_tests, retirement};
 
 /// Two timestamps from the centre that are closer than this cannot be ordered, because coordinators' clocks differ and
 /// each may lag a little.
@@ -131,7 +131,10 @@ impl Disk {
         let listed: BTreeSet<DocumentKey> = entries.iter().map(Stored::key).collect();
         let held = self.documents.keys().copied();
         let retired = retirement::among(entries).cloned().unwrap_or_default();
-        held.filter(|key| !listed.contains(key) && !self.lapsed.contains(key) && !retired.covers(*key))
+        let list = entries.iter().find(|one| one.key() == DocumentKey::RetiredTests);
+        let tests = retired_tests::keys_under(list, &self.documents, |_| false);
+        held.filter(|key| !listed.contains(key) && !self.lapsed.contains(key))
+            .filter(|key| !retired.covers(*key) && !tests.contains(key))
             .collect()
     }
 }

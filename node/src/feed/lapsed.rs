@@ -111,6 +111,7 @@ fn is_needed(key: &DocumentKey) -> bool {
         | ExamTitle(_)
         | Edition(_)
         | DocumentKey::Languages(_)
+        | DocumentKey::Test(_)
         | DocumentKey::Site => true,
         // Amendments have a file of their own.
         Amendment(_)
@@ -126,6 +127,7 @@ fn is_needed(key: &DocumentKey) -> bool {
         | WebCertificates
         | HallCodes
         | DocumentKey::Lock(_)
+        | DocumentKey::RetiredTests
         | DocumentKey::Retired => false,
     }
 }

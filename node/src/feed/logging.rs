@@ -39,6 +39,8 @@ pub(super) fn log_change(stored: &Stored) {
             tracing::info!(revision, page = page.page, "candidates of an exam changed");
         }
         Document::ExamTitle(..) => tracing::info!(revision, "exam known"),
+        Document::Test(..) => tracing::info!(revision, "test known"),
+        Document::RetiredTests(_) => tracing::info!(revision, "past tests are retired"),
         Document::Lock(lock) => {
             tracing::info!(revision, required = lock.is_required, "an exam's lock changed");
         }

@@ -1,43 +1,31 @@
-//! Deletes the sittings and papers that the centre has [retired](Retired), except sittings that still have records in
+//! Deletes the sittings, papers and tests that the centre has [retired](Retired), except sittings that still have records in
 //! the logs.
 
-use std::{collections::BTreeSet, io};
+use std::{
+    collections::{BTreeSet, HashSet},
+    io,
+};
 
 use protocol::{
     feed::{Document, DocumentKey, Retired},
     sitting::Sitting,
 };
 
-use super::{Feed, Stored};
+use super::{Catalogue, Documents, Feed, Stored, retired_tests};
 
 impl Feed {
     /// Deletes retired documents and their blobs, and returns the number of documents. A sitting for which `is_logged`
     /// is true is kept, and a paper is kept as long as any of its sittings. Blocks on the disk.
     pub fn forget_retired(&self, is_logged: impl Fn(&Sitting) -> bool) -> io::Result<usize> {
         let disk = &mut *self.disk();
-        let (before, list) = (
-            self.catalogue(),
-            disk.documents.get(&DocumentKey::Retired).cloned(),
-        );
-        let Some((list, mut done)) = list.as_ref().zip(among(&list).cloned()) else {
-            return Ok(0);
-        };
-        // A document that is newer than the retirement list has been reinstated, and the next list will show that.
-        let is_older = |key: &DocumentKey| {
-            disk.documents
-                .get(key)
-                .is_some_and(|held| held.revision() < list.revision())
-        };
-        for sitting in before.sittings.values() {
-            let is_retired =
-                done.sittings.contains(&sitting.id) && is_older(&DocumentKey::Sitting(sitting.id));
-            if !is_retired || is_logged(sitting) {
-                done.sittings.remove(&sitting.id);
-                done.papers.remove(&sitting.paper);
-            }
+        let before = self.catalogue();
+        let (mut done, mut gone) = listed(&disk.documents, &before, &is_logged);
+        let is_test_logged = |planned: &Sitting| before.sittings.get(&planned.id).is_some_and(&is_logged);
+        for key in retired_tests::erasable(&disk.documents, is_test_logged) {
+            done.sittings.extend(key.sitting());
+            done.papers.extend(key.paper());
+            gone.insert(key);
         }
-        let held = disk.documents.keys().copied();
-        let gone: BTreeSet<DocumentKey> = held.filter(|key| done.covers(*key) && is_older(key)).collect();
         if gone.is_empty() {
             return Ok(0);
         }
@@ -48,15 +36,51 @@ impl Feed {
         documents.retain(|key, _| !gone.contains(key));
         disk.file.write_anew(&documents)?;
         disk.documents = documents;
+        if gone.iter().any(|key| disk.lapsed.contains(key)) {
+            disk.lapsed.settle(gone.iter().copied(), &[])?;
+        }
         self.publish(disk.catalogue(&before));
-        let now = self.catalogue();
+        let staying: HashSet<_> = self
+            .catalogue()
+            .papers
+            .values()
+            .map(|notice| notice.blob)
+            .collect();
         for notice in before.papers.values() {
-            if now.papers.values().all(|staying| staying.blob != notice.blob) {
+            if !staying.contains(&notice.blob) {
                 self.shared.blobs.remove(notice.blob)?;
             }
         }
         Ok(gone.len())
     }
+}
+
+/// Returns the part of the stored [`Retired`] list that may be deleted, and the keys of its stored documents.
+fn listed(
+    documents: &Documents,
+    catalogue: &Catalogue,
+    is_logged: impl Fn(&Sitting) -> bool,
+) -> (Retired, BTreeSet<DocumentKey>) {
+    let list = documents.get(&DocumentKey::Retired);
+    let Some((list, mut done)) = list.zip(among(list).cloned()) else {
+        return (Retired::default(), BTreeSet::new());
+    };
+    // A document that is newer than the retirement list has been reinstated, and the next list will show that.
+    let is_older = |key: &DocumentKey| {
+        documents
+            .get(key)
+            .is_some_and(|held| held.revision() < list.revision())
+    };
+    for sitting in catalogue.sittings.values() {
+        let is_retired = done.sittings.contains(&sitting.id) && is_older(&DocumentKey::Sitting(sitting.id));
+        if !is_retired || is_logged(sitting) {
+            done.sittings.remove(&sitting.id);
+            done.papers.remove(&sitting.paper);
+        }
+    }
+    let held = documents.keys().copied();
+    let gone = held.filter(|key| done.covers(*key) && is_older(key)).collect();
+    (done, gone)
 }
 
 pub(super) fn among<'a>(entries: impl IntoIterator<Item = &'a Stored>) -> Option<&'a Retired> {

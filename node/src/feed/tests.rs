@@ -1,6 +1,7 @@
 //! The feed against a coordinator that speaks the protocol.
 
 mod editions;
+mod retired_tests;
 mod shared_line;
 mod years;
 

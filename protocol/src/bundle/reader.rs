@@ -96,7 +96,7 @@ impl Piece {
             return Ok(Part::Paper(plain.into()));
         }
         let (since, encoded) = plain.split_first_chunk().ok_or_else(damaged)?;
-        match codec::decode(encoded) {
+        match codec::decode(encoded.strip_prefix(super::TEST_MARK).unwrap_or(encoded)) {
             Ok(entry) => Ok(Part::Document(entry)),
             Err(_) if u16::from_be_bytes(*since) > BUNDLES_SINCE => Ok(Part::Unknown),
             Err(_) => Err(damaged()),

@@ -3,7 +3,8 @@ use ed25519_dalek::SigningKey;
 use super::*;
 use crate::{
     cluster::{ClusterKeys, Endorsement},
-    feed::{Directory, Document, NodeEntry, Release},
+    exam::ExamId,
+    feed::{Directory, Document, NodeEntry, Release, TestNotice},
     ids::{PaperId, PaperRef, PaperVersion},
 };
 
@@ -116,6 +117,29 @@ fn each_node_of_the_district_reads_what_was_written() {
         head.header.contents.to_string(),
         "candidates 0, sittings 0, papers 1 (released 1, withdrawn 0)"
     );
+}
+
+#[test]
+fn the_documents_of_an_examiners_test_are_marked_so_that_older_nodes_skip_them() {
+    let title = FeedEntry {
+        revision: Revision(4),
+        document: Document::ExamTitle(ExamId(9), "Quiz".into()),
+    };
+    let pieces = |is_walled| {
+        let mut snapshot = snapshot();
+        let notice = FeedEntry {
+            revision: Revision(3),
+            document: Document::Test(ExamId(9), TestNotice::new(is_walled, false, None)),
+        };
+        snapshot.entries.extend([notice, title.clone()]);
+        written(snapshot, 7).unwrap()
+    };
+    let (walled, plain) = (pieces(true), pieces(false));
+    assert_eq!(walled[4].len(), plain[4].len() + TEST_MARK.len());
+    let parts = read(&walled.concat()).unwrap();
+    assert_eq!(parts[3], Part::Document(Box::new(title.clone())));
+    let marked = [TEST_MARK, &crate::codec::encode(&title).unwrap()[..]].concat();
+    assert!(crate::codec::decode::<FeedEntry>(&marked).is_err());
 }
 
 #[test]

@@ -7,7 +7,7 @@ use ed25519_dalek::SigningKey;
 
 use super::{
     BundleError, BundleHeader, Contents, FILE_BYTES_MAX, HEAD_BYTES_MAX, HEAD_CONTEXT, LENGTH_BYTES, MAGIC,
-    PIECE_CONTEXT, Recipient, SIGNATURE_BYTES, TAG_BYTES, VERSION,
+    PIECE_CONTEXT, Recipient, SIGNATURE_BYTES, TAG_BYTES, TEST_MARK, VERSION,
     cipher::{self, FileKey},
     signed_text,
 };
@@ -16,7 +16,7 @@ use crate::{
     cluster::ClusterKeys,
     codec,
     export::sealing_public_key,
-    feed::{Document, FeedEntry, NodeEntry},
+    feed::{Document, FeedEntry, NodeEntry, TESTS_SINCE, TestDocuments},
     hash::Hash,
     ids::{DistrictId, Revision},
     time::Instant,
@@ -67,11 +67,15 @@ pub fn write_with(
     secrets: Secrets,
     encoder: fn(&FeedEntry) -> Result<Vec<u8>, codec::CodecError>,
 ) -> Result<impl Iterator<Item = Vec<u8>> + Send + use<>, BundleError> {
+    let walled = walled_tests(&snapshot.entries);
     let encode = |entry: &FeedEntry| -> Result<Bytes, BundleError> {
         let encoded = encoder(entry).map_err(|_| BundleError::TooLarge)?;
-        Ok([&entry.document.since().to_be_bytes()[..], &encoded]
-            .concat()
-            .into())
+        let (since, mark) = if walled.covers(entry.document.key()) {
+            (entry.document.since().max(TESTS_SINCE), TEST_MARK)
+        } else {
+            (entry.document.since(), &[][..])
+        };
+        Ok([&since.to_be_bytes()[..], mark, &encoded[..]].concat().into())
     };
     let documents = snapshot.entries.iter().map(encode);
     let mut pieces = documents.collect::<Result<Vec<Bytes>, _>>()?;
@@ -107,6 +111,15 @@ pub fn write_with(
         .concat()
     });
     Ok(iter::once(head).chain(pieces))
+}
+
+fn walled_tests(entries: &[FeedEntry]) -> TestDocuments {
+    let exams = entries.iter().filter_map(|entry| match &entry.document {
+        Document::Test(exam, notice) if notice.is_walled => Some(*exam),
+        _ => None,
+    });
+    let sittings = entries.iter().filter_map(|entry| entry.document.as_sitting());
+    TestDocuments::new(exams.collect(), sittings)
 }
 
 fn head(header: &BundleHeader, signing: &SigningKey) -> Result<Vec<u8>, BundleError> {

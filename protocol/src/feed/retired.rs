@@ -6,7 +6,10 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::DocumentKey;
-use crate::ids::{PaperRef, SittingId};
+use crate::{
+    exam::ExamId,
+    ids::{PaperRef, SittingId},
+};
 
 /// Sittings that ended long ago, and papers that no other sitting needs. Their documents have left the feed, and a node
 /// deletes them once its logs of those sittings are gone. Their candidates leave the feed's pages like any removed
@@ -32,6 +35,17 @@ impl Retired {
 }
 
 impl DocumentKey {
+    /// Returns the exam that the key itself names, if any.
+    pub fn exam(self) -> Option<ExamId> {
+        match self {
+            Self::Entrants(exam, _) | Self::ExamTitle(exam) | Self::Lock(exam) | Self::Test(exam) => {
+                Some(exam)
+            }
+            Self::Edition(edition) => Some(edition.exam),
+            _ => None,
+        }
+    }
+
     /// Returns the sitting that the document is about, if any.
     pub fn sitting(self) -> Option<SittingId> {
         match self {

@@ -9,7 +9,7 @@ use crate::{
     feed::{
         CoordinatorEntry, Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey,
         FormerTokenKeys, HeldDocument, KeyCheck, NeedsPage, NodeEntry, PaperNotice, Release, Reopening,
-        RosterPage, Withdrawal,
+        RetiredTests, RosterPage, TestNotice, Withdrawal,
     },
     gate::{SittingGate, VersionRange},
     hall::{Hall, Seat, SeatsPage},
@@ -292,7 +292,7 @@ fn documents() {
             Document::WebCertificates(vec![(NodeId(5), "x".into())]),
         ),
     ];
-    check_variants(&[first, of_the_board(), of_halls(), of_sites()].concat());
+    check_variants(&[first, of_the_board(), of_halls(), of_sites(), of_tests()].concat());
 }
 
 #[test]
@@ -325,6 +325,8 @@ fn keys_of_documents() {
         ("17", DocumentKey::Retired),
         ("1809", DocumentKey::Lock(ExamId(9))),
         ("190301", DocumentKey::Languages(PAPER)),
+        ("1a09", DocumentKey::Test(ExamId(9))),
+        ("1b", DocumentKey::RetiredTests),
     ]);
 }
 
@@ -393,6 +395,15 @@ fn a_lost_resit() {
         "0104074d6f726e696e670301fd00d0ca9f17030000fd40ddcd9f17030000fb60ea01060141 03x32 01030109",
         LostChange::Replacement(sitting(), resit),
     )]);
+}
+
+fn of_tests() -> Vec<(&'static str, Document)> {
+    let notice = TestNotice::new(true, false, Some("x".into()));
+    let retired = RetiredTests::new(Instant(2), [ExamId(9)].into());
+    vec![
+        ("1c09 01 00 010178", Document::Test(ExamId(9), notice)),
+        ("1d 04 0109", Document::RetiredTests(retired)),
+    ]
 }
 
 fn of_the_board() -> Vec<(&'static str, Document)> {

@@ -44,6 +44,8 @@ impl Gateway {
         Audience {
             site,
             knows_retirement: are_all_new || site.venue.is_some(),
+            // The bundle's format hides examiners' tests from older nodes.
+            knows_tests: true,
         }
     }
 

@@ -9,7 +9,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use link::FramedStream;
 use protocol::{
-    feed::{BUNDLES_SINCE, Document, DocumentKey, FeedEntry, HeldDocument},
+    feed::{BUNDLES_SINCE, Document, DocumentKey, FeedEntry, HeldDocument, TESTS_SINCE},
     ids::{NodeId, Revision},
     site::Site,
     wire::centre::FeedMessage,
@@ -46,6 +46,13 @@ impl Gateway {
     ) -> Result<(), ServeError> {
         if !self.inner.centre.is_up_to_date(CERTAIN_WITHIN).await {
             let after = held.iter().map(|one| one.revision).max().unwrap_or_default();
+            // A node that was just upgraded lacks the notices before `after`, so its tests wait for the comparison.
+            let has_tests = held.iter().any(|one| matches!(one.key, DocumentKey::Test(_)));
+            let version = if has_tests {
+                version
+            } else {
+                version.min(TESTS_SINCE - 1)
+            };
             let uncertain = self.clone().feed(node, after, version, stream);
             return tokio::select! {
                 ended = uncertain => ended,
@@ -118,6 +125,7 @@ impl Gateway {
                 self.send(stream, &instead).await?;
             }
         }
+        centre.read(|state| held.retain(|_, one| !state.is_of_retired_test(audience, one)));
         if !held.is_empty() {
             let gone = FeedMessage::Gone(held.into_keys().collect());
             self.send(stream, &gone).await?;

@@ -58,7 +58,7 @@ pub(crate) fn day_of(at: Instant) -> String {
 
 impl Matcher {
     pub(crate) fn new(service: &Service, state: &State, exam: ExamId) -> Self {
-        let (now, span) = (service.now(), state.timetable().span(exam));
+        let (now, span) = (service.now(), state.timetable_for(exam).span(exam));
         let mut held = service
             .people_caches
             .sanctions
@@ -74,8 +74,12 @@ impl Matcher {
         }
     }
 
-    /// Describes each debarment, and each disqualification in another exam, that this applicant matches.
+    /// Describes each debarment, and each disqualification in another exam, that this applicant matches. An examiner
+    /// learns of none, because she could otherwise try any name.
     pub(crate) fn sanctions(&self, state: &State, id: CandidateId, one: &Registration) -> Vec<String> {
+        if state.is_examiners_exam(Some(self.exam)) {
+            return Vec::new();
+        }
         let mut found = self.sanctions.debarments(state, &self.day, id, one);
         found.extend(self.sanctions.disqualifications(state, self.exam, id, one));
         found

@@ -59,6 +59,7 @@ impl State {
         for id in self.sittings().map(|sitting| sitting.id).collect::<Vec<_>>() {
             self.registry.index_sitting(id);
         }
+        self.index_active_exams();
         for id in self.registry.nodes.iter().map(|(id, _)| *id).collect::<Vec<_>>() {
             self.registry.index_node(id);
         }

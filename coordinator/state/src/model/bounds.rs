@@ -50,7 +50,8 @@ pub const REMOVED_MAX: usize = 400_000;
 pub const KEY_VERSIONS_MAX: u16 = 100;
 /// The allowed duration of an attempt, in milliseconds: one second (for tests) to one day.
 pub const DURATION_MS: std::ops::RangeInclusive<u32> = 1000..=86_400_000;
-/// The maximum number of blob uploads in progress. When another begins, the oldest upload is dropped.
+/// The maximum number of blob uploads in progress, for the board and again for all examiners. When another begins,
+/// the oldest upload on its own side is dropped.
 pub const UPLOADS_MAX: usize = 8;
 pub const FRAMES_PER_COMMAND_MAX: usize = 4096;
 /// The maximum number of forked frames kept as evidence for one log. Further forks only increment the alarm's count.
@@ -162,11 +163,14 @@ pub struct Capacity {
 impl Capacity {
     pub const fn at_level(level: u16) -> Self {
         // With the limits of level 11, a college with 50 teachers stays below the capacity alarm for 20 years, at 1,000
-        // tests on 200 days each year.
+        // tests on 200 days each year. From level 12, examiners may use three quarters of each limit: 75,000 tests, each
+        // with three papers and three sittings.
         let [exams, papers, sittings, logs_per_node] = if level < 11 {
             [2000, 2000, 5000, 1000]
-        } else {
+        } else if level < 12 {
             [25_000, 75_000, 75_000, 10_000]
+        } else {
+            [100_000, 300_000, 300_000, 10_000]
         };
         if level < 8 {
             // Coordinators below level 8 keep all these tables in memory.

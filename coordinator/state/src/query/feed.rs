@@ -1,15 +1,15 @@
 //! Builds a site's feed: the documents that its nodes must have. Each document has a revision, so that a node can
 //! resume after the last one that it stored.
 //!
-//! In a district's feed, no two documents share a revision, because the oldest node versions rely on that. In a venue's
-//! feed they can: an exam's sittings and papers all appear at the revision at which the exam's first candidate was
-//! seated there.
+//! In a district's feed, no two documents share a revision, because the oldest node versions rely on that. Those of a
+//! test can, because those versions never get them. In a venue's feed they can too: an exam's sittings and papers all
+//! appear at the revision at which the exam's first candidate was seated there.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
     amendment::SittingAmendment,
-    exam::{EditionNotice, SignedEdition},
+    exam::{EditionNotice, ExamId, SignedEdition},
     feed::{
         Directory, District, Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, PaperNotice, Retired,
         RosterPage, Withdrawal,
@@ -99,7 +99,7 @@ impl State {
     }
 
     /// Lists the revision and key of each document in a site's feed. It builds no documents: [`Self::document`] does
-    /// that on demand.
+    /// that on demand. Only [`Self::feed_index_for`] lists examiners' tests.
     pub fn feed_index(&self, site: impl Into<Site>) -> Vec<(Revision, DocumentKey)> {
         self.feed_index_without(site.into(), &Retired::default())
     }
@@ -146,9 +146,11 @@ impl State {
         if site.venue.is_none() {
             index.extend(self.roster_documents(district));
         }
-        index.extend(self.exam_documents(site));
-        index.extend(self.lock_documents());
-        index.extend(self.edition_documents());
+        for &exam in &registry.active.exams {
+            if !self.is_examiners_exam(Some(exam)) {
+                index.extend(self.documents_of_exam(site, exam));
+            }
+        }
         index.extend(self.sitting_documents(site, retired));
         index
     }
@@ -176,7 +178,8 @@ impl State {
         let (registry, mut index, mut papers) = (&self.registry, Vec::new(), BTreeSet::new());
         for (row, since) in self.sittings_at(site) {
             let (id, paper) = (row.sitting.id, row.sitting.paper);
-            if retired.sittings.contains(&id) && retired.papers.contains(&paper) {
+            let is_retired = retired.sittings.contains(&id) && retired.papers.contains(&paper);
+            if is_retired || self.is_examiners_exam(row.sitting.exam()) {
                 continue;
             }
             let mut add = |key, revision: Option<Revision>, earliest: Revision| {
@@ -271,6 +274,8 @@ impl State {
             }
             DocumentKey::Lock(exam) => Document::Lock(self.exam_lock(site, exam)?),
             DocumentKey::Edition(named) => Document::Edition(self.edition_notice(district, named)?),
+            DocumentKey::Test(exam) => Document::Test(exam, self.test_notice(exam)?),
+            DocumentKey::RetiredTests => Document::RetiredTests(self.retired_tests(district)?.1.clone()),
             // Only `document_for` builds this document, because it depends on the audience.
             DocumentKey::Retired => return None,
             DocumentKey::HallCodes => Document::HallCodes(self.hall_codes(district)?),
@@ -302,16 +307,23 @@ impl State {
         })
     }
 
-    /// Lists the notices of signed answer sheet editions. They go to every district, so that any single node can tell a
-    /// restored centre that an exam was closed.
-    fn edition_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
-        self.all_editions().filter_map(|(exam, row)| match &row.stage {
+    /// Lists an exam's title, pages, lock and signed editions. The editions of the board's exams go to every district,
+    /// so that any single node can tell a restored centre that an exam was closed.
+    pub(crate) fn documents_of_exam(
+        &self,
+        site: Site,
+        exam: ExamId,
+    ) -> impl Iterator<Item = (Revision, DocumentKey)> {
+        let editions = self.editions(exam).filter_map(move |row| match &row.stage {
             Stage::Signed(signature, revision) => {
                 let named = SignedEdition::new(exam, row.edition.number, signature.mac);
                 Some((*revision, DocumentKey::Edition(named)))
             }
             Stage::Writing | Stage::TakingBack(_) => None,
-        })
+        });
+        self.exam_documents(site, exam)
+            .chain(self.lock_document(exam))
+            .chain(editions)
     }
 
     fn edition_notice(&self, district: DistrictId, named: SignedEdition) -> Option<EditionNotice> {

@@ -84,6 +84,10 @@ impl State {
 
     /// Returns the papers that do not yet have the check value by which their key is recognised.
     pub fn unchecked_papers(&self) -> Vec<PaperRef> {
+        // Only a known paper gets a check value, so equal counts spare the scan of all years' papers.
+        if self.registry.gates.checks.len() == self.registry.papers.len() {
+            return Vec::new();
+        }
         let papers = self.registry.papers.iter().map(|(paper, _)| *paper);
         papers
             .filter(|paper| !self.registry.gates.checks.contains(paper))

@@ -19,6 +19,21 @@ impl State {
         own.filter_map(|(_, id)| self.sitting(*id))
     }
 
+    /// Returns all sittings except those of examiners' retired tests, which ended at least 30 days ago. Use it instead of
+    /// [`Self::sittings`] to find what is running or coming.
+    pub fn active_sittings(&self) -> impl Iterator<Item = &Sitting> {
+        self.registry.active_sittings().map(|row| &row.sitting)
+    }
+
+    /// Returns the active sittings, followed by those of `exam` if it is a retired test.
+    pub(crate) fn active_sittings_with(&self, exam: Option<ExamId>) -> impl Iterator<Item = &Sitting> {
+        let retired = exam.filter(|exam| self.registry.active.retired.contains(exam));
+        let own = retired
+            .into_iter()
+            .flat_map(move |exam| self.sittings_in(Some(exam)));
+        self.active_sittings().chain(own)
+    }
+
     /// The sittings of an exam without their reserves.
     pub fn originals_in(&self, exam: ExamId) -> impl Iterator<Item = &Sitting> {
         self.sittings_in(Some(exam))
@@ -37,10 +52,5 @@ impl State {
             .sittings_by_paper
             .range((paper, SittingId(0))..=(paper, SittingId(u32::MAX)));
         own.filter_map(|(_, id)| self.sitting(*id))
-    }
-
-    /// Returns the lowest of the `count` most recently assigned sitting numbers.
-    pub fn first_of_newest_sittings(&self, count: u32) -> SittingId {
-        SittingId(self.registry.counters().sitting.0.saturating_sub(count) + 1)
     }
 }

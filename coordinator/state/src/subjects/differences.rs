@@ -174,7 +174,8 @@ impl State {
                 .or_insert_with(|| self.next_labels(exam));
         }
         let mut unclosed = BTreeMap::<ExamId, Vec<&Sitting>>::new();
-        for sitting in self.sittings().filter(|one| self.closing_of(one.id).is_none()) {
+        let active = self.active_sittings_with(self.test_used_by(command, *at));
+        for sitting in active.filter(|one| self.closing_of(one.id).is_none()) {
             if let Some(exam) = sitting.exam() {
                 unclosed.entry(exam).or_default().push(sitting);
             }

@@ -4,10 +4,14 @@
 //! This module records whose each exam, paper and candidate number is. [`wall`] uses that to refuse every command that
 //! would cross between tests and the board, or between examiners.
 
+mod board_days;
 mod command;
 #[cfg(test)]
 mod golden;
+mod limits;
 mod wall;
+#[cfg(test)]
+mod wall_tests;
 
 use std::collections::BTreeSet;
 
@@ -21,6 +25,7 @@ use serde::{Deserialize, Serialize};
 pub use self::command::{ExaminerCommand, NewTest};
 #[cfg(test)]
 pub(crate) use self::golden::{golden, prepare_golden};
+pub use self::limits::BATCH_MS_MAX;
 use crate::{
     state::State,
     storage::{any_table::tables, row::Offset, table::Table},
@@ -58,7 +63,7 @@ pub struct Test {
     /// The district whose own nodes serve the test.
     pub district: DistrictId,
     pub options: TestOptions,
-    /// The feed revision at which the test was created or its options last changed.
+    /// The feed revision of the test's notice: see [`State::send_test`].
     pub(crate) revision: Revision,
 }
 
@@ -80,6 +85,12 @@ tables! {
         draws: Table<Offset, ExaminerId> = Table::new(207_u8),
         /// The ranges of candidate numbers that were reserved for a test: the first number, then the count and the test.
         numbers: Table<CandidateId, (u32, ExamId)> = Table::new(208_u8),
+    }
+}
+
+impl Examiners {
+    pub(crate) fn is_examiners_blob(&self, blob: &Hash) -> bool {
+        matches!(self.blobs.get(blob), Some(Side::Examiner(_)))
     }
 }
 
@@ -109,6 +120,12 @@ impl State {
     /// Returns `None` for a sitting of the board.
     pub fn test_of_sitting(&self, sitting: SittingId) -> Option<&Test> {
         self.test(self.sitting(sitting)?.exam()?)
+    }
+
+    /// Like [`Self::is_examiners_exam`], for the exam of a sitting.
+    pub fn is_examiners_sitting(&self, sitting: SittingId) -> bool {
+        self.sitting(sitting)
+            .is_some_and(|one| self.is_examiners_exam(one.exam()))
     }
 
     pub fn side_of_exam(&self, exam: ExamId) -> Side {

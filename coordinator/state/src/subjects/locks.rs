@@ -50,11 +50,11 @@ impl State {
         ))
     }
 
-    /// Lists the feed index entries of the exams' locked-computer settings. They go to every site, so that they arrive
+    /// Returns the feed index entry of an exam's locked-computer settings. They go to every site, so that they arrive
     /// before the site's first candidate does.
-    pub(crate) fn lock_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
-        let all = self.subjects.locks.required.iter();
-        all.map(|(exam, (revision, _))| (*revision, DocumentKey::Lock(*exam)))
+    pub(crate) fn lock_document(&self, exam: ExamId) -> Option<(Revision, DocumentKey)> {
+        let (revision, _) = self.subjects.locks.required.get(&exam)?;
+        Some((*revision, DocumentKey::Lock(exam)))
     }
 }
 

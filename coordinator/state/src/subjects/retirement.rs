@@ -2,8 +2,10 @@
 //! needed again. The centre itself keeps everything, and so do nodes that are too old to read [`Retired`].
 //!
 //! Every document that leaves or returns gets a new revision, so a node that follows the feed learns of it without
-//! comparing contents.
+//! comparing contents. Examiners' tests are too many to be listed, and retire by the rule in `current_tests`.
 
+mod current_tests;
+mod test_feed;
 #[cfg(test)]
 mod tests;
 
@@ -12,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use numbered::numbered;
 use protocol::{
     exam::{EntrantsPage, ExamId},
-    feed::{Document, DocumentKey, EXAMS_SINCE, Retired, RosterPage},
+    feed::{Document, DocumentKey, EXAMS_SINCE, Retired, RetiredTests, RosterPage, TESTS_SINCE},
     ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
     site::Site,
     time::Instant,
@@ -20,6 +22,7 @@ use protocol::{
 use roaring::{MultiOps, RoaringBitmap};
 use serde::{Deserialize, Serialize};
 
+pub use self::current_tests::TEST_RETIRED_AFTER_MS;
 use crate::{
     model::{
         command::{Audit::Audited, CommandSpec, Retry::Idempotent},
@@ -39,6 +42,10 @@ pub const RETIRED_AFTER_MS: i64 = 90 * 86_400_000;
 tables! {
     pub(crate) struct Retirements {
         by_district: Table<DistrictId, RetirementRow> = Table::new(125_u8),
+        /// The tests that are in their district's feed.
+        current_tests: Table<(DistrictId, ExamId), current_tests::CurrentTest> = Table::new(223_u8),
+        /// The document that retires a district's other tests, with its revision.
+        retired_tests: Table<DistrictId, (Revision, RetiredTests)> = Table::new(224_u8),
     }
 }
 
@@ -58,6 +65,8 @@ pub struct Audience {
     /// Whether the nodes understand retirement. Older nodes would mistake it for a restored centre, so they receive
     /// everything.
     pub knows_retirement: bool,
+    /// Whether the nodes can tell a test from an exam of the board. Other nodes receive no examiner's test.
+    pub knows_tests: bool,
 }
 
 /// Everything that is retired from a district's feed.
@@ -89,13 +98,14 @@ impl Audience {
         Self {
             site,
             knows_retirement: version >= EXAMS_SINCE,
+            knows_tests: version >= TESTS_SINCE,
         }
     }
 }
 
 impl From<Site> for Audience {
     fn from(site: Site) -> Self {
-        Self::on_link(site, EXAMS_SINCE)
+        Self::on_link(site, TESTS_SINCE)
     }
 }
 
@@ -122,8 +132,17 @@ impl RetirementRow {
 }
 
 impl State {
-    /// Like [`Self::feed_index`], but without the documents that are retired for this audience.
+    /// Like [`Self::feed_index`], but with the current tests, and without the documents that are retired for this
+    /// audience.
     pub fn feed_index_for(&self, audience: Audience) -> Vec<(Revision, DocumentKey)> {
+        let (mut index, tests) = (self.board_index(audience), self.test_index(audience));
+        // One PC's sole officer may have planned an examiner's paper too, and no key may be listed twice.
+        index.retain(|(_, key)| !tests.contains_key(key));
+        index.extend(tests.into_iter().map(|(key, revision)| (revision, key)));
+        index
+    }
+
+    fn board_index(&self, audience: Audience) -> Vec<(Revision, DocumentKey)> {
         let Some(row) = self.retirement(audience) else {
             return self.feed_index(audience.site);
         };
@@ -175,7 +194,7 @@ impl State {
     /// Whether [`RetirementCommand::Review`] would change anything in the district.
     pub fn is_retirement_due(&self, district: DistrictId, at: Instant) -> bool {
         let (before, now) = self.review(district, at);
-        before != now
+        before != now || self.is_test_review_due(district, at)
     }
 
     /// Whether a sitting needs something that is currently retired in the district.
@@ -201,7 +220,8 @@ impl State {
             .retirement(district.into())
             .map(|row| row.past.clone())
             .unwrap_or_default();
-        let all: Vec<Terms<'_>> = self.registry.terms_in(district).collect();
+        let all = self.registry.terms_in(district);
+        let all: Vec<Terms<'_>> = all.filter(|terms| !self.is_examiners_exam(terms.exam)).collect();
         let is_live = |terms: &&Terms<'_>| {
             let is_open = terms.exam.is_some() && !self.is_closed(terms.planned.id);
             is_open || at.since_ms(terms.ends()) < RETIRED_AFTER_MS
@@ -300,6 +320,7 @@ impl Rules for RetirementCommand {
     ) -> Result<Outcome, Rejection> {
         let Self::Review(district) = self;
         state.retire(*district, at, changes);
+        state.review_tests(*district, at, changes);
         Ok(Outcome::Done)
     }
 

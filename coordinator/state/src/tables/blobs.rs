@@ -58,11 +58,13 @@ impl Blobs {
         }
     }
 
+    /// Stores a chunk. A new upload may drop only an unfinished one for which `is_examiners` returns the same.
     pub(crate) fn put(
         &mut self,
         piece: &Piece<'_>,
         at: Instant,
         bytes_max: u64,
+        is_examiners: impl Fn(&Hash) -> bool,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let end = self.check(piece)?;
@@ -83,7 +85,8 @@ impl Blobs {
             });
         }
         if head.received == 0 {
-            self.make_room(piece.total, bytes_max, changes)?;
+            let is_rival = |hash: &Hash| is_examiners(hash) == is_examiners(&piece.hash);
+            self.make_room(piece.total, bytes_max, is_rival, changes)?;
         }
         head.received = end;
         let outcome = head.outcome();
@@ -119,11 +122,21 @@ impl Blobs {
         }
     }
 
-    fn make_room(&mut self, total: u32, bytes_max: u64, changes: &mut Changes) -> Result<(), Rejection> {
+    fn make_room(
+        &mut self,
+        total: u32,
+        bytes_max: u64,
+        is_rival: impl Fn(&Hash) -> bool,
+        changes: &mut Changes,
+    ) -> Result<(), Rejection> {
         let held: u64 = self.heads.values().map(|head| u64::from(head.total)).sum();
         let together = (held + u64::from(total)) as usize;
         size("all blobs together", together, bytes_max as usize)?;
-        let unfinished = || self.heads.iter().filter(|(_, head)| !head.is_whole());
+        let unfinished = || {
+            self.heads
+                .iter()
+                .filter(|(hash, head)| !head.is_whole() && is_rival(hash))
+        };
         if unfinished().count() >= UPLOADS_MAX {
             let oldest = unfinished()
                 .min_by_key(|(hash, head)| (head.begun, **hash))

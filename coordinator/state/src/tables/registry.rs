@@ -2,6 +2,7 @@
 //! must learn about gets a new feed revision.
 
 mod access;
+mod active;
 mod amendments;
 mod certificates;
 mod change_rules;
@@ -145,6 +146,7 @@ pub(crate) struct Registry {
     pub(crate) shifts: BTreeMap<ExamId, BTreeSet<SittingId>>,
     /// An index of sittings by their exam (`None` for a sitting outside any exam), derived from `sittings`.
     pub(crate) sittings_by_exam: BTreeSet<(Option<ExamId>, SittingId)>,
+    pub(crate) active: active::Active,
     /// An index of sittings by their paper regardless of version, derived from `sittings`.
     pub(crate) sittings_by_paper: BTreeSet<(protocol::ids::PaperId, SittingId)>,
 }
@@ -192,6 +194,7 @@ impl Registry {
             cohorts: Cohorts::default(),
             shifts: BTreeMap::new(),
             sittings_by_exam: BTreeSet::new(),
+            active: active::Active::default(),
             sittings_by_paper: BTreeSet::new(),
         }
     }

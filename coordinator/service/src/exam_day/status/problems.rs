@@ -86,7 +86,7 @@ fn of_district(site: &SiteStatus, attendance: &Attendance, now: Instant) -> Opti
 
 fn unreleased(state: &State, now: Instant) -> impl Iterator<Item = Alarm> {
     state
-        .sittings()
+        .active_sittings()
         .filter(|sitting| !state.is_released(sitting.paper) && !state.is_examiners_exam(sitting.exam()))
         .filter_map(move |sitting| {
             let first = state

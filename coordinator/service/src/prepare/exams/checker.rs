@@ -85,7 +85,7 @@ impl<'a> Checker<'a> {
         Self {
             state,
             exam: exam.id(),
-            timetable: state.timetable(),
+            timetable: state.timetable_for(exam.id()),
             offered,
             now,
         }
@@ -247,6 +247,11 @@ impl<'a> Checker<'a> {
         held: Option<&Registration>,
         new: &Registration,
     ) -> Result<Option<String>, Fault> {
+        // In a test's list the ID says who somebody is, and the examiner has settled any doubt about the name.
+        let listed = self.state.list_row(self.exam, id);
+        if held.is_none() && listed.is_some_and(|row| !row.id.is_empty()) {
+            return Ok(None);
+        }
         // Skip this check for a closed exam, where a name changes only by an exception that two officers approve.
         let is_open = self.state.editions(self.exam).next().is_none();
         if is_open

@@ -233,7 +233,7 @@ async fn write(
         return Err(ServiceError::fault("registering gave an unexpected answer"));
     };
     let are_applied = |state: &State| {
-        let timetable = state.timetable();
+        let timetable = state.timetable_for(exam);
         let is_applied = |Entry { id, code_hash, patch }: &Entry| {
             let held = state.registered(exam, *id).map(|row| &row.registration);
             held.is_some()

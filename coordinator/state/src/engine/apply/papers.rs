@@ -30,7 +30,13 @@ impl State {
                     bytes,
                 };
                 let (examiners, bytes_max) = (&self.subjects.examiners, self.registry.capacity().blobs_bytes);
-                self.blobs.put(&piece, stamped.at, bytes_max, |blob| examiners.is_examiners_blob(blob), changes)
+                self.blobs.put(
+                    &piece,
+                    stamped.at,
+                    bytes_max,
+                    |blob| examiners.is_examiners_blob(blob),
+                    changes,
+                )
             }
             Command::PublishPaper {
                 paper,

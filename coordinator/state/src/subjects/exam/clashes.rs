@@ -294,7 +294,7 @@ impl State {
         else {
             return Ok(());
         };
-        let mut timetable = self.timetable();
+        let mut timetable = self.timetable_for(exam);
         for terms in terms {
             timetable.put(terms);
         }
@@ -323,7 +323,8 @@ impl State {
         let Some(name) = exam::name_in(&new.batch).filter(|_| self.has_exams()) else {
             return Ok(None);
         };
-        let (exam, timetable) = (self.exam_named(name)?.id(), self.timetable());
+        let exam = self.exam_named(name)?.id();
+        let timetable = self.timetable_for(exam);
         self.registry.check_sitting(new)?;
         let sitting = new.clone().numbered(SittingId(0));
         self.check_exam_times(&self.all_terms(&sitting).collect::<Vec<_>>())?;

@@ -141,7 +141,7 @@ impl Rules for ExamCommand {
                 row(state, *exam, *id).and_then(|_| text("the reason", reason, REASON_BYTES_MAX))
             }
             Self::Restore(exam, id) => state.check_time(
-                &state.timetable(),
+                &state.timetable_for(*exam),
                 (*exam, *id),
                 &row(state, *exam, *id)?.registration,
             ),
@@ -188,6 +188,7 @@ impl Rules for ExamCommand {
             Self::Create(name, settings) => {
                 state.begin_recording_lots(ExamId::of(name), at, changes);
                 create(state, name, settings, changes);
+                state.registry.index_active_exam(ExamId::of(name));
             }
             Self::Update(id, settings) => {
                 let revision = state.registry.bump(changes);

@@ -166,18 +166,19 @@ impl State {
         }
     }
 
-    /// Lists the exams' entries in a site's feed index: all exam titles, and the site's pages of registrations.
-    pub(crate) fn exam_documents(&self, site: Site) -> impl Iterator<Item = (Revision, DocumentKey)> {
-        let all = ((site, ExamId(0)), Offset(0))..=((site, ExamId(u64::MAX)), Offset(u32::MAX));
-        let pages = self.subjects.exams.pages.range(all);
-        let titles = self
-            .subjects
-            .exams
-            .all
-            .iter()
-            .map(|(id, exam)| (exam.revision, DocumentKey::ExamTitle(*id)));
-        titles
-            .chain(pages.map(|(((_, exam), page), row)| (row.revision, DocumentKey::Entrants(*exam, page.0))))
+    /// Lists an exam's entries in a site's feed index: its title, and the site's pages of registrations.
+    pub(crate) fn exam_documents(
+        &self,
+        site: Site,
+        exam: ExamId,
+    ) -> impl Iterator<Item = (Revision, DocumentKey)> {
+        let own = ((site, exam), Offset(0))..=((site, exam), Offset(u32::MAX));
+        let pages = self.subjects.exams.pages.range(own);
+        let title = self
+            .exam(exam)
+            .map(|row| (row.revision, DocumentKey::ExamTitle(exam)));
+        let pages = pages.map(move |((_, page), row)| (row.revision, DocumentKey::Entrants(exam, page.0)));
+        title.into_iter().chain(pages)
     }
 
     /// Builds one feed page of registrations. It must contain nothing from [`Registration::details`].

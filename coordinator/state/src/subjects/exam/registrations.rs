@@ -137,7 +137,7 @@ impl State {
     pub(super) fn check_entries(&self, exam: ExamId, entries: &[Entry]) -> Result<Patched, Rejection> {
         self.known_exam(exam)?;
         count_within("registrations in one import", entries.len(), ROSTER_PAGE_MAX)?;
-        let (timetable, mut all) = (self.timetable(), Patched::new());
+        let (timetable, mut all) = (self.timetable_for(exam), Patched::new());
         let (mut numbers, mut applications) = (BTreeSet::new(), BTreeSet::new());
         for Entry { id, code_hash, patch } in entries {
             let refused = |why: String| Rejection::Invalid(format!("candidate {id}: {why}"));
@@ -223,7 +223,7 @@ impl State {
     pub(super) fn check_drawn(&self, exam: ExamId, seats: &[DrawnSeat]) -> Result<Patched, Rejection> {
         self.known_exam(exam)?;
         count_within("seats in one command", seats.len(), SEATS_PER_COMMAND_MAX)?;
-        let (timetable, mut all) = (self.timetable(), Patched::new());
+        let (timetable, mut all) = (self.timetable_for(exam), Patched::new());
         let outdated = || {
             Rejection::NotPossible(
                 "an exam centre or a sitting changed during the draw; draw again for those who have no seat"

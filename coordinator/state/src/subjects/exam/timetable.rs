@@ -9,6 +9,7 @@ use protocol::{
     exam::{ExamId, default_sitting},
     ids::{CandidateId, SittingId},
     site::Site,
+    sitting::Sitting,
 };
 
 use super::seated_at;
@@ -55,20 +56,28 @@ impl Slot {
 impl State {
     /// Builds the timetable of all exams, including the board's changes.
     pub fn timetable(&self) -> Timetable {
+        self.timetable_of(self.sittings())
+    }
+
+    /// Builds the timetable that checks in `exam` need. It leaves out other tests that are retired, so its cost does not
+    /// grow over the years.
+    pub fn timetable_for(&self, exam: ExamId) -> Timetable {
+        self.timetable_of(self.active_sittings_with(Some(exam)))
+    }
+
+    fn timetable_of<'a>(&'a self, sittings: impl Iterator<Item = &'a Sitting>) -> Timetable {
         let mut timetable = Timetable::default();
-        let ids = self.registry.shifts.values().flatten();
-        for sitting in ids.filter_map(|id| self.sitting(*id)) {
-            for terms in self.all_terms(sitting) {
-                timetable.put(&self.selected(sitting, terms.site));
+        for sitting in sittings {
+            let Some(exam) = sitting.exam() else { continue };
+            let shifts = self.registry.shifts.get(&exam);
+            if shifts.is_some_and(|all| all.contains(&sitting.id)) {
+                for terms in self.all_terms(sitting) {
+                    timetable.put(&self.selected(sitting, terms.site));
+                }
             }
-        }
-        let is_resit = |id| self.replacement(id).is_some_and(|one| one.candidates().is_some());
-        for resit in self
-            .sittings()
-            .filter(|one| self.level() >= 10 && is_resit(one.id))
-        {
-            if let Some(exam) = resit.exam() {
-                timetable.resits.entry(exam).or_default().push(resit.id);
+            let named = self.replacement(sitting.id).and_then(Replacement::candidates);
+            if self.level() >= 10 && named.is_some() {
+                timetable.resits.entry(exam).or_default().push(sitting.id);
             }
         }
         timetable

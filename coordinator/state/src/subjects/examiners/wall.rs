@@ -1,8 +1,9 @@
 //! The wall between tests and the board's exams. Handlers call each other past the service's permission check, so the
-//! state machine itself applies two rules to every command:
+//! state machine itself applies three rules to every command:
 //!
 //! 1. An examiner may issue only the commands listed here, and everything that they name must be hers.
 //! 2. Nobody may name something of the board's together with something of a test's.
+//! 3. An account without the role officer changes nothing of an examiner's.
 
 use std::collections::BTreeSet;
 
@@ -33,6 +34,7 @@ use crate::{
         plans::PlanCommand,
         portal::PortalCommand,
         results::ResultCommand,
+        shown_marks::ShownMarksCommand,
         slips::SlipCommand,
     },
 };
@@ -88,8 +90,19 @@ impl State {
                     "this names a test, paper or person that is not yours".into(),
                 ));
             }
+            self.check_examiners_room(&stamped.command, stamped.at)?;
+        }
+        let is_examiners = |thing: &Thing<'_>| match self.side_of(*thing) {
+            Some(Side::Examiner(owner)) => owner != ExaminerId::OFFICER,
+            Some(Side::Board | Side::Shared) | None => false,
+        };
+        if matches!(Actor::parse(&stamped.by), Some(Actor::User(_))) && things.iter().any(is_examiners) {
+            return Err(Rejection::NotPossible(
+                "this belongs to an examiner's test, which only its examiners and officers can change".into(),
+            ));
         }
         self.check_one_side(&things)?;
+        self.check_planned_batch(&stamped.command)?;
         self.check_place(&stamped.command)
     }
 
@@ -169,6 +182,13 @@ impl State {
                 let mut entries = entries.into_iter().flatten();
                 (district, entries.all(|one| is_of_a_list(&one.patch, district)))
             }
+            (
+                Command::Decide {
+                    act: Act::Subject(SubjectCommand::Countersigned(wrapped)),
+                    ..
+                },
+                _,
+            ) => return self.check_place(wrapped.command()),
             _ => return Ok(()),
         };
         match district.filter(|_| !is_within) {
@@ -314,8 +334,9 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
             | ResultCommand::Draft { exam, .. }
             | ResultCommand::Publish(exam, _),
         )
+        | S::ShownMarks(ShownMarksCommand::Show(exam, _))
         | S::Portal(PortalCommand::Schedule(exam, ..)) => vec![Exam(*exam)],
-        S::ShownMarks(command) => vec![Exam(command.exam())],
+        S::ShownMarks(ShownMarksCommand::NoteSharedCopy(paper)) => vec![Thing::Paper(*paper)],
         S::ClassLists(command) => [Exam(command.exam())]
             .into_iter()
             .chain(command.people().map(Person))
@@ -340,6 +361,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
             | AccessCommand::NotePlace { .. }
             | AccessCommand::NoteReading(_),
         ) => Vec::new(),
+        S::Access(AccessCommand::NotePassword(name)) => vec![Thing::Account(name)],
         S::Countersigned(wrapped) => {
             let mut things = things_of(wrapped.command());
             things.push(Forbidden);

@@ -79,8 +79,7 @@ impl Registry {
     }
 
     pub(crate) fn sittings_in(&self, district: DistrictId) -> impl Iterator<Item = &SittingRow> {
-        self.sittings
-            .values()
+        self.active_sittings()
             .filter(move |row| row.sitting.districts.contains(&district))
     }
 
@@ -93,6 +92,9 @@ impl Registry {
         let Some(row) = self.sittings.get(&id) else { return };
         let exam = row.sitting.exam();
         self.sittings_by_exam.insert((exam, id));
+        if exam.is_none_or(|exam| !self.active.retired.contains(&exam)) {
+            self.active.sittings.insert(id);
+        }
         self.sittings_by_paper.insert((row.sitting.paper.paper, id));
         if let Some(exam) = exam.filter(|_| !self.amendments.replacements.contains(&id)) {
             self.shifts.entry(exam).or_default().insert(id);

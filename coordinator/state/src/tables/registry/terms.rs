@@ -216,7 +216,7 @@ impl Registry {
         sites.map(|site| self.terms(planned, site))
     }
 
-    /// Returns the [`Terms`] at `site` of each sitting in the site's district.
+    /// Returns the [`Terms`] at `site` of each active sitting in the site's district.
     pub(crate) fn terms_in(&self, site: impl Into<Site>) -> impl Iterator<Item = Terms<'_>> {
         let site = site.into();
         self.sittings_in(site.district)

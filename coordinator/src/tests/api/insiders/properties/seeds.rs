@@ -81,6 +81,7 @@ async fn notice_lengths(board: &Board) -> BTreeSet<usize> {
     let audience = Audience {
         site: DistrictId(1).into(),
         knows_retirement: false,
+        knows_tests: true,
     };
     // The head follows four bytes of magic. It and each piece have a length before them, and a signature after them.
     let (mut at, mut lengths) = (4, BTreeSet::new());

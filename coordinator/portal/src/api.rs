@@ -10,6 +10,7 @@
 //! | `GET /api/v1/exams/{exam}/{number}/keys/{paper}?medium=mr` | a list of [`KeyView`], in the paper's order |
 //! | `POST /api/v1/certificates/check` with [`CertificateQuery`] | [`CertificateCheck`] |
 //! | `GET /api/v1/me` | a list of [`MyExam`], newest first. This is the sign-in |
+//! | `GET /api/v1/marks` | the same without objections, so with nothing about any question |
 //! | `GET /api/v1/me/{exam}/sheet` | [`MySheet`] |
 //! | `GET /api/v1/me/{exam}/proof` | the candidate's proof file, of the newest result or else of the provisional key |
 //! | `GET /api/v1/me/{exam}/certificate` | [`MyCertificate`], while it is valid |
@@ -144,6 +145,10 @@ pub struct KeyView {
 
 /// One of a candidate's exams.
 #[derive(Debug, Clone, Serialize, Deserialize)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the fields are those of the JSON reply"
+)]
 pub struct MyExam {
     /// The exam's short name.
     pub exam: String,
@@ -183,6 +188,14 @@ pub struct MyExam {
     /// An objection period that a newer publication ended early. It is reported while that publication is the newest,
     /// or the announced closing time is still in the future.
     pub ended_early: Option<EndedRound>,
+    /// Whether the exam is a test. Its routes under `/exams` then need the candidate's `Authorization`. Omitted if
+    /// false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_test: bool,
+    /// Whether a test shows only marks. It then has no other route, and `publication` has the number 0. Omitted if
+    /// false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_marks_only: bool,
 }
 
 /// A round of objections that ended before the time that the board had announced.
@@ -262,12 +275,12 @@ pub struct MyMarks {
     pub needed: Option<Points>,
     /// The sections that the candidate had, in the paper's order.
     pub sections: Vec<MySection>,
-    /// The rank, where 1 is the best.
-    pub rank: u32,
+    /// The rank, where 1 is the best. Null, like the next two fields, in a test that shows no ranks.
+    pub rank: Option<u32>,
     /// The number of ranked candidates. Null if the publication file was written by 0.5.0 and has withheld results.
     pub ranked: Option<u32>,
     /// The percentile, with seven decimal places.
-    pub percentile: String,
+    pub percentile: Option<String>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]

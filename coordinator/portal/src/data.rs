@@ -27,6 +27,11 @@ impl DataDirectory {
         self.0.join("files")
     }
 
+    /// Returns the folder that has one folder of signed files for each test.
+    pub(crate) fn tests(&self) -> PathBuf {
+        self.0.join("tests")
+    }
+
     /// Returns the folder of the signed files that are still being uploaded.
     pub(crate) fn uploads(&self) -> PathBuf {
         self.0.join("uploads")

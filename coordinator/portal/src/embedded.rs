@@ -1,18 +1,18 @@
-//! A portal without listeners, embedded in another process. The centre's tests use it to see what a real portal would
-//! answer when a school verifies a certificate.
+//! A portal that is embedded in another process. The centre's tests use it to see what a real portal would answer.
 
 use std::{
-    net::{IpAddr, Ipv4Addr},
+    net::{IpAddr, Ipv4Addr, SocketAddr},
     path::Path,
     sync::Arc,
 };
 
 use anyhow::Result;
-use daemon::Clock;
+use daemon::{Clock, SystemClock, Tasks};
 use portal_format::{FileName, Invitation};
 
 use crate::{
     api::{CertificateCheck, CertificateQuery, Refusal},
+    app::App,
     data::DataDirectory,
     disk::Disk,
     error::Error,
@@ -31,10 +31,7 @@ impl EmbeddedPortal {
     /// Opens a portal on an existing folder. It keeps no disk space in reserve, and practically never rate-limits
     /// guesses.
     pub fn open(folder: &Path, invitation: Invitation, clock: Arc<dyn Clock>) -> Result<Self> {
-        let (data, mut settings) = (DataDirectory(folder.into()), PortalSettings::default());
-        settings.disk.reserve_mib = 0;
-        settings.guessing.failures_per_number = u16::MAX;
-        settings.guessing.failures_per_address = u16::MAX;
+        let (data, settings) = (DataDirectory(folder.into()), settings());
         Ok(Self {
             disk: Disk::new(&data, &settings.disk),
             portal: Portal::open(&data, invitation, &settings, clock)?,
@@ -43,11 +40,12 @@ impl EmbeddedPortal {
 
     /// Checks and installs one of the centre's signed files, as the command `import` does.
     pub fn import(&self, source: &Path, name: &FileName) -> Result<()> {
-        self.portal
-            .library
-            .import(source, name, &self.disk, self.portal.now())?;
-        self.portal.library.refresh()?;
-        Ok(())
+        let Portal { library, tests, .. } = &self.portal;
+        tests
+            .shelf
+            .import(library, (source, name), &self.disk, self.portal.now())?;
+        tests.shelf.announce_change()?;
+        Ok(library.refresh().and(tests.refresh())?)
     }
 
     /// Verifies a certificate. Returns `None` if no live result contains it.
@@ -61,4 +59,22 @@ impl EmbeddedPortal {
             other => Ok(Some(other?)),
         }
     }
+}
+
+/// Runs a whole portal on an existing folder until `tasks` stop, and returns its loopback address. It must be called
+/// within a tokio runtime.
+pub fn listen(folder: &Path, invitation: Invitation, tasks: &Tasks) -> Result<SocketAddr> {
+    let data = DataDirectory(folder.into());
+    Ok(App::start((&data, invitation), &settings(), Arc::new(SystemClock), tasks)?.address)
+}
+
+fn settings() -> PortalSettings {
+    let mut settings = PortalSettings::default();
+    settings.http.behind_proxy = true;
+    settings.http.address = (Ipv4Addr::LOCALHOST, 0).into();
+    settings.http.metrics_address = settings.http.address;
+    settings.disk.reserve_mib = 0;
+    settings.guessing.failures_per_number = u16::MAX;
+    settings.guessing.failures_per_address = u16::MAX;
+    settings
 }

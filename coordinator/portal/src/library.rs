@@ -6,6 +6,8 @@ mod catalogue;
 mod contents;
 mod install;
 mod opened;
+mod shelf;
+mod test_index;
 mod uploads;
 
 use std::{
@@ -17,7 +19,7 @@ use std::{
     sync::{Arc, Mutex},
 };
 
-use portal_format::FileName;
+use portal_format::{FileName, board::Board};
 use store::whole_file;
 
 use self::opened::Opened;
@@ -25,6 +27,8 @@ pub(crate) use self::{
     catalogue::{Catalogue, Exam, Live},
     contents::Coding,
     install::{InstallError, Installed},
+    shelf::TestShelf,
+    test_index::TestIndex,
     uploads::Uploads,
 };
 use crate::{
@@ -34,6 +38,7 @@ use crate::{
 
 pub(crate) struct Library {
     data: DataDirectory,
+    folder: PathBuf,
     board_key: String,
     held: Mutex<BTreeMap<FileName, Held>>,
     catalogue: Mutex<Arc<Catalogue>>,
@@ -58,8 +63,13 @@ impl Library {
     /// Opens all files. It verifies each file's signed trailer but not its content, which would take a minute at each
     /// start.
     pub(crate) fn open(data: &DataDirectory, board_key: &str) -> io::Result<Self> {
+        Self::open_folder(data, data.files(), board_key)
+    }
+
+    fn open_folder(data: &DataDirectory, folder: PathBuf, board_key: &str) -> io::Result<Self> {
         let library = Self {
             data: data.clone(),
+            folder,
             board_key: board_key.into(),
             held: Mutex::default(),
             catalogue: Mutex::default(),
@@ -70,6 +80,15 @@ impl Library {
 
     pub(crate) fn catalogue(&self) -> Arc<Catalogue> {
         lock(&self.catalogue).clone()
+    }
+
+    /// Builds a catalogue of a test's folder, which has no board's file of its own.
+    pub(crate) fn catalogue_with(&self, board: Arc<Board>) -> Catalogue {
+        let empty = Catalogue {
+            board,
+            ..Catalogue::default()
+        };
+        filled(empty, &lock(&self.held))
     }
 
     pub(crate) fn refresh(&self) -> io::Result<()> {
@@ -90,19 +109,15 @@ impl Library {
                 Err(error) => {
                     tracing::error!(file = %name, %error, "a file cannot be used until the centre sends it again");
                 }
+                // A test's files are opened at each sign-in.
+                Ok(_) if self.folder != self.data.files() => {}
                 Ok(one) => tracing::info!(file = %name, revision = one.file().revision(), "a file is in use"),
             }
             held.insert(name, Held { version, opened });
             has_changed = true;
         }
         if has_changed {
-            let mut catalogue = Catalogue::after(&self.catalogue());
-            for (name, one) in held.iter() {
-                catalogue.add(name, one.opened.as_ref().ok());
-                if one.version.is_marked {
-                    catalogue.distrust(name);
-                }
-            }
+            let catalogue = filled(Catalogue::after(&self.catalogue()), &held);
             *lock(&self.catalogue) = Arc::new(catalogue);
         }
         Ok(())
@@ -138,7 +153,7 @@ impl Library {
 
     fn versions(&self) -> io::Result<BTreeMap<FileName, Version>> {
         let mut versions = BTreeMap::new();
-        each_name(&self.data.files(), |name| {
+        each_name(&self.folder, |name| {
             if let Ok(name) = name.parse()
                 && let Some(file) = if_present(fs::metadata(self.path(&name)))?
             {
@@ -156,10 +171,20 @@ impl Library {
     }
 
     fn path(&self, name: &FileName) -> PathBuf {
-        self.data.files().join(name.to_string())
+        self.folder.join(name.to_string())
     }
 
     fn mark_path(&self, name: &FileName) -> PathBuf {
-        self.data.files().join(format!("{name}.damaged"))
+        self.folder.join(format!("{name}.damaged"))
     }
+}
+
+fn filled(mut catalogue: Catalogue, held: &BTreeMap<FileName, Held>) -> Catalogue {
+    for (name, one) in held {
+        catalogue.add(name, one.opened.as_ref().ok());
+        if one.version.is_marked {
+            catalogue.distrust(name);
+        }
+    }
+    catalogue
 }

@@ -2,6 +2,7 @@
 //! an error.
 
 mod objecting;
+mod shown_tests;
 
 use std::{cmp::Reverse, io, sync::Arc};
 
@@ -16,7 +17,7 @@ use crate::{
     disk::Disk,
     error::Error,
     guessing::{Guess, Guessing, Visitor},
-    library::{Library, Uploads},
+    library::{Library, TestIndex, TestShelf, Uploads},
     metrics::{Outcomes, PortalMetrics},
     objections::{Objections, Owner},
     settings::PortalSettings,
@@ -27,6 +28,7 @@ pub(crate) struct Portal {
     pub(crate) invitation: Arc<Invitation>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) library: Library,
+    pub(crate) tests: TestIndex,
     pub(crate) uploads: Uploads,
     pub(crate) objections: Objections,
     pub(crate) metrics: PortalMetrics,
@@ -53,6 +55,7 @@ impl Portal {
         let disk = Disk::new(data, &settings.disk);
         Ok(Self {
             library: Library::open(data, &invitation.board_key)?,
+            tests: TestIndex::open(TestShelf::new(data, &invitation.board_key))?,
             uploads: Uploads::new(data, disk.clone()),
             objections: Objections::open(data, disk.clone(), rand::random())?,
             metrics: PortalMetrics::new(),
@@ -82,9 +85,13 @@ impl Portal {
         let snapshot = self.snapshot();
         let look = || {
             let (mut all, mut failure) = (Vec::new(), None);
-            for exam in snapshot.catalogue.exams.values() {
-                let signed_in = snapshot.sign_in(exam, credentials.candidate, &credentials.code);
-                match signed_in.and_then(|one| one.map(|one| self.my_exam(&one)).transpose()) {
+            let exams = snapshot.catalogue.exams.values().map(|exam| {
+                let signed_in = snapshot.sign_in(exam, credentials.candidate, &credentials.code)?;
+                signed_in.map(|one| self.my_exam(&one)).transpose()
+            });
+            let tests = self.tests.tests_of(credentials.candidate);
+            for found in exams.chain(tests.iter().map(|name| self.my_test(name, credentials))) {
+                match found {
                     Ok(mine) => all.extend(mine),
                     Err(error) => failure = Some(error),
                 }
@@ -109,7 +116,12 @@ impl Portal {
         exam: &str,
         then: impl FnOnce(&SignedIn<'_>) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let snapshot = self.snapshot();
+        let tests = self.tests.tests_of(credentials.candidate);
+        let snapshot = if tests.iter().any(|name| **name == *exam) {
+            self.test_snapshot(exam)?
+        } else {
+            self.snapshot()
+        };
         let look = || match snapshot.catalogue.exams.get(exam) {
             Some(exam) => snapshot.sign_in(exam, credentials.candidate, &credentials.code),
             None => Ok(None),
@@ -145,13 +157,14 @@ impl Portal {
             objections: self.objections.cursors(),
             is_disk_full: self.disk.is_full(),
             instance: Some(self.objections.instance()),
+            tests: Some(self.tests.status()),
         }
     }
 
     /// Picks up the changes that `import` and `doctor` made to the files, discards idle uploads, and updates the
     /// metrics. It is called once a second.
     pub(crate) fn tend(&self) {
-        if let Err(error) = self.library.refresh() {
+        if let Err(error) = self.library.refresh().and(self.tests.refresh()) {
             tracing::warn!(%error, "the folder of files cannot be read; the open ones stay in use");
         }
         self.uploads.discard_idle(self.clock.monotonic_ms());

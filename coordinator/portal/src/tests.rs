@@ -12,3 +12,4 @@ mod released;
 mod results;
 mod running;
 mod serving;
+mod shown_tests;

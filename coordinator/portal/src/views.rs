@@ -5,6 +5,7 @@ mod certificate;
 mod changes;
 mod exam;
 mod groups;
+mod marks_only;
 mod objections;
 mod particulars;
 mod public;

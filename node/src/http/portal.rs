@@ -1,6 +1,6 @@
 //! A reverse proxy for one path prefix to the portal on this machine, so that a class sees its marks at the exam page's
-//! address and under its certificate. Nothing is forwarded while a sitting runs, because candidates could cheat with
-//! earlier papers and their answer keys.
+//! address and under its certificate. While a sitting runs, only the page and each person's marks are forwarded,
+//! because candidates could cheat with earlier papers and their answer keys.
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
@@ -73,12 +73,7 @@ pub(super) fn router(backend: &Backend) -> Option<Router<Backend>> {
 impl Proxy {
     async fn answer(&self, backend: &Backend, request: Request) -> Response {
         let is_document = below_prefix(request.uri().path()) == Some("/");
-        let (catalogue, table) = (backend.feed().catalogue(), backend.attempts().table());
-        let forwarded = if restart_blockers::is_sitting_running(&catalogue, table, backend.when().at) {
-            Err(StatusCode::LOCKED)
-        } else {
-            self.forward(backend, request).await
-        };
+        let forwarded = self.forward(backend, request).await;
         let uncached = [(header::CACHE_CONTROL, "no-store")];
         match forwarded {
             Ok(response) => response,
@@ -99,7 +94,10 @@ impl Proxy {
             .try_acquire_owned()
             .or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
         let ((head, body), settings) = (request.into_parts(), backend.settings());
-        let url = target(self.address, &head.uri).ok_or(StatusCode::NOT_FOUND)?;
+        let mut url = target(self.address, &head.uri).ok_or(StatusCode::NOT_FOUND)?;
+        if is_sitting_running(backend) {
+            url = during_a_sitting(url).ok_or(StatusCode::LOCKED)?;
+        }
         let peer = head
             .extensions
             .get::<PeerAddress>()
@@ -143,9 +141,49 @@ fn target(address: SocketAddr, uri: &Uri) -> Option<Url> {
     below_prefix(url.path()).is_some().then_some(url)
 }
 
+fn is_sitting_running(backend: &Backend) -> bool {
+    let (catalogue, table) = (backend.feed().catalogue(), backend.attempts().table());
+    restart_blockers::is_sitting_running(&catalogue, table, backend.when().at)
+}
+
+/// Returns what to ask the portal for while a sitting runs, or `None` if `url` is blocked. The sign-in is replaced by
+/// its form without objections, in which a candidate could have stored notes.
+fn during_a_sitting(mut url: Url) -> Option<Url> {
+    match below_prefix(url.path())? {
+        "/api/v1/me" => url.set_path(&format!("{PREFIX}/api/v1/marks")),
+        path if path.starts_with("/api") && path != "/api/v1/board" => return None,
+        _ => {}
+    }
+    Some(url)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_page_and_the_marks_pass_during_a_sitting() {
+        let asked = |path: &str| {
+            let uri = format!("/marks/{path}").parse().unwrap();
+            let url = during_a_sitting(target(([127, 0, 0, 2], 9).into(), &uri)?)?;
+            Some(url.path().to_owned())
+        };
+        assert_eq!(asked("api/v1/me").unwrap(), "/marks/api/v1/marks");
+        for path in ["", "abc/app.css", "api/v1/board"] {
+            assert_eq!(asked(path).unwrap(), format!("/marks/{path}"));
+        }
+        for path in [
+            "api/v1/exams/unit-1/1/papers/1v1",
+            "api/v1/exams/unit-1/1/keys/1v1",
+            "api/v1/exams/unit-1/1/proof",
+            "api/v1/me/unit-1/sheet",
+            "api/v1/me/unit-1/proof",
+            "api/v1/me/unit-1/objections/1/1",
+            "abc/../api/v1/me/unit-1/sheet",
+        ] {
+            assert_eq!(asked(path), None, "{path}");
+        }
+    }
 
     #[test]
     fn no_path_leaves_the_prefix() {

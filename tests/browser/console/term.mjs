@@ -139,7 +139,8 @@ async function showsMarks(teacher, lab, [asha, ravi]) {
   await answersWith(lab, 401, "api/v1/me/unit-1/sheet", asha);
   await counted("showing the marks", 2, () => teacher.follow("Show them their marks"));
   await teacher.sees("can see their marks");
-  await answersWith(lab, 200, key);
+  await answersWith(lab, 200, key, ravi);
+  await answersWith(lab, 404, key);
   await answersWith(lab, 200, "api/v1/me/unit-1/sheet", ravi);
   await answersWith(lab, 401, "api/v1/me/unit-1/sheet", { ...asha, code: ravi.code });
   await answersWith(lab, 404, "centre/v1/status");
@@ -203,10 +204,11 @@ async function holdsSecondTest(teacher, lab, slips, key) {
   await teacher.follow("Start now: Batch B");
   await sits(lab, slips[3], /DNS|UDP/u, async () => {
     assert.match(await lab.page.getByRole("timer").innerText(), /^0?1:[12]\d:/u, "the extra time came along");
-    await answersWith(lab, 423, key);
+    for (const blocked of [key, "api/v1/me/unit-1/sheet", "api/v1/me/unit-1/proof"]) await answersWith(lab, 423, blocked, slips[1]);
+    assert.equal((await (await ask(lab, "api/v1/me", slips[1])).json())[0].result.marks.counted.total, "2");
   });
   await closes(teacher);
-  await answersWith(lab, 200, key);
+  await answersWith(lab, 200, key, slips[1]);
 }
 
 async function takesTermWorkbook(teacher) {

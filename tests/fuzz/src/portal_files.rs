@@ -73,6 +73,11 @@ pub fn portal(bytes: &[u8]) -> Option<()> {
                 .map(drop)
         }
         FileName::Exam(_, ExamFile::Publication(_)) => publication(file),
+        FileName::Exam(_, ExamFile::Marks) => {
+            let marks = portal_format::marks::MarksFile::open(file).ok()?;
+            marks.marks(&record_key(), CANDIDATE).ok()?.map(drop)
+        }
+        FileName::Test(..) => None,
     }
 }
 

@@ -1,5 +1,6 @@
 //! The marks of a closed class test (an exam with sign-in slips): listing all marked sheets at once, and showing the
-//! marks to the class. Showing them is a publication on the portals.
+//! marks to the class. Showing them with the answers is a publication on the portals. A test can also show marks
+//! only, which publishes nothing.
 
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +23,7 @@ operations! {
 
     /// Shows the current marks on the portals. It publishes them as an interim result or, after a final result, as a
     /// revised result. If a second officer must approve, it returns the request: call it again after the approval.
+    /// With `marks_only` it publishes nothing, and the portals get only each candidate's encrypted marks.
     Post "/api/v1/exams/{exam}/shown-marks", Officers,
     ShowMarks { exam: String } with Showing => Option<Decided>;
 
@@ -39,10 +41,16 @@ operations! {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ShownMarks {
-    /// When the newest publication on the portals went live. From then on anybody can read the paper and its key.
+    /// When the marks were last shown, with or without the answers.
     pub shown_at: Option<i64>,
-    /// Whether that publication has the present marks.
+    /// Whether the marks that were shown then are the present marks.
     pub is_current: bool,
+    /// Whether a publication is live, so that candidates can read the paper and its key.
+    #[serde(default)]
+    pub are_answers_shown: bool,
+    /// What only a test has. Null for any other exam, whose marks are always shown with the answers.
+    #[serde(default)]
+    pub test: Option<ShownTest>,
     /// Why the marks cannot be shown, in English. Each says what to do.
     pub blockers: Vec<String>,
     /// How many candidates are absent, and might still want a make-up.
@@ -53,11 +61,26 @@ pub struct ShownMarks {
     pub older_keys: Vec<String>,
 }
 
+/// The ways in which a test can show its marks. It can always show marks only.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct ShownTest {
+    /// Why the answers can never be shown, in English. Null if they can.
+    pub answers_refusal: Option<String>,
+    /// Whether candidates may be allowed to object. They cannot in an examiner's test.
+    pub takes_objections: bool,
+    /// The portals that do not get the marks by themselves, in English. Each says what to do.
+    pub warnings: Vec<String>,
+}
+
 /// How the marks are shown.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Showing {
+    /// Whether a test's candidates see only their marks, and no question, key or answer. By default they see all.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub marks_only: bool,
     /// For how many days candidates can object. By default they cannot, unless the marks being replaced still accept
     /// objections.
     #[serde(default)]

@@ -53,6 +53,16 @@ impl Codes {
         &self.file
     }
 
+    /// Reads the numbers of the exam's candidates.
+    pub fn candidates(&self) -> Result<Vec<CandidateId>, Error> {
+        Ok(self
+            .table
+            .keys(&self.file)?
+            .into_iter()
+            .map(CandidateId)
+            .collect())
+    }
+
     /// Unwraps the candidate's record key with the `typed` access code. **A wrong code also yields a key; it is right
     /// only if it opens a record.** Returns `None` if the exam lacks the candidate, or the code is malformed.
     pub fn record_key(

@@ -8,6 +8,7 @@
 //! | [`publication`] | papers, keys, the Merkle tree, and each candidate's encrypted record and certificate | never |
 //! | [`codes`] | each candidate's [`RecordKey`], wrapped under their access code | when a code is replaced |
 //! | [`schedule`] | when publications go live, and the board's answers to objections | when either changes |
+//! | [`marks`] | of a test: each candidate's encrypted marks, and whether ranks are shown | when anything of the test changes |
 //!
 //! The portal returns each candidate's encrypted [`objections`]. [`wire`] has the HTTP routes for both directions.
 //!
@@ -20,6 +21,7 @@ pub mod codes;
 mod error;
 mod invitation;
 mod keys;
+pub mod marks;
 mod name;
 pub mod objections;
 pub mod publication;

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::Error;
 
 const EXTENSION: &str = ".portal";
+const TEST_SUFFIX: &str = ".test";
 const EXAM_NAME_BYTES_MAX: usize = 100;
 
 /// The name of a signed file. Names sort in the order in which a portal should receive the files: a schedule comes
@@ -18,6 +19,9 @@ pub enum FileName {
     Board,
     /// A file of the exam with this short name.
     Exam(String, ExamFile),
+    /// A file of a test, such as `test-1.codes.test.portal`. Portals up to 0.7.0 would list a test in public, and take
+    /// no file of such a name. The file is signed and stored under [`Self::signed`].
+    Test(String, ExamFile),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -28,6 +32,19 @@ pub enum ExamFile {
     Publication(u32),
     /// `tet-1.schedule.portal`
     Schedule,
+    /// `test-1.marks.portal`. Every test has this file, and no other exam has.
+    Marks,
+}
+
+impl FileName {
+    /// Returns the name in the file's trailer.
+    #[must_use]
+    pub fn signed(&self) -> Self {
+        match self {
+            Self::Test(exam, kind) => Self::Exam(exam.clone(), *kind),
+            Self::Board | Self::Exam(..) => self.clone(),
+        }
+    }
 }
 
 /// Returns whether `text` has the form of an exam's short name. Such a name is safe as a path component.
@@ -42,9 +59,19 @@ impl fmt::Display for FileName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Board => write!(f, "board{EXTENSION}"),
-            Self::Exam(exam, ExamFile::Codes) => write!(f, "{exam}.codes{EXTENSION}"),
-            Self::Exam(exam, ExamFile::Publication(number)) => write!(f, "{exam}.{number}{EXTENSION}"),
-            Self::Exam(exam, ExamFile::Schedule) => write!(f, "{exam}.schedule{EXTENSION}"),
+            Self::Exam(exam, kind) => write!(f, "{exam}.{kind}{EXTENSION}"),
+            Self::Test(exam, kind) => write!(f, "{exam}.{kind}{TEST_SUFFIX}{EXTENSION}"),
+        }
+    }
+}
+
+impl fmt::Display for ExamFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Codes => f.write_str("codes"),
+            Self::Publication(number) => write!(f, "{number}"),
+            Self::Schedule => f.write_str("schedule"),
+            Self::Marks => f.write_str("marks"),
         }
     }
 }
@@ -58,13 +85,22 @@ impl FromStr for FileName {
             if stem == "board" {
                 return Some(Self::Board);
             }
-            let (exam, kind) = stem.rsplit_once('.').filter(|(exam, _)| is_exam_name(exam))?;
+            let of_test = stem.strip_suffix(TEST_SUFFIX);
+            let (exam, kind) = of_test
+                .unwrap_or(stem)
+                .rsplit_once('.')
+                .filter(|(exam, _)| is_exam_name(exam))?;
             let kind = match kind {
                 "codes" => ExamFile::Codes,
                 "schedule" => ExamFile::Schedule,
+                "marks" => ExamFile::Marks,
                 number => ExamFile::Publication(number.parse().ok()?),
             };
-            Some(Self::Exam(exam.into(), kind))
+            Some(if of_test.is_some() {
+                Self::Test(exam.into(), kind)
+            } else {
+                Self::Exam(exam.into(), kind)
+            })
         };
         let name = parse().filter(|name| name.to_string() == text);
         name.ok_or_else(|| Error::damaged(format!("no file of a portal is called `{}`", text.escape_debug())))

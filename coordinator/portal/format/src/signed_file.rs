@@ -242,7 +242,7 @@ impl SignedFile {
     pub(crate) fn exam(&self) -> &str {
         match self.name() {
             FileName::Board => "",
-            FileName::Exam(exam, _) => exam,
+            FileName::Exam(exam, _) | FileName::Test(exam, _) => exam,
         }
     }
 }

@@ -75,6 +75,13 @@ impl Table {
         self.index.bytes / ENTRY_BYTES
     }
 
+    /// Reads all keys, in ascending order.
+    pub(crate) fn keys(&self, file: &SignedFile) -> Result<Vec<u32>, Error> {
+        let index = file.read(self.index)?;
+        let entries = index.as_chunks::<{ ENTRY_BYTES as usize }>().0;
+        Ok(entries.iter().map(|entry| number(&entry[..4]) as u32).collect())
+    }
+
     pub(crate) fn get(&self, file: &SignedFile, key: u32) -> Result<Option<Vec<u8>>, Error> {
         let Some(block) = self.fences.partition_point(|first| *first <= key).checked_sub(1) else {
             return Ok(None);

@@ -4,6 +4,7 @@
 //! | route | does |
 //! |---|---|
 //! | `GET /centre/v1/status` | returns [`Status`] |
+//! | `GET /centre/v1/tests?after=NAME` | returns a [`TestPage`]; the parameter is optional |
 //! | `PUT /centre/v1/files/{name}?offset=N` | writes a chunk of an upload. Offset 0 restarts it, and any other must be the length so far |
 //! | `POST /centre/v1/files/{name}` | verifies the whole upload, and installs it |
 //! | `GET /centre/v1/objections/{exam}?since=CURSOR&after=NUMBER` | returns a [`Page`]; both parameters are optional |
@@ -49,7 +50,27 @@ pub struct Status {
     /// objections back from the centre.
     #[serde(default)]
     pub instance: Option<String>,
+    /// A summary of the tests, whose files are too many for `files`. Portals up to 0.7.0 send none, and take no tests.
+    #[serde(default)]
+    pub tests: Option<TestsStatus>,
 }
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TestsStatus {
+    /// An identifier that changes whenever the tests may have changed other than by an upload. The centre then
+    /// compares all of them.
+    pub epoch: String,
+    /// The number of tests whose files are intact.
+    pub count: usize,
+    /// The highest revision of any test.
+    pub newest: Revision,
+}
+
+/// The maximum number of tests in a [`TestPage`].
+pub const TESTS_PER_PAGE: usize = 2_000;
+
+/// The revisions of the tests whose files are intact, keyed by name. An empty page is the last.
+pub type TestPage = BTreeMap<String, Revision>;
 
 /// One page of candidates' objections. Given a cursor from [`Status`], lists that have not changed since are omitted;
 /// an unknown cursor omits nothing.

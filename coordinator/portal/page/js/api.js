@@ -41,7 +41,7 @@
  * @typedef {{number: number, name: string, mothers_name: string, application: string, roll: string, category: string, has_disability: boolean, medium: string}} Person
  * @typedef {{
  *   raw: OutOf, equated: OutOf | null, awarded: string | null, counted: OutOf, needed: string | null, sections: MySection[],
- *   rank: number, ranked: number | null, percentile: string,
+ *   rank: number | null, ranked: number | null, percentile: string | null,
  * }} MyMarks
  * @typedef {"stands" | "suspended" | "cancelled"} CertificateStatus
  * @typedef {{
@@ -58,7 +58,7 @@
  *   exam: string, title: string, person: Person, publication: Heading, result: MyResult | null, has_sheet: boolean, cancellation: string,
  *   objecting: "open" | "elsewhere" | "closed", objections: MyObjection[], objections_url: string | null,
  *   takes_sheet_objections: boolean, ended_early: {stage: Stage, announced: number, ended_at: number} | null,
- *   hold: {status: Status, reason: string} | null, orders: OwnOrder[],
+ *   hold: {status: Status, reason: string} | null, orders: OwnOrder[], is_test?: boolean, is_marks_only?: boolean,
  * }} MyExam
  */
 

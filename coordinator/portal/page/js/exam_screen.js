@@ -2,6 +2,7 @@
 import { h } from "../../../../node/web/js/dom.js";
 import { languageName } from "../../../../node/web/js/question/languages.js";
 import { CLASS_WORDS } from "../../../../node/web/js/words.js";
+import { dayOf } from "./format.js";
 import { news } from "./notices.js";
 import { RESULT, absenceOf, canObject, closingOf, objectionTo, roundNews } from "./objecting.js";
 import { ordersOf } from "./orders.js";
@@ -21,11 +22,12 @@ export async function showExams(view) {
   const { say } = view;
   const exams = await view.exams();
   if (exams.length === 1) return showExam(view, exams[0].exam);
-  const line = (/** @type {MyExam} */ { exam, title, publication, result, hold }) => way("exam", ["exam", exam], title, [
-    say(`stage.${publication.stage}`), " ",
-    CLASS_WORDS && result?.marks && [outOf(result.marks.counted), " "],
+  const line = (/** @type {MyExam} */ { exam, title, publication, result, hold, is_test: isTest }) => way("exam", ["exam", exam], title, [
+    isTest ? dayOf(publication.live_at, view.language) : say(`stage.${publication.stage}`), " ",
+    (isTest || CLASS_WORDS) && result?.marks && [outOf(result.marks.counted), " "],
     hold && badge(TONES[hold.status], say(`status.${hold.status}`)),
-    result?.publication.number === publication.number && badge(TONES[result.status], say(`status.${result.status}`)),
+    result?.publication.number === publication.number && !(isTest && result.status === "scored")
+      && badge(TONES[result.status], say(`status.${result.status}`)),
   ]);
   return view.show(
     h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), exams.map(line), news(view));
@@ -49,8 +51,8 @@ export async function showExam(view, name) {
     objectionsOf(view, exam),
     roundNews(view, exam),
     !isProvisional && secondRoundOf(view, exam),
-    exam.result && way("statement", ["statement", name], say("statement.title")),
-    h("div", { class: "more no-print" }, folded("person", say("exam.details"), personOf(view, exam)), proofOf(view, exam)),
+    exam.is_marks_only ? h("p", { class: "hint" }, say("test.marksOnly")) : exam.result && way("statement", ["statement", name], say("statement.title")),
+    h("div", { class: "more no-print" }, folded("person", say("exam.details"), personOf(view, exam)), !exam.is_marks_only && proofOf(view, exam)),
     news(view),
   );
 }

@@ -100,9 +100,10 @@ export const folded = (does, title, ...content) =>
  * A publication's stage and time.
  * @param {View} view
  * @param {Heading} heading
+ * @param {string} [name] instead of the stage
  */
-export const stageLine = ({ say, language }, { stage, live_at: at }) =>
-  h("p", { class: "stage" }, h("b", {}, say(`stage.${stage}`)), h("span", { class: "hint" }, timeOf(at, language)));
+export const stageLine = ({ say, language }, { stage, live_at: at }, name) =>
+  h("p", { class: "stage" }, h("b", {}, name ?? say(`stage.${stage}`)), h("span", { class: "hint" }, timeOf(at, language)));
 
 /**
  * A publication's papers in the order of their numbers, each with the title of its key. A name such as "9v1" is only for staff.

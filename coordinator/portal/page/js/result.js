@@ -32,10 +32,10 @@ export function resultOf(view, exam, result) {
   const isNewest = publication.number === exam.publication.number;
   const isBadNews = status === "not-qualified" || result.is_incomplete || (revisions.length > 0 && isForTheWorse(revisions[0].changes));
   return h("section", { "data-status": status },
-    stageLine(view, publication),
+    stageLine(view, publication, exam.is_test ? say("test.kind") : undefined),
     marks ? outcome(TONES[status], h("h2", {}, say(`your.${status}`)), totalOf(view, marks)) : withoutMarks(view, exam, result),
     marks && result.is_incomplete && h("p", { class: "notice" }, say("result.incomplete")),
-    isInterim && !CLASS_WORDS && marks && h("p", { class: "notice" }, say(status === "qualified" ? "result.interimQualified" : "result.interim")),
+    isInterim && !CLASS_WORDS && !exam.is_test && marks && h("p", { class: "notice" }, say(status === "qualified" ? "result.interimQualified" : "result.interim")),
     result.needs_reprint && h("p", { class: "notice" }, say("result.reprint")),
     certificate === "stands" && link("certificate", ["certificate", exam.exam], say("result.certificate"), { class: "button main" }),
     certificate && certificate !== "stands" && h("p", { class: "error" }, say(`yourCertificate.${certificate}`)),
@@ -55,13 +55,14 @@ export function resultOf(view, exam, result) {
  * @param {{status: Status, reason: string}} declared
  * @param {string} [title] instead of the status
  */
-export function withoutMarks(view, { orders }, { status, reason }, title) {
+export function withoutMarks(view, { orders, is_test: isTest }, { status, reason }, title) {
   const { say } = view;
   const isAnnulled = status === "cancelled" && annulments(orders).some(({ given }) => given.reason === reason);
   const hasMissedResit = status === "absent" && annulments(orders).length > 0;
+  const advice = isTest && status === "absent" ? "test.absent" : `advice.${status}`;
   return outcome(TONES[status], h("h2", {}, title ?? say(isAnnulled ? "your.annulled" : `your.${status}`)),
     reason && [h("p", { class: "hint" }, say("result.reason")), quoted(reason)],
-    h("p", {}, say(hasMissedResit ? "advice.resit" : `advice.${status}`)), contact(view));
+    h("p", {}, say(hasMissedResit ? "advice.resit" : advice)), contact(view));
 }
 
 /**
@@ -83,10 +84,10 @@ export function marksFacts({ say }, { raw, equated, awarded }) {
  * @param {MyMarks} marks
  * @returns {[string, Child][]}
  */
-export const rankFacts = ({ say }, { rank, ranked, percentile }) => [
+export const rankFacts = ({ say }, { rank, ranked, percentile }) => (rank === null || percentile === null ? [] : [
   [say("result.rank"), ranked ? say("result.rankOf", { rank: countOf(rank), count: countOf(ranked) }) : countOf(rank)],
   [say("result.percentile"), percentileOf(percentile)],
-];
+]);
 
 /**
  * @param {View} view
@@ -115,6 +116,6 @@ function detailsOf(view, marks) {
   return [
     equated && h("p", {}, say("result.equatedWhy")),
     hasSections && [h("h3", {}, say("result.sections")), sectionMarks(view, sections, ({ name, titles }) => titles[language] ?? name)],
-    facts(rankFacts(view, marks)), h("p", { class: "hint" }, say("result.percentileWhy")),
+    marks.rank !== null && [facts(rankFacts(view, marks)), h("p", { class: "hint" }, say("result.percentileWhy"))],
   ];
 }

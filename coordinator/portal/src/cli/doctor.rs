@@ -20,7 +20,7 @@ use crate::{
     certificate_files::{CertificateFiles, host_of},
     data::each_name,
     disk::Disk,
-    library::Library,
+    library::{Library, TestShelf},
     objections::{DAMAGED, exams_in},
     settings::HttpSettings,
 };
@@ -142,7 +142,8 @@ pub(super) fn unreadable_for_service(place: &PortalDirectory, files: &Certificat
 }
 
 fn files(place: &PortalDirectory, invitation: &Invitation) -> Result<Vec<Finding>> {
-    let checked = Library::open(&place.0, &invitation.board_key)?.check_all();
+    let mut checked = Library::open(&place.0, &invitation.board_key)?.check_all();
+    checked.extend(TestShelf::new(&place.0, &invitation.board_key).check_all()?);
     let fault = |(name, checked): &(_, Result<(), String>)| {
         let why = checked.as_ref().err()?;
         let said =

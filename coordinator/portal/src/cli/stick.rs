@@ -20,7 +20,7 @@ use super::place::PortalDirectory;
 use crate::{
     data::{each_name, if_present},
     disk::Disk,
-    library::{Installed, Library},
+    library::{Installed, Library, TestShelf},
     objections::exams_in,
 };
 
@@ -42,11 +42,11 @@ pub(super) fn import(place: &PortalDirectory, folder: &Path) -> Result<()> {
         Library::open(&place.0, &invitation.board_key)?,
         Disk::new(&place.0, &settings.disk),
     );
-    let mut refused = 0;
+    let (shelf, mut refused) = (TestShelf::new(&place.0, &invitation.board_key), 0);
     for name in &names {
-        match library.import(
-            &folder.join(name.to_string()),
-            name,
+        match shelf.import(
+            &library,
+            (&folder.join(name.to_string()), name),
             &disk,
             Instant(SystemClock.wall_ms()),
         ) {
@@ -58,6 +58,7 @@ pub(super) fn import(place: &PortalDirectory, folder: &Path) -> Result<()> {
             }
         }
     }
+    shelf.announce_change()?;
     ensure!(
         refused == 0,
         "{refused} of {} files were refused, and have changed nothing",

@@ -53,6 +53,7 @@ async fn serve(
 fn operate(portal: &Portal, route: CentreRoute, uri: &Uri, chunk: &[u8]) -> Result<Reply, CentreError> {
     Ok(match route {
         CentreRoute::Status => reply::json(&portal.status(), Coding::Plain),
+        CentreRoute::Tests => reply::json(&portal.tests.page(parameter(uri, "after")), Coding::Plain),
         CentreRoute::Chunk(name) => {
             let offset = number(uri, "offset")?.ok_or(CentreError::Parameter("offset"))?;
             portal
@@ -61,7 +62,7 @@ fn operate(portal: &Portal, route: CentreRoute, uri: &Uri, chunk: &[u8]) -> Resu
             reply::empty(StatusCode::NO_CONTENT)
         }
         CentreRoute::Install(name) => {
-            portal.uploads.install(&name, &portal.library, portal.now())?;
+            portal.install(&name)?;
             reply::empty(StatusCode::NO_CONTENT)
         }
         CentreRoute::RestoreList(exam, candidate) => {

@@ -26,6 +26,8 @@ pub(super) enum ApiRoute {
     Publication(String, u32, PublicationPart),
     Check,
     SignIn,
+    /// The sign-in without objections. One PC's node asks for it while a sitting runs.
+    Marks,
     /// Contains the exam's name and the requested part of the candidate's data.
     Mine(String, MyPart),
     Object(Subject),
@@ -51,6 +53,7 @@ pub(super) enum MyPart {
 
 pub(super) enum CentreRoute {
     Status,
+    Tests,
     Chunk(FileName),
     Install(FileName),
     Objections(String),
@@ -107,7 +110,7 @@ impl Route {
                 ApiRoute::Publication(.., PublicationPart::Paper(_)) => "paper",
                 ApiRoute::Publication(.., PublicationPart::Keys(_)) => "keys",
                 ApiRoute::Check => "certificate-check",
-                ApiRoute::SignIn => "me",
+                ApiRoute::SignIn | ApiRoute::Marks => "me",
                 ApiRoute::Mine(_, MyPart::Sheet) => "sheet",
                 ApiRoute::Mine(_, MyPart::Proof) => "proof",
                 ApiRoute::Mine(_, MyPart::Certificate) => "certificate",
@@ -117,7 +120,7 @@ impl Route {
                 ApiRoute::Evidence(..) => "evidence",
             },
             Self::Centre(Some(route)) => match route {
-                CentreRoute::Status => "centre-status",
+                CentreRoute::Status | CentreRoute::Tests => "centre-status",
                 CentreRoute::Chunk(_) => "centre-chunk",
                 CentreRoute::Install(_) => "centre-install",
                 CentreRoute::Objections(_) => "centre-objections",
@@ -152,6 +155,7 @@ impl ApiRoute {
             }
             ("POST", &["certificates", "check"]) => Self::Check,
             ("GET", &["me"]) => Self::SignIn,
+            ("GET", &["marks"]) => Self::Marks,
             ("GET", &["me", exam, "sheet"]) => Self::Mine(exam.into(), MyPart::Sheet),
             ("GET", &["me", exam, "proof"]) => Self::Mine(exam.into(), MyPart::Proof),
             ("GET", &["me", exam, "certificate"]) => Self::Mine(exam.into(), MyPart::Certificate),
@@ -170,6 +174,7 @@ impl CentreRoute {
     fn parse(method: &str, segments: &[&str]) -> Option<Self> {
         Some(match (method, segments) {
             ("GET", &["status"]) => Self::Status,
+            ("GET", &["tests"]) => Self::Tests,
             ("PUT", &["objections", exam, candidate]) if is_exam_name(exam) => {
                 Self::RestoreList(exam.into(), candidate.parse().ok()?)
             }

@@ -54,8 +54,11 @@ pub(super) async fn respond(
         }
         ApiRoute::Publication(exam, number, part) => {
             let medium = parameter(&head.uri, "medium").unwrap_or_default().to_owned();
+            let credentials = credentials(headers, visitor).ok();
             let read = move |portal: &Portal| {
-                publication(&portal.snapshot(), (&exam, number), &part, &medium, coding)
+                let view =
+                    |snapshot: &Snapshot| publication(snapshot, (&exam, number), &part, &medium, coding);
+                public_or_test(portal, &exam, credentials.as_ref(), view)
             };
             run(site, &site.readers, read).await
         }
@@ -65,12 +68,10 @@ pub(super) async fn respond(
                 move |portal: &Portal| Ok(reply::json(&portal.check_certificate(&visitor, &query)?, coding));
             run(site, &site.readers, check).await
         }
-        ApiRoute::SignIn => {
+        route @ (ApiRoute::SignIn | ApiRoute::Marks) => {
             let credentials = credentials(headers, visitor)?;
-            run(site, &site.readers, move |portal| {
-                Ok(reply::json(&portal.my_exams(&credentials)?, coding))
-            })
-            .await
+            let read = move |portal: &Portal| sign_in(portal, &credentials, &route, coding);
+            run(site, &site.readers, read).await
         }
         ApiRoute::Mine(exam, part) => {
             let credentials = credentials(headers, visitor)?;
@@ -91,6 +92,39 @@ pub(super) async fn respond(
             Ok(reply::empty(StatusCode::NO_CONTENT))
         }
     }
+}
+
+fn sign_in(
+    portal: &Portal,
+    credentials: &Credentials,
+    route: &ApiRoute,
+    coding: Coding,
+) -> Result<Reply, Error> {
+    let mut all = portal.my_exams(credentials)?;
+    // Objections and the board's answers to them quote questions and keys.
+    if matches!(route, ApiRoute::Marks) {
+        for exam in &mut all {
+            exam.objections.clear();
+        }
+    }
+    Ok(reply::json(&all, coding))
+}
+
+/// Calls `view` with the files of `exam`. A test's publications are only for its candidates, and no cache may keep
+/// them.
+fn public_or_test(
+    portal: &Portal,
+    exam: &str,
+    credentials: Option<&Credentials>,
+    view: impl FnOnce(&Snapshot) -> Result<Reply, Error>,
+) -> Result<Reply, Error> {
+    let public = portal.snapshot();
+    let Some(credentials) = credentials.filter(|_| !public.catalogue.exams.contains_key(exam)) else {
+        return view(&public);
+    };
+    let mut reply = portal.in_exam(credentials, exam, |one| view(one.snapshot))?;
+    reply.headers_mut().remove(header::CACHE_CONTROL);
+    Ok(reply)
 }
 
 fn publication(

@@ -8,7 +8,7 @@ use std::{
 
 use exams::{Stage, portal::Timing};
 use portal_format::{
-    FileName, board::Board, codes::Codes, publication::PublicationFile, schedule::Schedule,
+    FileName, board::Board, codes::Codes, marks::MarksFile, publication::PublicationFile, schedule::Schedule,
     signed_file::Revision,
 };
 use protocol::time::Instant;
@@ -36,6 +36,8 @@ pub(crate) struct Exam {
     pub(crate) name: String,
     pub(crate) codes: Option<Arc<Codes>>,
     pub(crate) schedule: Option<Arc<Schedule>>,
+    /// Only a test has this file.
+    pub(crate) marks: Option<Arc<MarksFile>>,
     pub(super) publications: BTreeMap<u32, Arc<PublicationFile>>,
 }
 
@@ -64,12 +66,13 @@ impl Catalogue {
             (Opened::Board(board, _), _) => self.board = board,
             (Opened::Codes(one), FileName::Exam(exam, _)) => self.exam_mut(exam).codes = Some(one),
             (Opened::Schedule(one), FileName::Exam(exam, _)) => self.exam_mut(exam).schedule = Some(one),
+            (Opened::Marks(one), FileName::Exam(exam, _)) => self.exam_mut(exam).marks = Some(one),
             (Opened::Publication(one), FileName::Exam(exam, _)) => {
                 self.exam_mut(exam)
                     .publications
                     .insert(one.manifest.heading.number, one);
             }
-            (_, FileName::Board) => {}
+            (_, FileName::Board | FileName::Test(..)) => {}
         }
     }
 

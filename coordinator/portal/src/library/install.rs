@@ -76,7 +76,7 @@ impl Library {
             if_present(fs::remove_file(self.mark_path(name)))?;
             return Ok(Installed::Before);
         }
-        let staged = self.data.files().join(IMPORT_FILE);
+        let staged = self.folder.join(IMPORT_FILE);
         let copy = || {
             let source = File::open(source)?;
             let bytes = source.metadata()?.len();
@@ -90,12 +90,11 @@ impl Library {
     }
 
     fn lock_folder(&self) -> io::Result<File> {
-        let files = self.data.files();
-        self.data.create_folder(&files)?;
-        let folder = File::open(&files)?;
+        self.data.create_folder(&self.folder)?;
+        let folder = File::open(&self.folder)?;
         folder.lock()?;
         // Remove the temporary file that a killed import may have left.
-        if_present(fs::remove_file(files.join(IMPORT_FILE)))?;
+        if_present(fs::remove_file(self.folder.join(IMPORT_FILE)))?;
         Ok(folder)
     }
 
@@ -171,6 +170,6 @@ fn fits(new: &Opened, exam: &Exam, now: Instant) -> Result<(), InstallError> {
                 .find(|number| !stays(number));
             lost.map_or(Ok(()), |number| Err(InstallError::TakesBack(number)))
         }
-        Opened::Board(..) | Opened::Codes(_) => Ok(()),
+        Opened::Board(..) | Opened::Codes(_) | Opened::Marks(_) => Ok(()),
     }
 }

@@ -3,8 +3,8 @@
 use std::{fs::File, sync::Arc};
 
 use portal_format::{
-    Error, ExamFile, FileName, board::Board, codes::Codes, publication::PublicationFile, schedule::Schedule,
-    signed_file::SignedFile,
+    Error, ExamFile, FileName, board::Board, codes::Codes, marks::MarksFile, publication::PublicationFile,
+    schedule::Schedule, signed_file::SignedFile,
 };
 
 #[derive(Clone)]
@@ -13,6 +13,7 @@ pub(super) enum Opened {
     Codes(Arc<Codes>),
     Publication(Arc<PublicationFile>),
     Schedule(Arc<Schedule>),
+    Marks(Arc<MarksFile>),
 }
 
 impl Opened {
@@ -26,6 +27,8 @@ impl Opened {
             FileName::Board => Self::Board(Board::read(&file)?.into(), file.into()),
             FileName::Exam(_, ExamFile::Codes) => Self::Codes(Codes::open(file)?.into()),
             FileName::Exam(_, ExamFile::Schedule) => Self::Schedule(Schedule::open(file)?.into()),
+            FileName::Exam(_, ExamFile::Marks) => Self::Marks(MarksFile::open(file)?.into()),
+            FileName::Test(..) => return Err(Error::Damaged("no file is signed under such a name".into())),
             FileName::Exam(_, ExamFile::Publication(_)) => {
                 Self::Publication(PublicationFile::open(file, board_key)?.into())
             }
@@ -38,13 +41,16 @@ impl Opened {
             Self::Codes(one) => one.file(),
             Self::Publication(one) => one.file(),
             Self::Schedule(one) => one.file(),
+            Self::Marks(one) => one.file(),
         }
     }
 
     pub(super) fn check_whole(&self) -> Result<(), Error> {
         match self {
             Self::Publication(one) => one.check_whole(),
-            Self::Board(..) | Self::Codes(_) | Self::Schedule(_) => self.file().check_whole(),
+            Self::Board(..) | Self::Codes(_) | Self::Schedule(_) | Self::Marks(_) => {
+                self.file().check_whole()
+            }
         }
     }
 }

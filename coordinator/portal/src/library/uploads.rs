@@ -106,7 +106,7 @@ impl Uploads {
         let upload = open.remove(name).ok_or(InstallError::Offset(0))?;
         // Sync through the handle that wrote the file, because only that handle is sure to report a failed write.
         let synced = upload.file.sync_all().map_err(InstallError::from);
-        let installed = synced.and_then(|()| library.install(&upload.path, name, now));
+        let installed = synced.and_then(|()| library.install(&upload.path, &name.signed(), now));
         match &installed {
             Ok(_) => drop(lock(&self.refused).remove(name)),
             Err(why) => self.refuse(name, why),

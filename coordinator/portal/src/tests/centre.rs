@@ -17,7 +17,7 @@ use papers::{AnswerKey, ItemKey, Key, KeySet, Marks};
 use portal_format::{
     CentreKey, Invitation, PortalKeys,
     board::Board,
-    codes,
+    codes, marks,
     publication::{self, Source},
     schedule::{self, ResultAnswers, Round},
 };
@@ -350,6 +350,39 @@ impl Centre {
             (format!("{exam}.codes.portal"), wrapped),
             (format!("{exam}.schedule.portal"), rounds),
         ]
+    }
+
+    /// The files of a test in the order of their upload, after `publications`. With `shown_at`, everybody has 3 of 6
+    /// marks and the first rank, without the answers.
+    pub(super) fn test_files(&mut self, publications: Vec<File>, head: &marks::Head) -> Vec<File> {
+        let [_, codes, schedule] = self.small_files();
+        let own = |&candidate: &CandidateId| marks::OwnMarks {
+            candidate,
+            name: name(candidate),
+            roll: String::new(),
+            medium: String::new(),
+            status: Status::Scored,
+            reason: String::new(),
+            marks: Some(serde_json::from_str(r#"{"total":"3","max":"6"}"#).unwrap()),
+            needed: None,
+            sections: Vec::new(),
+            rank: Some(marks::Rank {
+                place: 1,
+                among: 3,
+                percentile: "100.0000000".into(),
+            }),
+        };
+        let all = self
+            .codes
+            .keys()
+            .filter(|_| head.shown_at.is_some())
+            .map(own)
+            .collect();
+        let (mut bytes, keys) = (Vec::new(), (&self.key, &self.board_key()));
+        marks::write(&mut bytes, (self.exam, self.revision), keys, (head, all)).unwrap();
+        let last = [codes, schedule, (format!("{}.marks.portal", self.exam), bytes)];
+        let renamed = |(name, bytes): File| (name.replace(".portal", ".test.portal"), bytes);
+        publications.into_iter().chain(last).map(renamed).collect()
     }
 
     fn closing(&self, sheets: &[String]) -> Proof {

@@ -51,6 +51,8 @@ impl SignedIn<'_> {
             objecting: self.objecting(),
             takes_sheet_objections: self.takes_sheet_objections(),
             ended_early: self.ended_early(),
+            is_test: self.exam.marks.is_some(),
+            is_marks_only: false,
             objections: objections
                 .into_iter()
                 .map(|one| my_objection(self, one))
@@ -119,6 +121,7 @@ impl SignedIn<'_> {
             })
         };
         let sections = key.sections.iter().filter_map(section).collect();
+        let shows_rank = self.exam.marks.as_ref().is_none_or(|test| test.head.shows_rank);
         Ok(MyMarks {
             raw: declared.marks,
             equated: declared.equated,
@@ -126,9 +129,9 @@ impl SignedIn<'_> {
             counted: declared.total(),
             needed: declared.needed,
             sections,
-            rank: declared.rank,
-            ranked: result.live.file.ranked(),
-            percentile: declared.percentile,
+            rank: shows_rank.then_some(declared.rank),
+            ranked: result.live.file.ranked().filter(|_| shows_rank),
+            percentile: shows_rank.then_some(declared.percentile),
         })
     }
 

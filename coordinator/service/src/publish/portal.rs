@@ -15,6 +15,7 @@ mod refill;
 mod schedule;
 mod status;
 mod sync;
+mod test_sync;
 
 pub(crate) use self::alarms::alarms;
 pub(crate) use self::evidence_copier::run as copy_evidence;

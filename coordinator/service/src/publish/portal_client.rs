@@ -6,7 +6,7 @@ use cluster::keys::cluster_key::ClusterKey;
 use portal_format::{
     FileName,
     objections::LIST_BYTES_MAX,
-    wire::{CHUNK_BYTES_MAX, PAGE_BYTES, PREFIX, Page, Status},
+    wire::{CHUNK_BYTES_MAX, PAGE_BYTES, PREFIX, Page, Status, TestPage},
 };
 use protocol::{hash::Hash, ids::CandidateId};
 use reqwest::{Method, RequestBuilder, StatusCode};
@@ -73,6 +73,11 @@ impl Client {
 
     pub(crate) async fn status(&self) -> Result<Status, PortalError> {
         json(&send(self.request(Method::GET, "status").timeout(STATUS_TIMEOUT)).await?)
+    }
+
+    /// Returns the revisions of the next tests that the portal has. `after` must have the form of an exam's name.
+    pub(crate) async fn tests(&self, after: &str) -> Result<TestPage, PortalError> {
+        json(&send(self.request(Method::GET, &format!("tests?after={after}"))).await?)
     }
 
     /// Uploads a file in chunks, and returns once the portal has verified and installed it.

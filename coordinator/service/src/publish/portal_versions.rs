@@ -45,3 +45,30 @@ pub(crate) fn warnings(service: &Service, format: Option<u16>) -> Vec<String> {
         portals.filter(|_| state.current_format() > 1).filter_map(warning).collect()
     })
 }
+
+/// Returns a warning for each portal that does not get a test's marks by itself.
+pub(crate) fn test_warnings(service: &Service) -> Vec<String> {
+    let portals = service.centre.read(state::State::portal_board).portals;
+    let versions = service
+        .caches
+        .portal_versions
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner);
+    let is_old = |version: &&String| {
+        ["0.5.", "0.6.", "0.7."]
+            .iter()
+            .any(|old| version.starts_with(old))
+    };
+    let warning = |Portal { url, is_offline, .. }| {
+        if is_offline {
+            return Some(format!(
+                "the portal {url} gets the marks only on a USB drive, and needs version 0.8 for them; tell an officer"
+            ));
+        }
+        let version = versions.get(&url).filter(is_old)?;
+        Some(format!(
+            "the portal {url} has version {version}, and gets nothing of any test; have it upgraded"
+        ))
+    };
+    portals.into_iter().filter_map(warning).collect()
+}

@@ -5,13 +5,14 @@
 //! officers work with them.
 
 mod adjustments;
-mod class_marks;
+pub(crate) mod class_marks;
 mod difference;
 mod differing_keys;
 mod explain;
 pub(crate) mod handler;
 pub(crate) mod inputs;
 mod lists;
+mod marks_only;
 mod named;
 mod order_list;
 mod orders;
@@ -29,6 +30,7 @@ mod view;
 pub(crate) use self::{
     adjustments::preview as preview_adjustment,
     inputs::adjustments_of,
+    marks_only::write_marks_file,
     order_list::orders_of_candidate,
     orders::preview as preview_order,
     publications::{

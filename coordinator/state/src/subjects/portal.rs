@@ -193,9 +193,24 @@ impl State {
     }
 
     /// Returns the revision of an exam's timings and answers to objections, or `None` until one of its publications is
-    /// scheduled.
+    /// scheduled. A test has [`Self::test_revision`] instead.
     pub fn schedule_revision(&self, exam: ExamId) -> Option<Instant> {
         self.subjects.portal.schedule_revisions.get(&exam).copied()
+    }
+
+    /// Returns the exams that have a [`Self::schedule_revision`], newest first.
+    pub fn scheduled_exams(&self) -> Vec<&crate::exam::Exam> {
+        let ids = self.subjects.portal.schedule_revisions.iter();
+        let mut all: Vec<_> = ids.filter_map(|(id, _)| self.exam(*id)).collect();
+        all.sort_by_key(|exam| std::cmp::Reverse(exam.serial));
+        all
+    }
+
+    /// Returns the exams with a publication that has a closing time for objections.
+    pub fn exams_taking_objections(&self) -> std::collections::BTreeSet<ExamId> {
+        let all = self.subjects.portal.timings.iter();
+        all.filter_map(|((exam, _), timing)| timing.objections_until.map(|_| *exam))
+            .collect()
     }
 
     /// Returns the revision of the access codes of everybody who has an answer sheet in a published exam.
@@ -288,6 +303,7 @@ impl State {
 
     /// Raises a published exam's code revision, after one of its candidates got a new access code.
     pub(crate) fn note_new_code(&mut self, exam: ExamId, at: Instant, changes: &mut Changes) {
+        self.revise_shown_test(exam, at, changes);
         if self.publications(exam).next().is_some() {
             let revision = after(Some(self.codes_revision(exam)), at);
             self.subjects.portal.code_revisions.put(changes, exam, revision);

@@ -52,6 +52,26 @@ struct Term {
 }
 
 impl Marks<'_> {
+    /// Whether the examiner chooses between marks only and marks with the answers.
+    fn has_choice(&self) -> bool {
+        self.shown.test.is_some() && self.answers_refusal().is_none()
+    }
+
+    fn answers_refusal(&self) -> Option<&str> {
+        self.shown.test.as_ref()?.answers_refusal.as_deref()
+    }
+
+    /// Whether the form proposes marks only. It proposes what was shown before. The first time, one PC's officer gets
+    /// the answers, as in any class test, and an examiner gets marks only.
+    fn proposes_marks_only(&self) -> bool {
+        let is_wanted = self.shown.shown_at.is_some() || !self.takes_objections();
+        self.answers_refusal().is_some() || (self.has_choice() && is_wanted && !self.shown.are_answers_shown)
+    }
+
+    fn takes_objections(&self) -> bool {
+        self.shown.test.as_ref().is_none_or(|test| test.takes_objections)
+    }
+
     /// Returns the papers on which somebody has marks.
     fn papers(&self) -> std::collections::BTreeSet<&str> {
         self.rows.iter().filter_map(|row| row.paper.as_deref()).collect()
@@ -114,8 +134,13 @@ pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
 }
 
 pub(crate) async fn show(cx: Context) -> PageResult {
+    let (marks_only, days) = (
+        cx.form.text("what") == "marks",
+        cx.form.get::<Option<u16>>("days")?,
+    );
     let body = Showing {
-        objection_days: cx.form.get::<Option<u16>>("days")?.unwrap_or_default(),
+        marks_only,
+        objection_days: days.filter(|_| !marks_only).unwrap_or_default(),
         code: approval_steps::confirmation(&cx.form).code,
     };
     Ok(
@@ -126,6 +151,7 @@ pub(crate) async fn show(cx: Context) -> PageResult {
             })
             .await?
         {
+            Some(_) if marks_only => Reply::done("", t("class.marks_wait")),
             Some(_) => Reply::done("", t("class.press_again")),
             None => Reply::done("", ""),
         },

@@ -63,6 +63,9 @@ pub(super) fn report(report: &Report) -> String {
             times::shown(report.at.0)
         ),
     ];
+    if report.is_test {
+        lines.insert(0, "THIS IS A TEST, not an exam of the board: its examiner ran it alone, and it gives no certificate".to_owned());
+    }
     lines.extend(note(&report.note));
     lines.push(registered(report.candidates, &result::counts(&report.counts)));
     lines.extend([

@@ -18,6 +18,9 @@ const SHOWN_MAX: usize = 20;
 /// The findings of a verification. The publication has passed if `faults` is empty.
 #[derive(Debug, Clone, Serialize)]
 pub struct Report {
+    /// Whether the exam is a test, which one examiner could decide alone. Omitted from the JSON if false.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_test: bool,
     /// The exam's short name.
     pub exam: String,
     pub title: String,
@@ -112,6 +115,10 @@ pub enum FaultKind {
 impl Report {
     pub(super) fn new(manifest: &Manifest, root: Hash) -> Self {
         let mut report = Self {
+            is_test: manifest
+                .editions
+                .iter()
+                .any(|one| one.by.ends_with(exams::edition::TEST_MARK)),
             exam: manifest.exam.clone(),
             title: manifest.title.clone(),
             board: manifest.board.clone(),

@@ -17,11 +17,12 @@ import { rowsOf } from "./rows.js";
  * @param {string} exam
  * @param {number | string} publication
  * @param {string} name
+ * @param {import("../requests.js").Asking} [asking]
  * @returns {Promise<Paper>}
  */
-export function paperOf(view, exam, publication, name) {
+export function paperOf(view, exam, publication, name, asking) {
   const path = pathOf(["exams", exam, publication, "papers", name]);
-  return view.visit.remembered(path, () => view.ask(path));
+  return view.visit.remembered(path, () => view.ask(path, asking));
 }
 
 /**
@@ -40,9 +41,11 @@ export function readerOf({ say, language: own }, paper, wanted) {
  * @param {MyExam} exam
  * @param {string} [language] instead of their medium
  */
-export async function sheetOf(view, { exam, publication, person, objections }, language) {
+export async function sheetOf(view, { exam, publication, person, objections, is_test: isTest }, language) {
   /** @type {MySheet} */
   const sheet = await view.visit.remembered(`sheet ${exam} ${publication.number}`, () => view.askMine([exam, "sheet"]));
-  const paper = await paperOf(view, exam, sheet.publication, sheet.paper);
+  // Only a test's candidates get its paper. Any other paper is asked for without a code, so that caches can keep it.
+  const who = (isTest && view.visit.who) || undefined;
+  const paper = await paperOf(view, exam, sheet.publication, sheet.paper, { who });
   return { sheet, rows: rowsOf(paper, sheet, objections), reader: readerOf(view, paper, [language, person.medium]) };
 }

@@ -22,14 +22,12 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
         return Vec::new();
     }
     // A one-PC installation's own portal is checked only on the leader, the one machine that can reach it, and only
-    // once a publication is scheduled.
+    // once it has something to show.
     let is_used = || {
         service.centre.is_leader()
-            && service.centre.read(|state| {
-                !state
-                    .scheduled_exams()
-                    .is_empty()
-            })
+            && service
+                .centre
+                .read(|state| state.shown_tests().0 > 0 || !state.scheduled_exams().is_empty())
     };
     let troubled = portals
         .into_iter()
@@ -61,7 +59,7 @@ fn problems(service: &Service, url: &str) -> Vec<String> {
 }
 
 pub(super) fn of_leader(service: &Service, url: &str) -> Vec<String> {
-    [PortalTask::Sync, PortalTask::Refill]
+    [PortalTask::Sync, PortalTask::Refill, PortalTask::Tests]
         .map(|task| found(service, url, task))
         .concat()
 }

@@ -75,9 +75,9 @@ pub(super) fn exams_with_objections(state: &State) -> Vec<(String, protocol::tim
             .max()
     };
     state
-        .exams_where(|id| until(id).is_some())
+        .exams_taking_objections()
         .into_iter()
-        .filter_map(|exam| until(exam.id()).map(|until| (exam.name.clone(), until)))
+        .filter_map(|exam| Some((state.exam(exam)?.name.clone(), until(exam)?)))
         .collect()
 }
 

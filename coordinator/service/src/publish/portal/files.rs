@@ -20,7 +20,7 @@ use portal_format::{
     signed_file::Revision,
     wire::CHUNK_BYTES_MAX,
 };
-use protocol::{exam::ExamId, ids::CandidateId};
+use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 use state::State;
 
 use crate::{Caller, Handler, Service, ServiceError, blocking, publish::results};
@@ -30,9 +30,14 @@ const READ_AT_ONCE: usize = 256;
 
 impl Handler for ListPortalFiles {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(service
+        let mut all = service.centre.read(wanted);
+        let tests: Vec<_> = service
             .centre
-            .read(wanted)
+            .read(|state| state.tests_revised_after(Instant(0)).collect());
+        for (_, exam) in tests {
+            all.extend(service.centre.read(|state| of_test(state, exam)));
+        }
+        Ok(all
             .iter()
             .map(|(name, revision)| shown(name, *revision))
             .collect())
@@ -45,7 +50,7 @@ impl Handler for ExportPortalFile {
             .file
             .parse()
             .ok()
-            .filter(|name| service.centre.read(wanted).contains_key(name));
+            .filter(|name| service.centre.read(|state| is_wanted(state, name)));
         let name = name.ok_or_else(|| {
             ServiceError::not_found(format!("the portals get no file {}", self.file.escape_debug()))
         })?;
@@ -65,34 +70,60 @@ impl Handler for ExportPortalFile {
 }
 
 /// Returns the files that portals should have, with their revisions. A publication that is not scheduled is omitted, so
-/// it never leaves the centre.
+/// it never leaves the centre. The files of tests are not among these: see [`of_test`].
 pub(super) fn wanted(state: &State) -> BTreeMap<FileName, Revision> {
     let mut all = BTreeMap::from([(FileName::Board, state.board_revision().0)]);
-    for exam in state.exams_where(|id| state.schedule_revision(id).is_some()) {
+    for exam in state.scheduled_exams() {
         let (id, name) = (exam.id(), |file| FileName::Exam(exam.name.clone(), file));
         let Some(revision) = state.schedule_revision(id) else {
             continue;
         };
         all.insert(name(ExamFile::Schedule), revision.0);
         all.insert(name(ExamFile::Codes), state.codes_revision(id).0);
-        let scheduled = state
-            .publications(id)
-            .filter(|one| state.timings(id).any(|(number, _)| number == one.value.number));
-        all.extend(scheduled.map(|one| {
-            (
-                name(ExamFile::Publication(one.value.number)),
-                results::asked_at(&one.value),
-            )
-        }));
+        all.extend(publications(state, id).map(|(file, revision)| (name(file), revision)));
     }
     all
+}
+
+/// Returns a test's files in the order in which a portal must get them, which ends with its marks file. A test that is
+/// not shown has none.
+pub(super) fn of_test(state: &State, id: ExamId) -> BTreeMap<FileName, Revision> {
+    let Some((exam, revision)) = state.exam(id).zip(state.test_revision(id)) else {
+        return BTreeMap::new();
+    };
+    let schedule = state.timings(id).next().map(|_| ExamFile::Schedule);
+    let revised = [ExamFile::Codes, ExamFile::Marks].into_iter().chain(schedule);
+    let all = revised
+        .map(|file| (file, revision.0))
+        .chain(publications(state, id));
+    all.map(|(file, revision)| (FileName::Test(exam.name.clone(), file), revision))
+        .collect()
+}
+
+fn is_wanted(state: &State, name: &FileName) -> bool {
+    match name {
+        FileName::Test(exam, _) => of_test(state, ExamId::of(exam)).contains_key(name),
+        FileName::Board | FileName::Exam(..) => wanted(state).contains_key(name),
+    }
+}
+
+/// Returns the files of an exam's scheduled publications, with their revisions.
+fn publications(state: &State, id: ExamId) -> impl Iterator<Item = (ExamFile, Revision)> {
+    let all = state.publications(id).map(|one| &one.value);
+    all.filter(move |one| state.timings(id).any(|(number, _)| number == one.number))
+        .map(|one| (ExamFile::Publication(one.number), results::asked_at(one)))
 }
 
 pub(super) fn shown(name: &FileName, revision: Revision) -> PortalFile {
     let (exam, publication) = match name {
         FileName::Board => (None, None),
-        FileName::Exam(exam, ExamFile::Publication(number)) => (Some(exam.clone()), Some(*number)),
-        FileName::Exam(exam, ExamFile::Codes | ExamFile::Schedule) => (Some(exam.clone()), None),
+        FileName::Exam(exam, file) | FileName::Test(exam, file) => {
+            let number = match file {
+                ExamFile::Publication(number) => Some(*number),
+                ExamFile::Codes | ExamFile::Schedule | ExamFile::Marks => None,
+            };
+            (Some(exam.clone()), number)
+        }
     };
     PortalFile {
         name: name.to_string(),
@@ -116,14 +147,17 @@ pub(super) async fn make(service: &Service, name: FileName) -> Result<File, Serv
         let out = BufWriter::with_capacity(CHUNK_BYTES_MAX, &file);
         match &name {
             FileName::Board => write_board(&service, out),
-            FileName::Exam(exam, ExamFile::Codes) => write_codes(&service, exam, out),
-            FileName::Exam(exam, ExamFile::Schedule) => write_schedule(&service, exam, out),
-            FileName::Exam(exam, ExamFile::Publication(number)) => results::write_portal_file(
-                &service,
-                (ExamId::of(exam), *number),
-                &portal_keys(&service)?,
-                out,
-            ),
+            FileName::Exam(exam, kind) | FileName::Test(exam, kind) => match kind {
+                ExamFile::Codes => write_codes(&service, exam, out),
+                ExamFile::Schedule => write_schedule(&service, exam, out),
+                ExamFile::Marks => results::write_marks_file(&service, exam, out),
+                ExamFile::Publication(number) => results::write_portal_file(
+                    &service,
+                    (ExamId::of(exam), *number),
+                    &portal_keys(&service)?,
+                    out,
+                ),
+            },
         }?;
         file.rewind().map_err(ServiceError::fault)?;
         Ok(file)
@@ -160,9 +194,12 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
 /// revision and the file is sent again.
 fn write_codes(service: &Service, name: &str, out: impl Write) -> Result<(), ServiceError> {
     let exam = ExamId::of(name);
-    let (revision, holders) = service
-        .centre
-        .read(|state| (state.codes_revision(exam), state.sheet_holders(exam)));
+    let (revision, holders) = service.centre.read(|state| {
+        let revision = state
+            .test_revision(exam)
+            .unwrap_or_else(|| state.codes_revision(exam));
+        (revision, state.sheet_holders(exam))
+    });
     let hashes = holders.chunks(READ_AT_ONCE).flat_map(|some| {
         service.centre.read(|state| {
             some.iter()
@@ -195,7 +232,10 @@ fn write_schedule(service: &Service, name: &str, out: impl Write) -> Result<(), 
                 results.entry(id).or_default().insert(number, one.answer.clone());
             }
         }
-        state.schedule_revision(exam).unwrap_or_default()
+        state
+            .test_revision(exam)
+            .or(state.schedule_revision(exam))
+            .unwrap_or_default()
     });
     let keys = (
         &service.cluster_key.portal_key(),

@@ -104,13 +104,23 @@ fn row(state: &State, portal: &Portal, status: &Status, now: Instant) -> PortalR
     if status.is_disk_full {
         problems.push("its disk is full, so it takes no objections and no files; make room there".into());
     }
+    let (count, newest) = state.shown_tests();
+    let tests = status.tests.as_ref();
+    if tests.is_some_and(|held| held.newest > newest.0) {
+        problems.push(
+            "it has newer marks of tests than this main server; show the last tests' marks again".into(),
+        );
+    }
+    let has_tests = tests.is_none_or(|held| held.count >= count && held.newest == newest.0);
     let uncollected: Vec<_> = uncollected(state, &portal.url, status)
         .into_iter()
         .map(|(name, _)| name)
         .collect();
     PortalRow {
         version: Some(quoted(&status.version)),
-        is_current: uncollected.is_empty() && rows.iter().all(|one| one.state == PortalFileState::Held),
+        is_current: has_tests
+            && uncollected.is_empty()
+            && rows.iter().all(|one| one.state == PortalFileState::Held),
         files: rows,
         uncollected,
         problems,
@@ -132,6 +142,9 @@ fn problem(status: &Status, name: &FileName, state: PortalFileState) -> Option<S
             format!(
                 "a newer schedule of exam {exam} than this main server; answer its objections and schedule its publications again"
             )
+        }
+        FileName::Exam(exam, ExamFile::Marks) | FileName::Test(exam, _) => {
+            format!("a file of test {exam} outside that test's folder; delete {name} there")
         }
         FileName::Exam(exam, ExamFile::Publication(number)) => {
             format!(

@@ -15,7 +15,7 @@ use state::{
 };
 use tokio::time::Instant;
 
-use super::{alarms, evidence_copier, files, refill, status};
+use super::{alarms, evidence_copier, files, refill, status, test_sync};
 use crate::{
     Service, ServiceError,
     cache::PortalTask,
@@ -85,7 +85,12 @@ impl PortalSync {
                 .iter()
                 .filter(|one| begun.1 && one.takes_objections)
                 .map(|one| refill::run(service, one).boxed());
-            let mut loops: FuturesUnordered<_> = watches.chain(syncs).chain(refills).collect();
+            let tests = begun
+                .0
+                .iter()
+                .filter(|_| begun.1)
+                .map(|one| test_sync::run(service, one).boxed());
+            let mut loops: FuturesUnordered<_> = watches.chain(syncs).chain(refills).chain(tests).collect();
             while duties() == begun {
                 tokio::select! {
                     Some(()) = loops.next() => {}

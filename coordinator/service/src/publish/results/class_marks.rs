@@ -1,23 +1,30 @@
-//! Shows a class its marks, by publishing them and scheduling the publication. A step that is already done is skipped.
+//! Shows a class its marks. With the answers, that publishes them and schedules the publication, and a step that is
+//! already done is skipped. Marks only are an act of their own, because each proof of a publication contains the key.
 
 use std::collections::HashSet;
 
 use exams::Stage;
-use ops_api::publish::{
-    class_marks::{GetShownMarks, ShowMarks, ShownMarks},
-    portal::{NewTiming, SchedulePublication},
-    publications::{NewPublication, Publish},
+use ops_api::{
+    Decided,
+    close::closings::Confirmation,
+    publish::{
+        class_marks::{GetShownMarks, ShowMarks, Showing, ShownMarks, ShownTest},
+        portal::{NewTiming, SchedulePublication},
+        publications::{NewPublication, Publish},
+    },
 };
-use protocol::{exam::ExamId, sitting::Sitting};
+use protocol::{exam::ExamId, sitting::Sitting, time::Instant};
 use results::Status;
-use state::State;
+use state::{Act, State, SubjectCommand, examiners::ExaminerId, shown_marks::ShownMarksCommand};
 
-use super::{handler::on_exam, publications::publish, stored, view::View};
+use super::{handler::on_exam, marks_only, publications::publish, stored, view::View};
 use crate::{
     Caller, Handler, Service, ServiceError,
+    access::approvals,
     exam_day::deliveries,
     lookup,
     prepare::{papers::versions, questions},
+    publish::portal_versions,
     query,
 };
 
@@ -26,33 +33,44 @@ const OBJECTION_DAYS_MAX: u16 = 60;
 const NO_PORTAL: &str =
     "there is no portal on which candidates could see their marks; invite one under Machines";
 
+/// What the candidates were shown last.
+struct LastShown {
+    at: Instant,
+    /// Whether it has the present marks.
+    is_current: bool,
+}
+
 impl Handler for GetShownMarks {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         lookup::class_test(&service, &self.exam)?;
-        on_exam(&service, &self.exam, |service, exam| {
-            let (view, now) = (View::of(service, exam, None)?, service.now());
-            let live = service.centre.read(|state| {
-                state
-                    .timings(exam)
-                    .filter(|(_, one)| one.live_at <= now)
-                    .max_by_key(|(number, _)| *number)
+        on_exam(&service, &self.exam, move |service, exam| {
+            let view = View::of(service, exam, None)?;
+            let (published, last) = (published_as(service, &view)?, last_shown(service, &view)?);
+            let (is_test, is_examiners, stage) = service.centre.read(|state| {
+                (
+                    state.test(exam).is_some(),
+                    state.is_examiners_exam(Some(exam)),
+                    next_stage(state, exam),
+                )
             });
-            let published = published_as(service, &view)?;
             let mut blockers = match published {
                 Some(_) => Vec::new(),
-                None => publish::blockers(
-                    service,
-                    &view,
-                    service.centre.read(|state| next_stage(state, exam)),
-                )?,
+                None if is_test => marks_blockers(service, &view)?,
+                None => publish::blockers(service, &view, stage)?,
             };
             blockers.extend(lacks_portal(service).then(|| NO_PORTAL.to_owned()));
             Ok(ShownMarks {
-                shown_at: live.map(|(_, one)| one.live_at.0),
-                is_current: live.is_some_and(|(number, _)| Some(number) == published),
+                shown_at: last.as_ref().map(|one| one.at.0),
+                is_current: last.is_some_and(|one| one.is_current),
+                are_answers_shown: live_publication(service, exam).is_some(),
+                test: is_test.then(|| ShownTest {
+                    answers_refusal: publish::answers_refusal(service, &view),
+                    takes_objections: !is_examiners,
+                    warnings: portal_versions::test_warnings(service),
+                }),
                 blockers,
                 absentees: view.with_status(Status::Absent).count(),
-                repeated_in: repeated_in(service, &view)?,
+                repeated_in: repeated_in(service, &view, caller.examiner())?,
                 older_keys: versions::older_keys(service, exam)?
                     .keys()
                     .map(ToString::to_string)
@@ -65,24 +83,13 @@ impl Handler for GetShownMarks {
 
 impl Handler for ShowMarks {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        if self.body.marks_only {
+            return decide_marks_only(&service, &caller, &self.exam, self.body).await;
+        }
         let (exam, days) = (
-            lookup::class_test(&service, &self.exam)?.id(),
+            prepare(&service, &self.exam, &self.body).await?,
             self.body.objection_days,
         );
-        if days > OBJECTION_DAYS_MAX {
-            return Err(ServiceError::bad_request(format!(
-                "allow objections for at most {OBJECTION_DAYS_MAX} days"
-            )));
-        }
-        if lacks_portal(&service) {
-            return Err(ServiceError::conflict(NO_PORTAL));
-        }
-        // A node confirms an early end of the test a moment later. Wait for that, because marks signed before it would
-        // be outdated at once.
-        let own: HashSet<_> = service
-            .centre
-            .read(|state| state.originals_in(exam).map(|one| one.id).collect());
-        deliveries::await_confirmations(&service, |id, _| own.contains(&id)).await;
         let published = on_exam(&service, &self.exam, |service, exam| {
             published_as(service, &View::of(service, exam, None)?)
         });
@@ -129,6 +136,118 @@ impl Handler for ShowMarks {
     }
 }
 
+/// Shows a closed test's present marks without the answers. Returns the request if a second officer must approve it.
+/// It does nothing if the candidates see these marks already.
+pub(crate) async fn show_marks_only(
+    service: &Service,
+    caller: &Caller,
+    exam: &str,
+) -> Result<Option<Decided>, ServiceError> {
+    let showing = Showing {
+        marks_only: true,
+        ..Showing::default()
+    };
+    decide_marks_only(service, caller, exam, showing).await
+}
+
+async fn decide_marks_only(
+    service: &Service,
+    caller: &Caller,
+    name: &str,
+    showing: Showing,
+) -> Result<Option<Decided>, ServiceError> {
+    let exam = prepare(service, name, &showing).await?;
+    let packed = on_exam(service, name, |service, exam| {
+        let view = View::of(service, exam, None)?;
+        if last_shown(service, &view)?.is_some_and(|last| last.is_current) {
+            return Ok(None);
+        }
+        let blockers = marks_blockers(service, &view)?;
+        if !blockers.is_empty() {
+            let why = blockers.join(". Also, ");
+            return Err(ServiceError::conflict(format!("no marks were shown: {why}")));
+        }
+        marks_only::pack(&marks_only::marks_in(&view)).map(Some)
+    });
+    let Some(packed) = packed.await? else {
+        return Ok(None);
+    };
+    let act = Act::Subject(SubjectCommand::ShownMarks(ShownMarksCommand::Show(exam, packed)));
+    approvals::check_needs(service, caller, &act, Confirmation { code: showing.code }).await?;
+    let decided = approvals::submit_checked(service, caller, act).await?.decided;
+    Ok((!decided.done).then_some(decided))
+}
+
+/// Refuses a way of showing that the exam cannot have, and then waits until its marks have settled.
+async fn prepare(service: &Service, name: &str, showing: &Showing) -> Result<ExamId, ServiceError> {
+    let (exam, days) = (lookup::class_test(service, name)?.id(), showing.objection_days);
+    let (is_test, is_examiners) = service
+        .centre
+        .read(|state| (state.test(exam).is_some(), state.is_examiners_exam(Some(exam))));
+    if days > OBJECTION_DAYS_MAX {
+        return Err(ServiceError::bad_request(format!(
+            "allow objections for at most {OBJECTION_DAYS_MAX} days"
+        )));
+    }
+    if days > 0 && (showing.marks_only || is_examiners) {
+        return Err(ServiceError::bad_request(
+            "an examiner's test takes no objections, and neither do marks without the answers; allow none",
+        ));
+    }
+    if showing.marks_only && !is_test {
+        return Err(ServiceError::conflict(format!(
+            "exam {name} is the board's, and only a test can show marks without the answers"
+        )));
+    }
+    if lacks_portal(service) {
+        return Err(ServiceError::conflict(NO_PORTAL));
+    }
+    // A node confirms an early end of the test a moment later. Wait for that, because marks signed before it would be
+    // outdated at once.
+    let own: HashSet<_> = service
+        .centre
+        .read(|state| state.originals_in(exam).map(|one| one.id).collect());
+    deliveries::await_confirmations(service, |id, _| own.contains(&id)).await;
+    Ok(exam)
+}
+
+/// Lists why a test's marks cannot be shown in either way.
+fn marks_blockers(service: &Service, view: &View) -> Result<Vec<String>, ServiceError> {
+    let exam = view.sheets.exam;
+    let mut found = service
+        .centre
+        .read(|state| publish::unfinished(state, exam, next_stage(state, exam).0));
+    found.extend(view.summary(service)?.blockers);
+    Ok(found)
+}
+
+/// Returns the number of the newest publication that is live, and when it went live.
+fn live_publication(service: &Service, exam: ExamId) -> Option<(u32, Instant)> {
+    let now = service.now();
+    service.centre.read(|state| {
+        let all = state.timings(exam).map(|(number, one)| (number, one.live_at));
+        all.filter(|(_, at)| *at <= now).max()
+    })
+}
+
+/// Chooses between the live publication and the marks only as the portal does: the later one is shown.
+fn last_shown(service: &Service, view: &View) -> Result<Option<LastShown>, ServiceError> {
+    let exam = view.sheets.exam;
+    let live = live_publication(service, exam);
+    let marks = service.centre.read(|state| state.marks_only(exam).cloned());
+    if let Some(marks) = marks.filter(|marks| live.is_none_or(|(_, at)| at < marks.at)) {
+        return Ok(Some(LastShown {
+            at: marks.at,
+            is_current: marks_only::unpack(&marks)? == marks_only::marks_in(view),
+        }));
+    }
+    let published = published_as(service, view)?;
+    Ok(live.map(|(number, at)| LastShown {
+        at,
+        is_current: published == Some(number),
+    }))
+}
+
 fn lacks_portal(service: &Service) -> bool {
     service.centre.read(State::portal_board).portals.is_empty()
 }
@@ -151,12 +270,24 @@ fn published_as(service: &Service, view: &View) -> Result<Option<u32>, ServiceEr
     Ok(same.map(|one| one.manifest.heading.number))
 }
 
-fn repeated_in(service: &Service, view: &View) -> Result<Vec<String>, ServiceError> {
+/// Returns the titles of the coming sittings that have some of the same questions. It looks only at exams of the same
+/// owner, and for an examiner only at those that she runs.
+fn repeated_in(
+    service: &Service,
+    view: &View,
+    examiner: Option<ExaminerId>,
+) -> Result<Vec<String>, ServiceError> {
     let own = view.inputs.keys.iter().map(|key| lookup::paper_ref(&key.paper));
     let (own, now) = (own.collect::<Result<Vec<_>, _>>()?, service.now());
     let mut coming: Vec<_> = service.centre.read(|state| {
+        let owner = |exam| state.test(exam).map_or(ExaminerId::OFFICER, |test| test.owner);
+        let is_related = |exam| {
+            state.slips_since(exam).is_some()
+                && owner(exam) == owner(view.sheets.exam)
+                && examiner.is_none_or(|her| state.runs_test(her, exam))
+        };
         let is_coming = |one: &&Sitting| {
-            one.exam().and_then(|exam| state.slips_since(exam)).is_some()
+            one.exam().is_some_and(is_related)
                 && !state.is_closed(one.id)
                 && !(state.has_officers() && state.is_drawn_and_unreleased(one.paper))
                 && state

@@ -136,6 +136,13 @@ impl Rules for PortalCommand {
                     .then_some(())
                     .ok_or_else(|| Rejection::NotFound(format!("there is no notice {}", id.0)))
             }
+            Self::Schedule(exam, _, new)
+                if new.objections_until.is_some() && state.is_examiners_exam(Some(*exam)) =>
+            {
+                Err(Rejection::NotPossible(
+                    "an examiner's test takes no objections".into(),
+                ))
+            }
             Self::Schedule(exam, number, new) => check_timing(state, (*exam, *number), *new, at),
             Self::Collect(exam, all) | Self::CollectAwaitingEvidence(exam, all) => {
                 state.known_exam(*exam)?;
@@ -207,7 +214,11 @@ impl Rules for PortalCommand {
                 let timings = &mut state.subjects.portal.timings;
                 timings.put(changes, (*exam, Offset(*number)), *timing);
                 revise_schedule(state, *exam, at, changes);
-                let name = state.exam(*exam).map(|one| one.settings.board.clone());
+                // An examiner must not rename the board.
+                let named = state
+                    .exam(*exam)
+                    .filter(|_| !state.is_examiners_exam(Some(*exam)));
+                let name = named.map(|one| one.settings.board.clone());
                 if let Some(name) = name.filter(|name| *name != state.portal_board().name) {
                     change_board(state, at, changes, |board| board.name = name);
                 }
@@ -468,6 +479,9 @@ fn collect_awaiting(
 }
 
 fn revise_schedule(state: &mut State, exam: ExamId, at: Instant, changes: &mut Changes) {
+    if state.test(exam).is_some() {
+        return state.show_test(exam, None, at, changes);
+    }
     let revision = after(state.schedule_revision(exam), at);
     state
         .subjects

@@ -21,7 +21,9 @@ pub(crate) fn write_portal_file(
 ) -> Result<(), ServiceError> {
     let row = stored::row(service, exam, number)?;
     let publication = stored::read(service, exam, &row)?;
-    let certified = if row.stage.is_final() {
+    let is_test = service.centre.read(|state| state.test(exam).is_some());
+    // A test gives no certificate.
+    let certified = if row.stage.is_final() && !is_test {
         ever_qualified(service, exam, number)?
     } else {
         BTreeSet::new()

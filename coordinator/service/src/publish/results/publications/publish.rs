@@ -269,6 +269,7 @@ pub(in crate::publish::results) fn blockers(
 ) -> Result<Vec<String>, ServiceError> {
     let exam = view.sheets.exam;
     let mut found = service.centre.read(|state| unfinished(state, exam, stage));
+    found.extend(answers_refusal(service, view));
     if stage.has_results() {
         found.extend(view.summary(service)?.blockers);
     }
@@ -287,6 +288,18 @@ pub(in crate::publish::results) fn blockers(
         }
     }
     Ok(found)
+}
+
+/// Returns why a test can have no publication: it would contain questions of a shared bank, which other tests use.
+pub(in crate::publish::results) fn answers_refusal(service: &Service, view: &View) -> Option<String> {
+    let mut papers = view.inputs.keys.iter().filter_map(|key| key.paper.parse().ok());
+    let is_shared = service
+        .centre
+        .read(move |state| papers.any(|paper| state.is_from_shared_bank(paper)));
+    is_shared.then(|| {
+        "this test has questions of a shared bank, so its answers are never shown; show the marks only"
+            .to_owned()
+    })
 }
 
 /// Returns whether the latest publication, `last`, has the same sheets and inputs as `view`.

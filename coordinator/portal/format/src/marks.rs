@@ -1,0 +1,113 @@
+//! The marks file of a test: each candidate's marks, encrypted under their record key. It has nothing about any
+//! question, so a test's paper can be used again.
+
+use std::io::Write;
+
+use exams::tlog::BoardKey;
+use protocol::{ids::CandidateId, time::Instant};
+use results::{OutOf, Points, Status};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    CentreKey, Error, ExamFile, FileName, RecordKey,
+    signed_file::{Revision, SignedFile, Writer},
+    table::{self, Table},
+};
+
+const HEAD: &str = "head";
+const TABLE: &str = "marks";
+
+/// The unencrypted part of a marks file.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Head {
+    pub title: String,
+    /// Whether candidates see their rank and percentile, in this file and in the test's publications.
+    pub shows_rank: bool,
+    /// When the marks were last shown without the answers. If they never were, the file has nobody's marks.
+    pub shown_at: Option<Instant>,
+}
+
+/// All that a candidate sees of a test whose answers are not shown.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnMarks {
+    pub candidate: CandidateId,
+    pub name: String,
+    pub roll: String,
+    /// The code of the candidate's language. Empty if they chose none.
+    pub medium: String,
+    pub status: Status,
+    /// Why the result is withheld, the candidate is disqualified, or their sitting was cancelled.
+    pub reason: String,
+    /// `None` unless the status is qualified, not qualified or scored.
+    pub marks: Option<OutOf>,
+    /// The lowest total that passes, if the test has a pass mark.
+    pub needed: Option<Points>,
+    pub sections: Vec<SectionMarks>,
+    pub rank: Option<Rank>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SectionMarks {
+    pub name: String,
+    pub marks: OutOf,
+    /// The section's minimum, if the candidate is below it.
+    pub missed: Option<Points>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rank {
+    /// The best candidate has 1.
+    pub place: u32,
+    /// The number of ranked candidates.
+    pub among: u32,
+    /// The percentile, with seven decimal places.
+    pub percentile: String,
+}
+
+#[derive(Debug)]
+pub struct MarksFile {
+    pub head: Head,
+    file: SignedFile,
+    table: Table,
+}
+
+/// Writes the whole marks file. It leaves the ranks out unless `head` shows them.
+pub fn write(
+    out: impl Write,
+    (exam, revision): (&str, Revision),
+    (centre, board): (&CentreKey, &BoardKey),
+    (head, all): (&Head, Vec<OwnMarks>),
+) -> Result<(), Error> {
+    let mut writer = Writer::new(out);
+    writer.json(HEAD, head)?;
+    let row = |mut own: OwnMarks| {
+        own.rank.take_if(|_| !head.shows_rank);
+        let key = centre.record_key(exam, own.candidate);
+        Ok((own.candidate.0, key.seal_json(TABLE, &own)?))
+    };
+    table::write(&mut writer, TABLE, all.into_iter().map(row))?;
+    writer.finish(FileName::Exam(exam.into(), ExamFile::Marks), revision, board)
+}
+
+impl MarksFile {
+    /// Fails for a file of another kind.
+    pub fn open(file: SignedFile) -> Result<Self, Error> {
+        Ok(Self {
+            head: file.json(HEAD)?,
+            table: Table::open(&file, TABLE)?,
+            file,
+        })
+    }
+
+    pub fn file(&self) -> &SignedFile {
+        &self.file
+    }
+
+    /// Decrypts a candidate's marks. Returns `None` if there are none, or `key` is wrong.
+    pub fn marks(&self, key: &RecordKey, candidate: CandidateId) -> Result<Option<OwnMarks>, Error> {
+        match self.table.get(&self.file, candidate.0)? {
+            Some(sealed) => key.open_json(TABLE, &sealed),
+            None => Ok(None),
+        }
+    }
+}

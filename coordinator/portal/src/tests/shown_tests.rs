@@ -1,0 +1,194 @@
+//! Tests on the portal: what their candidates see, what the public does not, and what thousands of them cost.
+
+use std::{
+    fs,
+    net::{IpAddr, Ipv4Addr},
+    sync::{Arc, atomic::Ordering::Relaxed},
+};
+
+use daemon::{Clock as _, ManualClock, SystemClock};
+use exams::Stage;
+use portal_format::{FileName, marks::Head, wire::TestPage};
+use protocol::{ids::CandidateId, time::Instant};
+
+use super::{
+    centre::{ASHA, BINA, Centre, File, START, code},
+    running::{Running, eventually},
+};
+use crate::{
+    api::{BoardView, MyExam},
+    data::DataDirectory,
+    guessing::Visitor,
+    library::TestShelf,
+    service::{Credentials, Portal},
+    settings::PortalSettings,
+};
+
+fn head(shows_rank: bool, shown_at: Option<Instant>) -> Head {
+    Head {
+        title: "Training".into(),
+        shows_rank,
+        shown_at,
+    }
+}
+
+fn show(portal: &mut Running, exam: &'static str, publications: Vec<File>, head: &Head) {
+    portal.centre.exam = exam;
+    for file in portal.centre.test_files(publications, head) {
+        portal.upload(&file).assert(204);
+    }
+}
+
+fn rank(exam: &MyExam) -> Option<u32> {
+    exam.result.as_ref().unwrap().marks.as_ref().unwrap().rank
+}
+
+#[test]
+fn a_candidate_sees_the_marks_of_her_tests_newest_first_until_her_code_is_replaced() {
+    let mut portal = Running::with(|_| ());
+    show(
+        &mut portal,
+        "test-pre",
+        Vec::new(),
+        &head(true, Some(START.plus_ms(-1))),
+    );
+    show(&mut portal, "test-post", Vec::new(), &head(false, Some(START)));
+    portal.restart();
+    let mine: Vec<MyExam> = portal.as_candidate(ASHA, "GET /me", b"").json();
+    let seen: Vec<_> = mine.iter().map(|one| (one.exam.as_str(), rank(one))).collect();
+    assert_eq!(seen, [("test-post", None), ("test-pre", Some(1))]);
+    assert!(mine.iter().all(|one| one.is_marks_only && !one.has_sheet));
+    assert!(portal.get("/board").json::<BoardView>().exams.is_empty());
+    assert!(portal.status().files.is_empty());
+
+    let old = portal.authorization(ASHA);
+    portal.centre.codes.insert(ASHA, code(7));
+    for exam in ["test-pre", "test-post"] {
+        show(&mut portal, exam, Vec::new(), &head(false, Some(START)));
+    }
+    portal.send("GET /api/v1/me", &[&old], b"").assert(401);
+    assert!(portal.exam(ASHA).is_test);
+}
+
+#[test]
+fn the_answers_of_a_test_are_only_for_its_candidates() {
+    let mut portal = Running::with(|_| ());
+    let publication = portal.centre.publish(Stage::Interim, START);
+    show(&mut portal, "tet", vec![publication], &head(false, None));
+    let mine = portal.exam(ASHA);
+    assert!(mine.is_test && mine.has_sheet && rank(&mine).is_none());
+    portal.as_candidate(ASHA, "GET /me/tet/sheet", b"").assert(200);
+    let stranger = format!("Authorization: Candidate {BINA} {}", code(7));
+    for part in ["", "/proof", "/papers/1v1", "/keys/1v1"] {
+        let path = format!("/exams/tet/1{part}");
+        portal.get(&path).assert(404);
+        portal
+            .send(&format!("GET /api/v1{path}"), &[&stranger], b"")
+            .assert(401);
+        let own = portal.as_candidate(ASHA, &format!("GET {path}"), b"");
+        assert_eq!(own.assert(200).header("cache-control"), Some("no-store"));
+    }
+    assert!(portal.get("/board").json::<BoardView>().exams.is_empty());
+
+    show(&mut portal, "tet", Vec::new(), &head(true, None));
+    assert!(rank(&portal.exam(ASHA)).is_some());
+}
+
+#[test]
+fn a_damaged_test_is_asked_for_again() {
+    let mut portal = Running::with(|_| ());
+    show(&mut portal, "test-pre", Vec::new(), &head(false, Some(START)));
+    let listed = |portal: &Running| portal.as_centre("GET /tests", b"").json::<TestPage>().len();
+    assert_eq!(listed(&portal), 1);
+    let before = portal.status().tests.unwrap().epoch;
+
+    let path = portal.data().join("tests/test-pre/test-pre.marks.portal");
+    let mut bytes = fs::read(&path).unwrap();
+    bytes[200] ^= 1;
+    fs::write(path, bytes).unwrap();
+    let shelf = TestShelf::new(
+        &DataDirectory(portal.data()),
+        &portal.centre.invitation().board_key,
+    );
+    assert!(
+        shelf
+            .check_all()
+            .unwrap()
+            .iter()
+            .any(|(_, checked)| checked.is_err())
+    );
+    eventually(|| portal.status().tests.unwrap().epoch != before);
+    assert_eq!(listed(&portal), 0);
+
+    show(&mut portal, "test-pre", Vec::new(), &head(false, Some(START)));
+    assert_eq!(listed(&portal), 1);
+}
+
+/// Stores `count` tests of 40 people. Each person has a pre-test and a post-test.
+fn fill(data: &DataDirectory, centre: &mut Centre, count: u32) {
+    for test in 0..count {
+        centre.exam = format!("test-{test}").leak();
+        let people = (0..40).map(|place| (CandidateId(test / 2 * 40 + place + 1), code(1)));
+        centre.codes = people.collect();
+        let folder = data.tests().join(centre.exam);
+        fs::create_dir_all(&folder).unwrap();
+        for (name, bytes) in centre.test_files(Vec::new(), &head(false, Some(START))) {
+            let stored = name.parse::<FileName>().unwrap().signed();
+            fs::write(folder.join(stored.to_string()), bytes).unwrap();
+        }
+    }
+}
+
+/// `PARIKSHA_FULL=1` takes 20,000 tests. Run it with `--nocapture` for the times.
+#[test]
+fn a_sign_in_opens_only_that_persons_tests_however_many_there_are() {
+    let many = if std::env::var_os("PARIKSHA_FULL").is_some() {
+        20_000
+    } else {
+        60
+    };
+    for count in [10, many] {
+        let (folder, mut centre) = (tempfile::tempdir().unwrap(), Centre::new(1));
+        let data = DataDirectory(folder.path().into());
+        fill(&data, &mut centre, count);
+        let (clock, began_us) = (ManualClock::at_wall_ms(START.0), SystemClock.monotonic_us());
+        let portal = Portal::open(
+            &data,
+            centre.invitation(),
+            &PortalSettings::default(),
+            Arc::new(clock),
+        )
+        .unwrap();
+        let (opened, started_us) = (&portal.tests.shelf.opened, SystemClock.monotonic_us());
+        opened.store(0, Relaxed);
+
+        let credentials = Credentials {
+            visitor: Visitor {
+                network: IpAddr::from(Ipv4Addr::LOCALHOST).into(),
+                stamp: None,
+            },
+            candidate: CandidateId(41),
+            code: code(1),
+        };
+        for _ in 0..100 {
+            assert_eq!(portal.my_exams(&credentials).unwrap().len(), 2);
+        }
+        println!(
+            "{count} tests: the start took {} ms, and a sign-in {} µs",
+            (started_us - began_us) / 1000,
+            (SystemClock.monotonic_us() - started_us) / 100
+        );
+        portal.tend();
+        assert!(serde_json::to_vec(&portal.status()).unwrap().len() < 500);
+        assert_eq!(opened.load(Relaxed), 200);
+
+        let (mut listed, mut after) = (0, None::<String>);
+        loop {
+            let mut page = portal.tests.page(after.as_deref());
+            listed += page.len();
+            let Some((last, _)) = page.pop_last() else { break };
+            after = Some(last);
+        }
+        assert_eq!(listed, count as usize);
+    }
+}

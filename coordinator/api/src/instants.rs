@@ -10,7 +10,11 @@ use crate::{
     BadRequest, CreateSitting, ScheduleRequest,
     exam_day::amendments::{Change, ChangeRequest, ResitRequest},
     machines::one_pc::NewTime,
-    prepare::{class_tests::NewMakeUp, shifts::ReleaseWay, sittings::Replan},
+    prepare::{
+        class_tests::{NewClassTest, NewMakeUp},
+        shifts::ReleaseWay,
+        sittings::Replan,
+    },
     publish::portal::NewTiming,
 };
 
@@ -43,6 +47,15 @@ impl ResitRequest {
     pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
         check("opens", self.opens)?;
         check("closes", self.closes)
+    }
+}
+
+impl NewClassTest {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        check("opens", self.opens)?;
+        self.starts
+            .iter()
+            .try_for_each(|start| check("opens", start.opens))
     }
 }
 

@@ -95,6 +95,9 @@ pub struct ExamData {
     /// The values from the list of applicants (`listed`), and the values with which staff replaced them (`corrected`).
     /// Null if nothing was changed.
     pub corrections: Value,
+    /// The candidate's ID and further columns in a test's list, as pairs of header and value.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub listed: Vec<(String, String)>,
     /// Each earlier seat, as a pair of the time until which the candidate had it and the seat.
     pub former_seats: Vec<(i64, String)>,
     /// The changes to the candidate's registration after the exam could first be begun, with old and new values.

@@ -2,14 +2,39 @@
 //! requests several ordinary acts at once, and returns their outcomes. Where two officers decide, each act waits for
 //! the second officer.
 
+mod new_test;
+mod short_names;
+
 use std::collections::BTreeSet;
 
 use protocol::ids::{CandidateId, SittingId};
 use serde::{Deserialize, Serialize};
 
+pub use self::{
+    new_test::{
+        BatchStart, COLUMNS_MAX, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan, CreatedClassTest,
+        KeptName, ListedName, NameDoubt, NewClassTest, PlannedBatch, USUAL_GRACE_MINUTES, USUAL_MINUTES,
+    },
+    short_names::short_names,
+};
 use crate::{Decided, operation::operations};
 
 operations! {
+    /// Checks a new class test, and returns its short name, its batches and the doubts about its list. Changes nothing.
+    Post "/api/v1/class-tests/check", Manage [Quotes],
+    CheckClassTest {} with NewClassTest => ClassTestPlan;
+
+    /// Creates a class test with its papers, batches and slips, and releases each paper at its start. An examiner or
+    /// one PC's sole officer gets a test of her own, and anybody else an exam that officers run. Repeating the request
+    /// with the same short name does only what is still missing.
+    Post "/api/v1/class-tests", Officers [Quotes],
+    CreateClassTest {} with NewClassTest => CreatedClassTest;
+
+    /// Adds latecomers to a class test, and returns their candidate numbers. Somebody whose ID an earlier test of the
+    /// same examiner has keeps their slip.
+    Post "/api/v1/exams/{exam}/latecomers", Manage [Quotes],
+    AddLatecomers { exam: String } with Vec<ListedName> => Vec<CandidateId>;
+
     /// Moves a class test's sitting to now, together with its paper's release. Where a second officer must approve, it
     /// opens in five minutes.
     Post "/api/v1/sittings/{sitting}/start-now", Officers,
@@ -53,6 +78,9 @@ pub struct NewMakeUp {
     pub candidates: BTreeSet<CandidateId>,
     /// A sealed paper's version. Without it, a new version of the test's paper is sealed, with the corrected key.
     pub paper: Option<String>,
+    /// Draws a further paper from the test's bank with the test's blueprint, instead of taking `paper`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub draws: bool,
     /// From when attempts may start. A past time means now.
     pub opens: i64,
 }

@@ -58,6 +58,12 @@ pub struct Slip {
     /// Their extra time in thousandths of the duration.
     #[serde(default)]
     pub extra_permille: u16,
+    /// Their ID in a test's list, such as a staff number; may be empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub id: String,
+    /// The further columns of a test's list, such as their school, as pairs of header and value.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub columns: Vec<(String, String)>,
 }
 
 /// The candidates of an earlier exam who are to be registered in a new one.

@@ -5,6 +5,7 @@
 //! [`ops_api`]. The console and `parikshactl` both call it, so they read a file in the same way.
 
 pub mod application_file;
+pub mod class_file;
 pub mod details_file;
 pub mod names_file;
 pub mod numbers_file;

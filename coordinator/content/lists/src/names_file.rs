@@ -41,6 +41,8 @@ pub struct NamesFile {
     pub footer: Vec<String>,
     /// The lines that are imported as names, but may be headings or signatures.
     pub doubted: Vec<String>,
+    /// Each person's line with their ID and skipped cells, in the order in which the list was read.
+    pub(crate) further: Vec<(u64, names::Further)>,
 }
 
 impl NamesFile {
@@ -156,6 +158,8 @@ impl NamesFile {
                 }
                 self.people.push(patch);
                 self.batches.push(batch);
+                self.further
+                    .push((line, list.further.remove(&line).unwrap_or_default()));
                 Ok(())
             });
             errors.extend(taken.err().into_iter().flatten().map(|error| InputError {

@@ -1,20 +1,29 @@
-//! Shortcuts for a class test (an exam made from a class list, with sign-in slips): start it, replace its paper, end it
-//! and hide it. They combine ordinary acts, so the state machine has no special rules for them.
+//! Shortcuts for a class test (an exam made from a class list, with sign-in slips): create it, start it, replace its
+//! paper, end it and hide it. They combine ordinary acts, so the state machine has no special rules for them.
 
+mod batches;
+mod create;
 mod make_up;
+mod naming;
+mod plan;
+mod questions;
 
 use std::collections::BTreeSet;
 
 use ops_api::prepare::class_tests::{EndEarly, HideExam, ReplacePaper, StartNow};
-use protocol::{sitting::Sitting, time::Instant};
-use state::{Act, Change, Command, SittingChange, State, SubjectCommand, Terms, slips::SlipCommand};
+use protocol::{ids::PaperRef, sitting::Sitting, time::Instant};
+use state::{Act, Change, Command, Rejection, SittingChange, State, SubjectCommand, slips::SlipCommand};
 
+use super::exams::is_untouched;
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
 
 /// How far ahead "start now" schedules a sitting. A sitting can only be moved to a time that is still in the future
 /// when the last approval is applied.
 const LEAD_MS: i64 = 3_000;
 const LEAD_FOR_TWO_OFFICERS_MS: i64 = 5 * 60_000;
+
+/// The minimum lead time for scheduling a release.
+const SCHEDULE_AHEAD_MS_MIN: i64 = 5_000;
 
 impl Handler for StartNow {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -25,7 +34,10 @@ impl Handler for StartNow {
             ServiceError::conflict("this sitting is in no exam with slips; move it instead")
         })?;
         lookup::class_test(&service, exam)?;
-        let lead_ms = if service.centre.read(State::has_officers) {
+        let lead_ms = if service
+            .centre
+            .read(|state| lookup::needs_second_officer(state, &caller))
+        {
             LEAD_FOR_TWO_OFFICERS_MS
         } else {
             LEAD_MS
@@ -53,7 +65,7 @@ impl Handler for ReplacePaper {
         );
         let mut acts = Vec::new();
         service.centre.read(|state| {
-            state.paper(paper).ok_or_else(|| lookup::unknown_paper(paper))?;
+            check_paper(state, &caller, paper)?;
             for sitting in state.unclosed_sittings(exam) {
                 let Some(terms) = state.all_terms(sitting).next() else {
                     continue;
@@ -142,14 +154,29 @@ impl Handler for HideExam {
     }
 }
 
-/// Returns whether a sitting can still be begun, and the centre knows of nobody who has begun it.
-pub(crate) fn is_untouched(state: &State, terms: &Terms<'_>, now: Instant) -> bool {
-    terms.takes_place()
-        && now < terms.closes()
-        && !state
-            .touched_by_plan(terms.original)
-            .into_iter()
-            .any(|id| state.has_begun(terms.original, id))
+/// Returns the act that releases `paper` at `opens`. A near time could pass while the command is under way, so the paper
+/// is then released at once.
+fn release_at(paper: PaperRef, opens: Instant, now: Instant) -> Act {
+    if opens < now.plus_ms(SCHEDULE_AHEAD_MS_MIN) {
+        Act::Release(paper)
+    } else {
+        Act::Schedule { paper, at: opens }
+    }
+}
+
+/// Refuses a caller who cannot ask for a release. Sealing needs no approval, so it would happen before the refusal.
+fn check_decides(state: &State, caller: &Caller) -> Result<(), ServiceError> {
+    if caller.officer().is_none() && lookup::needs_second_officer(state, caller) {
+        return Err(Rejection::OfficerNeeded.into());
+    }
+    Ok(())
+}
+
+/// Refuses a paper that does not exist, or that is not the calling examiner's.
+fn check_paper(state: &State, caller: &Caller, paper: PaperRef) -> Result<(), ServiceError> {
+    let is_own = caller.examiner().is_none_or(|own| state.has_paper(own, paper));
+    let found = state.paper(paper).filter(|_| is_own);
+    found.map(drop).ok_or_else(|| lookup::unknown_paper(paper))
 }
 
 fn change(sitting: &Sitting, change: Change) -> Act {

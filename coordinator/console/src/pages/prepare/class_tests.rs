@@ -3,7 +3,6 @@
 use ops_api::{
     Decided,
     prepare::{
-        banks::NewDraw,
         class_tests::{HideExam, Listing, NewMakeUp, OtherPaper, PlanMakeUp, ReplacePaper, StartNow},
         exams::{ExamAction, ExamRow},
     },
@@ -52,7 +51,7 @@ struct Checked {
 
 /// Parses the start time in `field`. A time that has only just passed becomes now. Earlier times, and times more than a
 /// year ahead, are refused.
-pub(crate) fn start_time(cx: &Context, field: &str) -> Result<i64, ServiceError> {
+fn start_time(cx: &Context, field: &str) -> Result<i64, ServiceError> {
     let (start, now) = (cx.form.time(field)?, cx.now());
     if start < now - JUST_PASSED_MS {
         return Err(ServiceError::bad_request(
@@ -140,8 +139,8 @@ pub(crate) async fn make_up_form(cx: Context) -> PageResult {
             exam,
             absent,
             others,
-            are_answers_shown: shown.shown_at.is_some(),
-            has_bank: further_draw(&cx, exam).await?.is_some(),
+            are_answers_shown: shown.are_answers_shown,
+            has_bank: can_draw_again(&cx, exam).await?,
             opens: cx.now(),
         },
     )
@@ -155,6 +154,7 @@ pub(crate) async fn plan_make_up(cx: Context) -> PageResult {
             .map(|id| id.parse().map_err(unreadable))
             .collect::<Result<_, _>>()?,
         paper: None,
+        draws: cx.form.text("questions") == "drawn",
         opens: start_time(&cx, "opens")?,
     };
     if cx.form.text("questions") == "other" && !ticked.is_empty() {
@@ -167,12 +167,6 @@ pub(crate) async fn plan_make_up(cx: Context) -> PageResult {
         }
         body.paper = Some(cx.call(upload.request(&cx.form)?).await?.row.paper);
     }
-    if cx.form.text("questions") == "drawn"
-        && !ticked.is_empty()
-        && let Some(draw) = further_draw(&cx, &named(&cx).await?).await?
-    {
-        body.paper = draws::draw_now(&cx, draw).await?.pop();
-    }
     let decided = cx
         .call(PlanMakeUp {
             exam: cx.form.text("exam"),
@@ -182,16 +176,13 @@ pub(crate) async fn plan_make_up(cx: Context) -> PageResult {
     Ok(to_exam(&cx, &decided, t("class.make_up_is_planned")))
 }
 
-/// Returns a request to draw one more paper from the question bank, with the same blueprint as the exam's papers.
-/// Returns `None` if they were not drawn, or if a second officer would have to approve.
-async fn further_draw(cx: &Context, exam: &ExamRow) -> Result<Option<NewDraw>, ServiceError> {
-    let Some(first) = exam.sittings.first().filter(|_| crate::texts::is_alone()) else {
-        return Ok(None);
-    };
-    Ok(draws::draw_of(cx, &first.paper).await?.map(|mut draw| {
-        (draw.request.blueprint.papers, draw.request.blueprint.reuse) = (1, true);
-        draw.request
-    }))
+/// Returns whether the exam's papers were drawn, and a further draw would need no second officer.
+async fn can_draw_again(cx: &Context, exam: &ExamRow) -> Result<bool, ServiceError> {
+    let is_alone = cx.is_examiner() || crate::texts::is_alone();
+    match exam.sittings.first().filter(|_| is_alone) {
+        Some(first) => Ok(draws::draw_of(cx, &first.paper).await?.is_some()),
+        None => Ok(false),
+    }
 }
 
 /// Redirects to the exam's page, with the message `done` if every act took effect. A pending request needs no message,

@@ -1,8 +1,6 @@
 //! Draws papers at random from a question bank. The blueprint is uploaded as a file, or typed as a number of questions
 //! for each unit.
 
-use std::time::Duration;
-
 use ops_api::{
     PaperRow,
     prepare::{
@@ -16,9 +14,6 @@ use ops_api::{
 };
 
 use crate::{form::Form, prelude::*};
-
-const POLL_EVERY: Duration = Duration::from_millis(100);
-const POLLS_MAX: usize = 600;
 
 #[derive(Template)]
 #[template(path = "prepare/draws/page.html")]
@@ -169,25 +164,4 @@ pub(crate) async fn draw_of(cx: &Context, paper: &String) -> Result<Option<Paper
         .await?
         .into_iter()
         .find(|one| one.papers.contains(paper)))
-}
-
-/// Draws papers from a bank, waits until they are sealed, and returns their versions. It fails if a second officer
-/// would have to approve.
-pub(crate) async fn draw_now(cx: &Context, body: NewDraw) -> Result<Vec<String>, ServiceError> {
-    let blueprint = body.blueprint.clone();
-    let is_approved = cx.call(DrawPapers { body }).await?.done;
-    for _ in (0..POLLS_MAX).filter(|_| is_approved) {
-        let own = cx
-            .call(ListDraws {})
-            .await?
-            .into_iter()
-            .rfind(|one| one.request.blueprint == blueprint);
-        if let Some(draw) = own.filter(|one| !one.is_running) {
-            return draw
-                .failure
-                .map_or(Ok(draw.papers), |why| Err(ServiceError::bad_request(why)));
-        }
-        tokio::time::sleep(POLL_EVERY).await;
-    }
-    Err(ServiceError::bad_request(t("draws.not_finished")))
 }

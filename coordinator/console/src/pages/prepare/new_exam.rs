@@ -1,99 +1,173 @@
 //! The page that creates an exam. For a class test it also takes the names, the paper and the time, and ends with the
 //! sign-in slips. For a board's exam it takes only the basic settings, and continues on the exam's page.
 
-mod batches;
 mod class_list;
 mod class_test;
 mod questions;
-
-use std::collections::BTreeMap;
 
 use ops_api::{
     DistrictRow,
     machines::districts::ListDistricts,
     prepare::{
-        banks::ListDraws,
         board::GetBoard,
+        class_tests::{USUAL_GRACE_MINUTES, USUAL_MINUTES, short_names},
         exams::{CreateExam, ExamRow, ExamStep, ListExams, NewExam},
+        shared_banks::{BankRow, ListBanks},
         slips::SLIPS_MAX,
     },
 };
 use protocol::language::Language;
 
+use self::questions::SAME_AS;
 use crate::prelude::*;
 
+const MINUTE_MS: i64 = 60_000;
 /// The proposed start is on a full quarter of an hour and at least 15 minutes away, which leaves time to print the
 /// slips.
-const QUARTER_HOUR_MS: i64 = 15 * 60_000;
+const QUARTER_HOUR_MS: i64 = 15 * MINUTE_MS;
 
-/// The maximum length of a short name that is derived from a title, not counting its numeric suffix.
-const STEM_BYTES_MAX: usize = 32;
 const EARLIER_MAX: usize = 200;
 
 #[derive(Template)]
 #[template(path = "prepare/new_exam/page.html")]
-struct Blank {
+struct Blank<'a> {
+    cx: &'a Context,
     /// The districts that have a node.
     districts: Vec<DistrictRow>,
     proposes_test: bool,
     /// The earlier exams whose candidates can be reused, the newest first.
     earlier: Vec<ExamRow>,
-    /// The name of the earlier exam whose candidates the URL preselects; may be empty.
-    people: String,
-    /// The question banks of earlier tests. The key is a bank's source papers, separated by commas. The value is the
-    /// title of the last test that drew from it.
-    banks: BTreeMap<String, String>,
+    /// The sources of questions other than a file, each with its value in the field `bank` and its label.
+    sources: Vec<(String, Text)>,
+    /// The values of those `sources` that are banks, separated by blanks.
+    banks: String,
+    proposed: Proposed,
     board: String,
     opens: i64,
 }
 
+/// The values that the form begins with.
+struct Proposed {
+    title: String,
+    /// The short name of the earlier exam whose candidates are preselected; may be empty.
+    people: String,
+    bank: String,
+    minutes: i64,
+    grace_minutes: i64,
+}
+
+impl Proposed {
+    /// Preselects the only shared bank, if there is just one.
+    fn first_test(people: String, banks: &[BankRow]) -> Self {
+        let shared: Vec<_> = banks.iter().filter(|bank| bank.shared.is_some()).collect();
+        Self {
+            title: String::new(),
+            people,
+            bank: match shared[..] {
+                [only] => only.papers.join(","),
+                _ => String::new(),
+            },
+            minutes: USUAL_MINUTES.into(),
+            grace_minutes: USUAL_GRACE_MINUTES.into(),
+        }
+    }
+
+    fn post_test(earlier: &ExamRow) -> Option<Self> {
+        let first = earlier.sittings.first()?;
+        let minutes = i64::from(first.duration_ms) / MINUTE_MS;
+        Some(Self {
+            title: t("new_exam.post_test").with("title", &earlier.title).into(),
+            people: earlier.name.clone(),
+            bank: format!("{SAME_AS}{}", earlier.name),
+            minutes,
+            grace_minutes: ((first.closes - first.opens) / MINUTE_MS - minutes).max(0),
+        })
+    }
+}
+
+/// Whether the caller needs no second officer, and so gets a test of her own.
+fn decides_alone(cx: &Context) -> bool {
+    cx.is_examiner() || crate::texts::is_alone()
+}
+
+fn heading(cx: &Context) -> Text {
+    if cx.is_examiner() {
+        t("new_exam.new_test")
+    } else {
+        t("new_exam.new_exam")
+    }
+}
+
 pub(crate) async fn page(cx: Context) -> PageResult {
+    let named = cx
+        .form
+        .text(if cx.form.has("again") { "again" } else { "people" });
     let (mut districts, exams) = (
         cx.call(ListDistricts {}).await?,
-        crate::lookup::exams_with(&cx, &cx.form.text("people")).await?,
+        crate::lookup::exams_with(&cx, &named).await?,
     );
     districts.retain(|one| one.nodes > 0);
-    let entered = Some(cx.call(GetBoard {}).await?.name).filter(|name| !name.is_empty());
-    let draws = cx
-        .call(ListDraws {})
-        .await?
-        .into_iter()
-        .filter(|_| crate::texts::is_alone());
+    let is_offered = |one: &&ExamRow| one.has_slips() && (!one.is_hidden || one.name == named);
+    let earlier: Vec<_> = exams
+        .iter()
+        .filter(is_offered)
+        .take(EARLIER_MAX)
+        .cloned()
+        .collect();
+    let (mut banks, mut sources) = (Vec::new(), Vec::new());
+    if decides_alone(&cx) {
+        banks = cx.call(ListBanks {}).await?;
+        banks.retain(|bank| bank.request.is_none());
+        sources.extend(banks.iter().map(bank_choice));
+        sources.extend(earlier.iter().map(|one| {
+            let label = t("new_exam.same_questions").with("title", &one.title);
+            (format!("{SAME_AS}{}", one.name), label)
+        }));
+    }
+    let again = earlier
+        .iter()
+        .find(|one| cx.form.has("again") && one.name == named);
+    let entered = cx.call_if_allowed(GetBoard {}).await.map(|board| board.name);
+    let values: Vec<_> = banks.iter().map(|bank| bank.papers.join(",")).collect();
     let blank = Blank {
-        banks: draws
-            .map(|one| (one.request.sources.join(","), one.request.blueprint.title))
-            .collect(),
-        proposes_test: cx.form.has("people")
-            || exams.first().map_or(districts.len() == 1, ExamRow::has_slips),
+        cx: &cx,
+        proposes_test: !named.is_empty() || exams.first().map_or(districts.len() == 1, ExamRow::has_slips),
+        proposed: again
+            .and_then(Proposed::post_test)
+            .unwrap_or_else(|| Proposed::first_test(named, &banks)),
         districts,
-        earlier: exams
-            .iter()
-            .filter(|one| one.has_slips() && !one.is_hidden)
-            .take(EARLIER_MAX)
-            .cloned()
-            .collect(),
-        people: cx.form.text("people"),
+        earlier,
+        sources,
+        banks: values.join(" "),
         board: entered
+            .filter(|name| !name.is_empty())
             .or_else(|| Some(exams.first()?.board.clone()))
             .unwrap_or_default(),
         opens: (cx.now() / QUARTER_HOUR_MS + 2) * QUARTER_HOUR_MS,
     };
-    Reply::page(t("new_exam.new_exam"), &blank)
+    Reply::page(heading(&cx), &blank)
+}
+
+fn bank_choice(bank: &BankRow) -> (String, Text) {
+    let label = if bank.shared.is_some() {
+        t("new_exam.shared_bank")
+    } else {
+        t("new_exam.bank_of")
+    };
+    (bank.papers.join(","), label.with("title", &bank.title))
 }
 
 pub(crate) async fn create(cx: Context) -> PageResult {
-    // Once a class test has been checked, its form carries the short name, so that submitting it twice refers to the
-    // same exam.
+    if cx.is_examiner() || cx.form.text("contents") == "now" {
+        return class_test::answer(cx).await;
+    }
     let name = match cx.form.get::<Option<String>>("name")? {
-        Some(name) => name.to_ascii_lowercase(),
+        Some(name) => name,
         None => free_name(
             &cx.form.text("title"),
             &cx.call(ListExams { recent: false }).await?,
         )?,
     };
-    if cx.form.text("contents") == "now" {
-        return class_test::answer(cx, name).await;
-    }
     let body = NewExam {
         name,
         title: cx.form.text("title"),
@@ -105,8 +179,8 @@ pub(crate) async fn create(cx: Context) -> PageResult {
     Ok(Reply::done(format!("/exams/{}", exam.name), done))
 }
 
-/// Derives an unused short name from `title`. It refuses the title of an exam that is still to be sat, because that is
-/// most likely a form submitted twice.
+/// Derives an unused short name for a board's exam. It refuses the title of an exam that is still to be sat, because that
+/// is most likely a form submitted twice.
 fn free_name(title: &str, all: &[ExamRow]) -> Result<String, ServiceError> {
     if all
         .iter()
@@ -116,21 +190,7 @@ fn free_name(title: &str, all: &[ExamRow]) -> Result<String, ServiceError> {
             t("new_exam.title_is_taken").with("title", title),
         ));
     }
-    let words = title.split(|letter: char| !letter.is_ascii_alphanumeric());
-    let mut stem = words
-        .filter(|word| !word.is_empty())
-        .collect::<Vec<_>>()
-        .join("-")
-        .to_ascii_lowercase();
-    stem.truncate(STEM_BYTES_MAX);
-    let stem = if stem.is_empty() {
-        "exam"
-    } else {
-        stem.trim_end_matches('-')
-    };
-    let counted = (2..=all.len() + 1).map(|count| format!("{stem}-{count}"));
-    let mut names = std::iter::once(stem.to_owned()).chain(counted);
-    Ok(names
+    Ok(short_names("", title)
         .find(|name| all.iter().all(|one| one.name != *name))
         .unwrap_or_default())
 }

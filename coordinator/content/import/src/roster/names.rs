@@ -1,10 +1,12 @@
 //! Reads a class list: a table with a column of names, or just one name on each line. Unlike a list of applicants it
-//! has no identifiers, so unknown columns are skipped and any number in it is only a roll number.
+//! needs no identifiers, so unknown columns are skipped and any number in it can serve as a roll number.
 
 mod bare;
+mod further;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use self::further::Further;
 use super::applications::KIND;
 use crate::{
     fault::ImportErrors,
@@ -65,6 +67,8 @@ pub struct Names {
     pub batch_columns: Vec<String>,
     /// Each person's batch or division, by line.
     pub batches: BTreeMap<u64, String>,
+    /// Each person's ID and skipped cells, by line. A list without a header has none.
+    pub further: BTreeMap<u64, Further>,
 }
 
 /// Reads a text file, or every sheet of a workbook that has a column of names. Also returns the names of the other
@@ -225,6 +229,9 @@ fn read_block(
             .or(of_names.contains(&place).then_some("name"))
     };
     let of_batches = names.skip(header, |place| name_at(place).is_none());
+    let further = further::Columns::find(header, &of_names, |place| {
+        name_at(place).is_none() && !of_batches.contains(&place)
+    });
     // A column without a header next to the name may contain the rest of the name, so report it as skipped.
     let beside = of_names.last().map(|place| place + 1).filter(|place| {
         table.rows[0].cell(*place).is_empty()
@@ -234,18 +241,7 @@ fn read_block(
     names
         .skipped
         .extend(beside.map(|place| format!("{} (without a header)", table::column_letters(place))));
-    let span = |place, name| {
-        if is_name(name) {
-            merged(table, place)
-        } else {
-            place..place + 1
-        }
-    };
-    let columns: Vec<_> = read
-        .read
-        .iter()
-        .map(|&(place, name)| (name, span(place, name)))
-        .collect();
+    let columns = spans(table, &read);
     for row in rows.into_iter().filter(|row| row.check(errors, name_at)) {
         let cells: Cells = columns
             .iter()
@@ -253,10 +249,23 @@ fn read_block(
             .collect();
         if cells.iter().any(|(_, cell)| !cell.is_empty()) {
             names.batches.insert(row.line, batch(row, &of_batches));
+            names.further.insert(row.line, further.read(row));
             names.rows.push((row.line, cells));
         }
     }
     Some(names)
+}
+
+/// Returns each column that is read, with the indices of its cells. Only a name can span several.
+fn spans(table: &Table, layout: &Layout) -> Vec<(&'static str, std::ops::Range<usize>)> {
+    let span = |&(place, name): &(usize, &'static str)| {
+        if is_name(name) {
+            (name, merged(table, place))
+        } else {
+            (name, place..place + 1)
+        }
+    };
+    layout.read.iter().map(span).collect()
 }
 
 impl Names {

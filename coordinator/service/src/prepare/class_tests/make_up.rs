@@ -11,16 +11,13 @@ use protocol::{
 };
 use state::{Act, NewResit, State, exam::Exam};
 
+use super::{check_decides, check_paper, questions, release_at};
 use crate::{
     Caller, Handler, Service, ServiceError,
     access::approvals,
-    blocking, lookup,
-    prepare::papers::{answer_key, publish},
+    lookup,
+    prepare::{banks, papers::publish},
 };
-
-/// A paper's release is scheduled only if it is at least this far ahead. Otherwise the paper is released at once,
-/// because the time might pass while the command is in flight.
-const SCHEDULE_AHEAD_MS_MIN: i64 = 5_000;
 
 impl Handler for PlanMakeUp {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -29,18 +26,24 @@ impl Handler for PlanMakeUp {
             self.body,
             service.now(),
         );
-        // Refuse non-officers now. Sealing the new paper needs no approval, so it would happen before the resit was
-        // refused.
-        if caller.officer().is_none() && service.centre.read(State::has_officers) {
-            return Err(state::Rejection::OfficerNeeded.into());
-        }
         let (sat, title) = service.centre.read(|state| {
+            check_decides(state, &caller)?;
             check_candidates(state, &exam, &new.candidates, now)?;
             Ok::<_, ServiceError>((last_sat(state, &exam)?.clone(), next_title(state, &exam)))
         })?;
         let paper = match &new.paper {
-            Some(name) => lookup::paper_ref(name)?,
-            None => seal_again(&service, &caller, sat.paper, &exam.settings.title).await?,
+            Some(_) if new.draws => {
+                return Err(ServiceError::bad_request(
+                    "name a paper or ask for a draw, but not both",
+                ));
+            }
+            Some(name) => {
+                let paper = lookup::paper_ref(name)?;
+                service.centre.read(|state| check_paper(state, &caller, paper))?;
+                paper
+            }
+            None if new.draws => Box::pin(draw_again(&service, &caller, &exam)).await?,
+            None => Box::pin(seal_again(&service, &caller, sat.paper, &exam.settings.title)).await?,
         };
         let opens = Instant(new.opens).max(service.now());
         let resit = NewResit {
@@ -58,12 +61,7 @@ impl Handler for PlanMakeUp {
         if service.centre.read(|state| {
             !state.is_released(paper) && state.schedule(paper).is_none_or(|held| opens < held.at)
         }) {
-            let is_now = opens < service.now().plus_ms(SCHEDULE_AHEAD_MS_MIN);
-            let release = if is_now {
-                Act::Release(paper)
-            } else {
-                Act::Schedule { paper, at: opens }
-            };
+            let release = release_at(paper, opens, service.now());
             all.push(approvals::decide(&service, &caller, release).await?);
         }
         Ok(all)
@@ -133,21 +131,32 @@ async fn seal_again(
     source: PaperRef,
     title: &str,
 ) -> Result<PaperRef, ServiceError> {
-    service.has_room()?;
-    let worker = service.clone();
-    let read = move || {
-        Ok::<_, ServiceError>((
-            publish::opened(&worker, source)?,
-            answer_key::newest(&worker, source)?,
-        ))
-    };
     let sealing = publish::Sealing {
         title: title.into(),
         version_of: Some(source.paper),
+        side: service.centre.read(|state| state.side_of_paper(source)),
         ..publish::Sealing::default()
     };
-    let paper = publish::publish(service, caller, blocking::run(read).await??, &sealing).await?;
-    service
-        .wait_until_applied(|state| state.paper(paper).map(|_| paper))
-        .await
+    publish::copy(service, caller, source, &sealing).await
+}
+
+/// Draws one more paper from the bank of the exam's first paper, with the same blueprint. It may have used questions if
+/// too few others are left.
+async fn draw_again(service: &Service, caller: &Caller, exam: &Exam) -> Result<PaperRef, ServiceError> {
+    let (owner, mut draw) = service.centre.read(|state| {
+        questions::check_draws(state, caller)?;
+        let first = state.sittings_of(exam).next();
+        let draw = first.and_then(|one| state.paper_draw(state.draw_of(one.paper)?));
+        let draw = draw.ok_or_else(|| {
+            ServiceError::conflict(
+                "this test was not drawn from a bank; take the same questions, or another paper",
+            )
+        })?;
+        Ok::<_, ServiceError>((state.test(exam.id()).map(|test| test.owner), draw.clone()))
+    })?;
+    (draw.blueprint.papers, draw.blueprint.reuse) = (1, true);
+    let mut drawn = banks::draw_for(service, caller, owner, draw.sources, draw.blueprint).await?;
+    drawn
+        .pop()
+        .ok_or_else(|| ServiceError::fault("a draw sealed no paper"))
 }

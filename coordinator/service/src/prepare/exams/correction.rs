@@ -4,11 +4,12 @@
 use exams::{Patch, Registration};
 use ops_api::prepare::registrations::{CorrectRegistration, Corrected, Correction, RegistrationEntry};
 use protocol::{exam::ExamId, ids::CandidateId};
-use state::{Rejection, State, exam::Exam};
+use state::{Rejection, State, exam::Exam, examiners::ExaminerId};
 
 use super::{
     checker::{Accepted, Checker},
     current_exams,
+    listed_people::check_fields,
     problems::{Inspector, is_venue_unknown},
     registrations::correct,
 };
@@ -17,8 +18,14 @@ use crate::{Caller, Handler, Remedy, Service, ServiceError, lookup, prepare::nam
 impl Handler for CorrectRegistration {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (id, asked) = (self.candidate, self.body);
+        if let Some(examiner) = caller.examiner() {
+            service
+                .centre
+                .read(|state| check_examiner(state, examiner, &asked))?;
+        }
         let (mut corrected, mut entries) = (Corrected::default(), Vec::new());
-        for exam in exams(&service, id, &asked)? {
+        check_fields(&caller, &asked.patch)?;
+        for exam in exams(&service, &caller, id, &asked)? {
             let entry = RegistrationEntry {
                 number: Some(id),
                 access_code: asked.access_code.clone(),
@@ -82,6 +89,32 @@ impl Handler for CorrectRegistration {
     }
 }
 
+/// Limits an examiner to the fields of a class list, in one test of her own. The warnings about a seat or an exam centre
+/// would tell her of the board's candidates.
+fn check_examiner(state: &State, examiner: ExaminerId, asked: &Correction) -> Result<(), ServiceError> {
+    let patch = &asked.patch;
+    let allowed = Patch {
+        name: patch.name.clone(),
+        roll: patch.roll.clone(),
+        sitting: patch.sitting,
+        extra_permille: patch.extra_permille,
+        ..Patch::default()
+    };
+    if *patch != allowed || asked.access_code.is_some() {
+        return Err(ServiceError::bad_request(
+            "an examiner can change only a name, a roll number, a batch and extra time",
+        ));
+    }
+    let exam = asked.exam.as_deref().and_then(|name| state.exam_named(name).ok());
+    if !exam.is_some_and(|exam| state.runs_test(examiner, exam.id())) {
+        return Err(ServiceError::not_found("name one of your tests as the exam").remedy(Remedy::ListExams));
+    }
+    let foreign = patch
+        .sitting
+        .filter(|sitting| !state.runs_sitting(examiner, *sitting));
+    foreign.map_or(Ok(()), |sitting| Err(lookup::unknown_sitting(sitting)))
+}
+
 /// Returns a hint such as `, such as 38 or 39` with the hall's highest free seat numbers, where its spare computers
 /// are. It is empty if no free seat is known.
 fn free_seats(state: &State, key: (ExamId, CandidateId), one: &Registration) -> String {
@@ -109,19 +142,27 @@ fn free_seats(state: &State, key: (ExamId, CandidateId), one: &Registration) -> 
     }
 }
 
-fn exams(service: &Service, id: CandidateId, asked: &Correction) -> Result<Vec<Exam>, ServiceError> {
+/// Returns the exams that a correction applies to. An examiner corrects only her own tests.
+fn exams(
+    service: &Service,
+    caller: &Caller,
+    id: CandidateId,
+    asked: &Correction,
+) -> Result<Vec<Exam>, ServiceError> {
     let patch = &asked.patch;
     service.centre.read(|state| {
         if let Some(name) = &asked.exam {
-            let exam = lookup::exam_in(state, name)?;
+            let exam = lookup::own_exam_in(state, caller, name)?;
             let lacks = || ServiceError::not_found(format!("exam {} has no candidate {id}; import a list with them first", exam.name));
             return state.registered(exam.id(), id).map(|_| vec![exam.clone()]).ok_or_else(lacks);
         }
+        let is_own = |exam: &ExamId| caller.examiner().is_none_or(|own| state.runs_test(own, *exam));
         let mut current = current_exams(state, id, service.now());
+        current.retain(is_own);
         // A new access code is allowed even when all exams are over, because the code still opens the candidate's
         // records on the portal.
         if current.is_empty() && asked.access_code.is_some() && *patch == Patch::default() {
-            current.extend(state.exams_of(id).last());
+            current.extend(state.exams_of(id).iter().copied().rfind(is_own));
         }
         if current.iter().any(|exam| state.entrant(Some(*exam), id).is_some_and(|one| !one.is_removed)) {
             current.retain(|exam| state.entrant(Some(*exam), id).is_some_and(|one| !one.is_removed));

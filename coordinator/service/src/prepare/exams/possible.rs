@@ -8,7 +8,7 @@ use ops_api::prepare::exams::{ExamAction, ExamDetail, ExamProblemKind, ExamRow, 
 use protocol::{exam::ExamId, time::Instant};
 use state::{State, Terms};
 
-use crate::{Service, close::closings::conditions, prepare::class_tests};
+use crate::{Service, close::closings::conditions};
 
 /// Fills in the row's possible actions and publication stages. `held` has the schedule of each of the exam's sittings
 /// in each area where it takes place.
@@ -38,10 +38,7 @@ pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: In
         ),
         (
             ExamAction::ReplacePaper,
-            row.has_slips()
-                && held
-                    .iter()
-                    .any(|terms| class_tests::is_untouched(state, terms, now)),
+            row.has_slips() && held.iter().any(|terms| is_untouched(state, terms, now)),
         ),
         (ExamAction::MakeUp, row.has_slips() && has_sheets),
     ];
@@ -78,4 +75,14 @@ pub(super) async fn refine(service: &Service, detail: &mut ExamDetail) {
     if row.can(ExamAction::Cards) && problems.any(|one| one.kind == ExamProblemKind::NoSitting) {
         row.possible.insert(ExamAction::Draw);
     }
+}
+
+/// Returns whether a sitting can still be begun, and the centre knows of nobody who has begun it.
+pub(crate) fn is_untouched(state: &State, terms: &Terms<'_>, now: Instant) -> bool {
+    terms.takes_place()
+        && now < terms.closes()
+        && !state
+            .touched_by_plan(terms.original)
+            .into_iter()
+            .any(|id| state.has_begun(terms.original, id))
 }

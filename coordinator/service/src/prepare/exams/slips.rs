@@ -1,15 +1,12 @@
-//! Registers people by name alone, and issues their printed sign-in slips. Each access code is derived from the cluster
+//! Issues the printed sign-in slips of people who were registered by name. Each access code is derived from the cluster
 //! key, so a slip can be reprinted from any browser without invalidating the code that somebody is using.
 
-use exams::{Patch, Registration};
+use exams::Registration;
 use ops_api::{
     access::accounts::Secret,
     prepare::{
-        registrations::{
-            CorrectRegistration, Correction, ImportRegistrations, RegistrationChunk, RegistrationEntry,
-            ReserveNumbers,
-        },
-        slips::{ListSlips, RegisterAgain, RegisterNames, RenewSlip, SLIPS_MAX, Slip},
+        registrations::{CorrectRegistration, Correction},
+        slips::{ListSlips, RenewSlip, SLIPS_MAX, Slip},
     },
 };
 use protocol::{
@@ -21,91 +18,6 @@ use state::{Command, State, SubjectCommand, exam::Exam, slips::SlipCommand};
 
 use super::walk;
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
-
-impl Handler for RegisterNames {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let exam = lookup::exam(&service, &self.exam)?;
-        let is_complete = |one: &Patch| one.name.is_some() && one.application.is_none();
-        if self.body.is_empty() || !self.body.iter().all(is_complete) {
-            return Err(ServiceError::bad_request(
-                "give at least one person, each with a name and without an application number",
-            ));
-        }
-        let since = use_slips(&service, &caller, &exam, self.body.len()).await?;
-        let count = self.body.len() as u32;
-        let first = ReserveNumbers { count }
-            .run(service.clone(), caller.clone())
-            .await?;
-        let numbers: Vec<_> = (0..count).map(|step| CandidateId(first.0 + step)).collect();
-        let entries = self
-            .body
-            .into_iter()
-            .zip(numbers.clone())
-            .map(|(patch, id)| RegistrationEntry {
-                number: Some(id),
-                access_code: Some(derived_code(&service, &exam, since, id)),
-                patch,
-            });
-        let body = RegistrationChunk {
-            entries: entries.collect(),
-        };
-        ImportRegistrations {
-            exam: self.exam,
-            body,
-        }
-        .run(service, caller)
-        .await?;
-        Ok(numbers)
-    }
-}
-
-impl Handler for RegisterAgain {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (exam, from) = (
-            lookup::exam(&service, &self.exam)?,
-            lookup::class_test(&service, &self.body.from)?,
-        );
-        let entries = service.centre.read(|state| {
-            let offered = super::counts(state, &exam, service.now()).electives;
-            let new = self
-                .body
-                .people
-                .iter()
-                .filter(|(id, _)| state.registered(exam.id(), *id).is_none());
-            new.map(|&(id, sitting)| {
-                let held = state
-                    .registered(from.id(), id)
-                    .filter(|row| row.removed.is_none());
-                let held = held.ok_or_else(|| {
-                    ServiceError::not_found(format!("exam {} has no candidate {id}", from.name))
-                })?;
-                let electives = Some(&held.registration.choices.electives & &offered);
-                Ok(RegistrationEntry {
-                    number: Some(id),
-                    access_code: None,
-                    patch: Patch {
-                        sitting,
-                        electives,
-                        ..person(held.registration.clone())
-                    },
-                })
-            })
-            .collect::<Result<Vec<_>, ServiceError>>()
-        })?;
-        if entries.is_empty() {
-            return Ok(());
-        }
-        use_slips(&service, &caller, &exam, entries.len()).await?;
-        let body = RegistrationChunk { entries };
-        ImportRegistrations {
-            exam: self.exam,
-            body,
-        }
-        .run(service, caller)
-        .await
-        .map(drop)
-    }
-}
 
 impl Handler for RenewSlip {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -141,54 +53,6 @@ impl Handler for RenewSlip {
     }
 }
 
-/// Returns the personal details that carry over into a person's next exam.
-fn person(one: Registration) -> Patch {
-    Patch {
-        name: Some(one.name),
-        roll: Some(one.roll),
-        preferences: Some(one.district.into_iter().collect()),
-        medium: Some(one.choices.medium),
-        extra_permille: Some(one.extra_permille),
-        needs: Some(one.needs),
-        category: Some(one.details.category),
-        disability: Some(one.details.disability),
-        gender: Some(one.details.gender),
-        date_of_birth: Some(one.details.date_of_birth),
-        ..Patch::default()
-    }
-}
-
-/// Checks that the exam can take `count` more people with slips, switches it to slips if necessary, and returns the
-/// time of that switch.
-async fn use_slips(
-    service: &Service,
-    caller: &Caller,
-    exam: &Exam,
-    count: usize,
-) -> Result<Instant, ServiceError> {
-    service.centre.read(|state| check(state, exam, count))?;
-    let since = |state: &State| state.slips_since(exam.id());
-    if service.centre.read(since).is_none() {
-        let command = SubjectCommand::Slips(SlipCommand::Use(exam.id()));
-        service.propose(caller, Command::Subject(command)).await?;
-    }
-    service.wait_until_applied(since).await
-}
-
-fn check(state: &State, exam: &Exam, count: usize) -> Result<(), ServiceError> {
-    let (name, registered) = (&exam.name, state.registration_count(exam.id()));
-    let why = if registered > 0 && state.slips_since(exam.id()).is_none() {
-        format!("exam {name} has a list of applicants")
-    } else if registered + count as u64 > SLIPS_MAX as u64 {
-        format!("exam {name} would have more than {SLIPS_MAX} candidates")
-    } else {
-        return Ok(());
-    };
-    Err(ServiceError::conflict(format!(
-        "{why}; import these people with application numbers"
-    )))
-}
-
 impl Handler for ListSlips {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
@@ -207,7 +71,10 @@ impl Handler for ListSlips {
                 // Applicants who were imported later have their codes in a codes file.
                 if code.is_some() || (one.application.is_empty() && ids.len() <= SLIPS_MAX) {
                     let sitting = state.sitting_of(exam.id(), one);
+                    let listed = state.list_row(exam.id(), id).cloned().unwrap_or_default();
                     slips.push(Slip {
+                        id: listed.id,
+                        columns: listed.columns,
                         sitting,
                         resit: state
                             .seated_for(&timetable, (exam.id(), id), one)
@@ -230,7 +97,7 @@ impl Handler for ListSlips {
 
 /// Derives a slip's access code. `first` is the person's first exam with slips. `since` is when their slip was last
 /// renewed, or else when that exam was switched to slips.
-fn derived_code(service: &Service, first: &Exam, since: Instant, id: CandidateId) -> String {
+pub(super) fn derived_code(service: &Service, first: &Exam, since: Instant, id: CandidateId) -> String {
     let secret = service
         .cluster_key
         .slip_secret(&format!("{} {} {id}", first.name, since.0));

@@ -156,7 +156,8 @@ impl Sanctions {
         one: &Registration,
     ) -> Vec<String> {
         let (mut found, key) = (Vec::new(), PersonKey::of(one));
-        for (other_exam, all) in &self.disqualified {
+        let of_board = self.disqualified.iter();
+        for (other_exam, all) in of_board.filter(|(other, _)| !state.is_examiners_exam(Some(**other))) {
             found.extend(
                 all.get(&id)
                     .filter(|_| *other_exam != exam)

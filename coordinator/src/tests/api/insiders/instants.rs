@@ -18,8 +18,11 @@ fn instants(document: &Value, schema: &Value, pointer: &str) -> BTreeSet<String>
     let variants = ["oneOf", "anyOf", "allOf"]
         .into_iter()
         .filter_map(|key| schema[key].as_array());
-    for inner in variants.flatten().chain(named).chain(schema.get("items")) {
+    for inner in variants.flatten().chain(named) {
         found.extend(instants(document, inner, pointer));
+    }
+    if let Some(inner) = schema.get("items") {
+        found.extend(instants(document, inner, &format!("{pointer}/0")));
     }
     for (name, inner) in schema["properties"].as_object().into_iter().flatten() {
         found.extend(instants(document, inner, &format!("{pointer}/{name}")));
@@ -33,6 +36,9 @@ fn body(operation: &str, at: i64) -> Value {
         "ReplanSitting" => json!({ "opens": at, "closes": at }),
         "PlanResit" | "PreviewResit" => json!({ "paper": "1v1", "opens": at, "closes": at, "reason": "x" }),
         "ChangeSitting" | "PreviewChange" => json!({ "change": { "kind": "move", "opens": at } }),
+        "CheckClassTest" | "CreateClassTest" => {
+            json!({ "people": { "list": [] }, "opens": at, "starts": [{ "opens": at }] })
+        }
         "PlanMakeUp" => json!({ "candidates": [1], "opens": at }),
         "ConfirmTime" | "ScheduleRelease" | "PreviewRelease" => json!({ "at": at }),
         "SchedulePublication" => json!({ "live_at": at, "objections_until": at }),

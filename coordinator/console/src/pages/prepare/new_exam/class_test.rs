@@ -1,201 +1,152 @@
-//! Checks the names, the paper and the time of a new class test together, and then creates it with the operations that
-//! a board calls one by one.
+//! Turns the form of a new class test into the service's request, and shows what its check found. Only reading the files
+//! happens here.
 
+use lists::class_file::ClassFile;
 use ops_api::{
-    CreateSitting, InputError, ScheduleRequest, SittingRow,
-    access::approvals::ListRequests,
-    prepare::{
-        banks::Blueprint,
-        exams::{CreateExam, ListExams, NewExam},
-        papers::{ListPapers, ReleasePaper, ScheduleRelease},
-        sittings::PlanSitting,
+    InputError,
+    prepare::class_tests::{
+        BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan, CreateClassTest,
+        KeptName, NameDoubt, NewClassTest,
     },
 };
-use protocol::ids::SittingId;
 use tokio::sync::Mutex;
 
 use super::{
-    batches::{self, Batch},
     class_list::{Class, Source},
-    questions::Questions,
+    questions::{self, Questions},
 };
 use crate::{
-    pages::prepare::{
-        class_tests::start_time,
-        draws::{self, Units},
-        papers::Findings,
-    },
+    pages::prepare::{draws::Units, papers::Findings},
     prelude::*,
 };
 
-const MINUTE_MS: i64 = 60_000;
-
-/// The longest duration of an attempt that the centre accepts.
-const MINUTES_MAX: u16 = 24 * 60;
-
-/// The minimum lead time for scheduling a release. A nearer time could pass while the command is under way, so the
-/// paper is released at once instead.
-const SCHEDULE_AHEAD_MS_MIN: i64 = 5_000;
-
-/// Serialises the creation of tests, so that a repeated request waits for the first and then finds its work done.
-static MAKING: Mutex<()> = Mutex::const_new(());
+/// Locked from the upload of a test's file until the test exists, so that a repeated request seals no second paper.
+static UPLOADING: Mutex<()> = Mutex::const_new(());
 
 #[derive(Template)]
 #[template(path = "prepare/new_exam/checked.html")]
 struct Checked {
-    name: String,
-    list: Result<Class, Vec<InputError>>,
+    plan: ClassTestPlan,
+    file: ClassFile,
+    errors: Vec<InputError>,
     paper: Findings,
-    /// The table for drawing questions. It is offered only to an officer who approves alone, because this form cannot
-    /// wait for a second officer to approve a draw.
+    /// The table for drawing questions. It is not offered where a second officer would have to approve the draw, nor for
+    /// the questions of an earlier test.
     units: Option<Units>,
-    /// The sitting that the whole class would have together.
-    sitting: CreateSitting,
-    batches: Vec<Batch>,
+    /// Whether the questions come from a bank that is sealed already.
+    has_bank: bool,
+}
+
+impl Checked {
+    fn not_read(&self) -> String {
+        self.file.not_read(&self.plan).join(", ")
+    }
 }
 
 /// Previews the test that the form describes, or creates it if the form is confirmed and has no errors.
-pub(super) async fn answer(mut cx: Context, name: String) -> PageResult {
-    let source = Source::take(&mut cx).await?;
-    let (sitting, questions) = (sitting(&cx, source.districts())?, Questions::read(&cx).await?);
+pub(super) async fn answer(mut cx: Context) -> PageResult {
+    let source = Source::take(&mut cx.form)?;
+    let questions = Questions::read(&cx.form).await?;
     let paper = questions.check(&cx).await?;
-    let (list, mut batches) = (source.read(&cx, paper.electives.clone()).await?, Vec::new());
-    if let Ok(class) = &list {
-        batches = batches::divide(&cx, &class.list, &sitting)?;
-        if let Some((_, slips)) = &class.earlier {
-            batches::check_free(&cx, &name, slips, &batches).await?;
-        }
-    }
-    let units = Units::read(&cx.form, paper.units.clone(), batches.len() as u16)?;
-    match list {
-        Ok(class) if paper.is_whole && cx.form.has("confirmed") => {
-            let blueprint = units.blueprint(&cx.form)?;
-            if paper.is_bank && blueprint.is_none() {
-                return Err(ServiceError::bad_request(t("new_exam.say_how_many")));
-            }
-            let done = if class.earlier.is_some() {
-                t("new_exam.slips_stay")
-            } else {
-                t("new_exam.title_is_created")
-            };
-            make(&cx, &name, class, (questions, blueprint), batches).await?;
-            Ok(Reply::done(
-                format!("/exams/{name}/slips"),
-                done.with("title", cx.form.text("title")),
-            ))
-        }
-        list => Reply::fragment(&Checked {
-            name,
-            list,
+    let Class { people, file, errors } = source.read(&cx.form, paper.electives.clone()).await?;
+    let mut body = request(&cx.form, people, questions.sealed())?;
+    let plan = cx.call(CheckClassTest { body: body.clone() }).await?;
+    let units = Units::read(&cx.form, paper.units.clone(), plan.batches.len() as u16)?;
+    let has_bank = matches!(body.questions, Some(ClassQuestions::Papers(_)));
+    if !(errors.is_empty() && paper.is_whole && cx.form.has("confirmed")) {
+        let is_earlier = matches!(body.questions, Some(ClassQuestions::SameAs(_)));
+        let units = (super::decides_alone(&cx) && !is_earlier).then_some(units);
+        return Reply::fragment(&Checked {
+            plan,
+            file,
+            errors,
             paper,
-            units: crate::texts::is_alone().then_some(units),
-            sitting,
-            batches,
-        }),
+            units,
+            has_bank,
+        });
     }
+    body.draw = units.blueprint(&cx.form)?.map(|typed| ClassDraw {
+        rows: typed.rows,
+        penalty: typed.penalty,
+        reuse: typed.reuse,
+    });
+    if body.draw.is_none() && (paper.is_bank || (has_bank && cx.form.has("penalty"))) {
+        return Err(ServiceError::bad_request(t("new_exam.say_how_many")));
+    }
+    if plan.doubts.iter().any(|doubt| doubt.keeps.is_none()) {
+        return Err(ServiceError::bad_request(t("new_exam.settle_names")));
+    }
+    body.name = Some(plan.name);
+    let plan = create(&cx, body, questions).await?;
+    let done = if plan.known == plan.people.len() {
+        t("new_exam.slips_stay")
+    } else {
+        t("new_exam.title_is_created")
+    };
+    Ok(Reply::done(
+        format!("/exams/{}/slips", plan.name),
+        done.with("title", plan.title),
+    ))
 }
 
-fn sitting(cx: &Context, districts: Vec<String>) -> Result<CreateSitting, ServiceError> {
-    let (opens, minutes, late) = (
-        start_time(cx, "opens")?,
-        cx.form.get::<u16>("minutes")?,
-        cx.form.get::<u16>("late")?,
-    );
-    if !(1..=MINUTES_MAX).contains(&minutes) {
-        return Err(ServiceError::bad_request(t("new_exam.minutes_within")));
-    }
-
-    Ok(CreateSitting {
-        paper: String::new(),
-        title: t("new_exam.sitting_title").into(),
-        opens,
-        closes: opens + (i64::from(minutes) + i64::from(late)) * MINUTE_MS,
-        duration_ms: u32::from(minutes) * 60_000,
-        districts,
-        batch: String::new(),
-        node_min: String::new(),
-        node_max: String::new(),
-        reserve: None,
-        exam: None,
+fn request(
+    form: &Form,
+    people: ClassPeople,
+    questions: Option<ClassQuestions>,
+) -> Result<NewClassTest, ServiceError> {
+    let fields = (0..u16::MAX).map(|place| format!("opens_{place}"));
+    let starts = fields.take_while(|field| form.has(field));
+    let starts = starts.map(|field| form.time(&field).map(|opens| BatchStart { opens }));
+    Ok(NewClassTest {
+        // Once a test has been checked, its form carries the short name, so that submitting it twice makes one test.
+        name: form.get("name")?,
+        title: form.text("title"),
+        district: form.get("district")?,
+        people,
+        questions,
+        draw: None,
+        opens: form.time("opens")?,
+        starts: starts.collect::<Result<_, _>>()?,
+        minutes: Some(form.get("minutes")?),
+        grace_minutes: Some(form.get("late")?),
+        batches: form.get("batches")?,
+        closes_itself: Some(form.has("closes_itself")),
+        shows_rank: form.has("shows_rank"),
     })
 }
 
-/// Creates the test. It skips each step that is already done, so submitting the form again completes an interrupted
-/// request.
-async fn make(
+async fn create(
     cx: &Context,
-    name: &str,
-    class: Class,
-    (questions, blueprint): (Questions, Option<Blueprint>),
-    batches: Vec<Batch>,
-) -> Result<(), ServiceError> {
-    let title = cx.form.text("title");
-    let _turn = MAKING.lock().await;
-    let mut all = cx.call(ListExams { recent: true }).await?.into_iter();
-    let begun =
-        all.find(|one| one.name == name && one.title == title && (one.has_slips() || one.registered == 0));
-    // Create the papers first, so that no exam is left behind if the bank has too few questions.
-    let papers = match begun.as_ref().and_then(|one| one.sittings.first()) {
-        Some(first) => draws::draw_of(cx, &first.paper)
-            .await?
-            .map_or_else(|| vec![first.paper.clone()], |draw| draw.papers),
-        None => questions.seal(cx, blueprint).await?,
+    mut body: NewClassTest,
+    questions: Questions,
+) -> Result<ClassTestPlan, ServiceError> {
+    let Questions::File(upload) = questions else {
+        return Ok(cx.call(CreateClassTest { body }).await?.plan);
     };
-    let exam = if let Some(begun) = begun {
-        begun
-    } else {
-        let body = NewExam {
-            name: name.into(),
-            title,
-            board: None,
-            report_before_minutes: Some(0),
-        };
-        cx.call(CreateExam { body }).await?
-    };
-    let (mut planned, mut own) = (exam.sittings, vec![None; class.list.people.len()]);
-    for (place, (batch, paper)) in batches.iter().zip(papers.iter().cycle()).enumerate() {
-        if place == planned.len() {
-            let body = CreateSitting {
-                paper: paper.clone(),
-                exam: Some(name.into()),
-                ..batch.plan.clone()
-            };
-            planned.push(cx.call(PlanSitting { body }).await?.sitting);
-        }
-        for person in batch.people.iter().filter(|_| batches.len() > 1) {
-            own[*person] = Some(SittingId(planned[place].id));
-        }
+    let _turn = UPLOADING.lock().await;
+    if !cx.call(CheckClassTest { body: body.clone() }).await?.has_paper {
+        body.questions = Some(if body.draw.is_some() {
+            questions::seal_bank(cx, *upload).await?
+        } else {
+            questions::seal_paper(cx, *upload).await?
+        });
     }
-    // Register the names before the release. Otherwise a test that starts at once would list them as changes during the
-    // exam.
-    if exam.registered == 0 {
-        class.register(cx, exam.name, own).await?;
-    }
-    planned.sort_by_key(|row| row.opens);
-    planned.dedup_by_key(|row| row.paper.clone());
-    for sitting in &planned {
-        release(cx, sitting).await?;
-    }
-    Ok(())
+    Ok(cx.call(CreateClassTest { body }).await?.plan)
 }
 
-/// Schedules the release of the sitting's paper for its opening, or releases it now if that is imminent. It does
-/// nothing if the release is already decided or requested. Where two officers decide, this is the first approval.
-async fn release(cx: &Context, sitting: &SittingRow) -> Result<(), ServiceError> {
-    let (papers, requests) = (
-        cx.call(ListPapers { recent: true }).await?,
-        cx.call(ListRequests {}).await?,
-    );
-    let (paper, at) = (sitting.paper.clone(), sitting.opens);
-    let mut decided = papers
-        .iter()
-        .filter(|one| one.released || one.withdrawn || one.release_at.is_some());
-    if decided.any(|one| one.paper == paper) || requests.iter().any(|one| one.exam == sitting.exam) {
-        return Ok(());
-    }
-    if at < cx.now() + SCHEDULE_AHEAD_MS_MIN {
-        return cx.call(ReleasePaper { paper }).await.map(drop);
-    }
-    let body = ScheduleRequest { at };
-    cx.call(ScheduleRelease { paper, body }).await.map(drop)
+/// Returns the answers to a doubt: each one's value in the form, its label, and whether it is chosen.
+fn answers(doubt: &NameDoubt) -> [(&'static str, Text, bool); 2] {
+    let is = |name| doubt.keeps == Some(name);
+    [
+        (
+            "known",
+            t("new_exam.keep_name").with("name", &doubt.known),
+            is(KeptName::Known),
+        ),
+        (
+            "listed",
+            t("new_exam.take_name").with("name", &doubt.listed),
+            is(KeptName::Listed),
+        ),
+    ]
 }

@@ -1,14 +1,14 @@
-//! Where a class test gets its papers: one file for all, or a draw for each batch from a file or from an earlier test's bank.
+//! Where the form says that a class test gets its questions: from a file, a bank or an earlier test.
 
-use ops_api::prepare::banks::{Blueprint, CountBank, NewDraw};
+use ops_api::prepare::{banks::CountBank, class_tests::ClassQuestions};
 
 use crate::{
-    pages::prepare::{
-        draws,
-        papers::{Findings, Upload},
-    },
+    pages::prepare::papers::{Findings, Upload},
     prelude::*,
 };
+
+/// In the field `bank`, this comes before the short name of an earlier test.
+pub(super) const SAME_AS: &str = "same:";
 
 /// The maximum length of a question bank's title, which is taken from its file's name. It is short enough to fit into a
 /// paper's title in any writing system.
@@ -16,67 +16,64 @@ const NAME_CHARS_MAX: usize = 80;
 
 pub(super) enum Questions {
     File(Box<Upload>),
-    /// The versions of an earlier bank's sealed papers, separated by commas.
-    Bank(String),
+    Sealed(ClassQuestions),
 }
 
 impl Questions {
-    pub(super) async fn read(cx: &Context) -> Result<Self, ServiceError> {
-        Ok(match cx.form.get::<Option<String>>("bank")? {
-            Some(sources) => Self::Bank(sources),
-            None => Self::File(Upload::read(&cx.form).await?.into()),
-        })
+    pub(super) async fn read(form: &Form) -> Result<Self, ServiceError> {
+        let Some(bank) = form.get::<Option<String>>("bank")? else {
+            return Ok(Self::File(Upload::read(form).await?.into()));
+        };
+        Ok(Self::Sealed(match bank.strip_prefix(SAME_AS) {
+            Some(exam) => ClassQuestions::SameAs(exam.into()),
+            None => ClassQuestions::Papers(bank.split(',').map(Into::into).collect()),
+        }))
+    }
+
+    /// Returns `None` for a file, which is sealed only when the test is created.
+    pub(super) fn sealed(&self) -> Option<ClassQuestions> {
+        match self {
+            Self::File(_) => None,
+            Self::Sealed(sealed) => Some(sealed.clone()),
+        }
     }
 
     pub(super) async fn check(&self, cx: &Context) -> Result<Findings, ServiceError> {
-        let bank = match self {
-            Self::File(upload) => return upload.check(&cx.form).await,
-            Self::Bank(sources) => {
-                cx.call(CountBank {
-                    sources: Some(sources.clone()),
-                    reuse: cx.form.has("reuse"),
-                })
-                .await?
-            }
-        };
-        Ok(Findings {
+        let mut found = Findings {
             is_whole: true,
-            is_bank: true,
-            units: bank.units,
-            electives: bank.electives,
             ..Findings::default()
-        })
-    }
-
-    /// Seals the questions, and returns the papers for the test: the papers drawn with `blueprint` or, without one, the
-    /// uploaded paper itself.
-    pub(super) async fn seal(
-        self,
-        cx: &Context,
-        blueprint: Option<Blueprint>,
-    ) -> Result<Vec<String>, ServiceError> {
-        let sources = match self {
-            Self::Bank(sources) => sources.split(',').map(Into::into).collect(),
-            Self::File(upload) => {
-                let mut request = upload.request(&cx.form)?;
-                if blueprint.is_some() {
-                    // Store no penalty in the bank: negative marks belong to this test, and the bank outlives it.
-                    (request.title, request.penalty) = (
-                        Some(cx.form.file()?.0.chars().take(NAME_CHARS_MAX).collect()),
-                        None,
-                    );
-                }
-                let imported = cx.call(request).await?;
-                [imported.row]
-                    .into_iter()
-                    .chain(imported.further)
-                    .map(|row| row.paper)
-                    .collect()
-            }
         };
-        match blueprint {
-            Some(blueprint) => draws::draw_now(cx, NewDraw { sources, blueprint }).await,
-            None => Ok(sources),
+        match self {
+            Self::File(upload) => return upload.check(&cx.form).await,
+            Self::Sealed(ClassQuestions::SameAs(exam)) => {
+                let earlier = crate::lookup::exam(cx, exam).await?;
+                found.electives = earlier.map(|row| row.electives).unwrap_or_default();
+            }
+            Self::Sealed(ClassQuestions::Papers(parts)) => {
+                let count = CountBank {
+                    sources: Some(parts.join(",")),
+                    reuse: cx.form.has("reuse"),
+                };
+                let bank = cx.call(count).await?;
+                (found.is_bank, found.units, found.electives) = (parts.len() > 1, bank.units, bank.electives);
+            }
         }
+        Ok(found)
     }
+}
+
+/// Seals the form's file as the test's paper.
+pub(super) async fn seal_paper(cx: &Context, upload: Upload) -> Result<ClassQuestions, ServiceError> {
+    let imported = cx.call(upload.request(&cx.form)?).await?;
+    Ok(ClassQuestions::Papers(vec![imported.row.paper]))
+}
+
+/// Seals the form's file as a bank. It gets no penalty: negative marks belong to this test, and the bank outlives it.
+pub(super) async fn seal_bank(cx: &Context, upload: Upload) -> Result<ClassQuestions, ServiceError> {
+    let mut request = upload.request(&cx.form)?;
+    request.title = Some(cx.form.file()?.0.chars().take(NAME_CHARS_MAX).collect());
+    request.penalty = None;
+    let imported = cx.call(request).await?;
+    let parts = [imported.row].into_iter().chain(imported.further);
+    Ok(ClassQuestions::Papers(parts.map(|row| row.paper).collect()))
 }

@@ -115,7 +115,10 @@ fn stored(
         .differences(exam)
         .filter(|one| one.candidate == Some(id))
         .cloned();
+    let row = state.list_row(exam, id).cloned().unwrap_or_default();
+    let own_id = (!row.id.is_empty()).then(|| ("ID".to_owned(), row.id.clone()));
     Ok(ExamData {
+        listed: own_id.into_iter().chain(row.columns).collect(),
         exam: state.exam(exam).map(|one| one.name.clone()).unwrap_or_default(),
         corrections: serde_json::to_value(state.corrections(exam, id))?,
         former_seats: former_seats.collect(),

@@ -1,0 +1,204 @@
+//! Divides a class into batches, each with its own sitting. By default, each begins when the one before has ended.
+
+use std::collections::BTreeMap;
+
+use exams::Stay;
+use ops_api::{
+    prepare::class_tests::{NewClassTest, PlannedBatch},
+    publish::class_marks::roll_order,
+};
+use protocol::{exam::ExamId, time::Instant};
+use state::{State, time_in_india};
+
+use crate::{Caller, ServiceError, prepare::exams::listed_people::Person, query};
+
+const BATCHES_MAX: usize = 26;
+/// The maximum length of a batch's name. It is short enough to fit into a sitting's title in any writing system.
+const NAME_CHARS_MAX: usize = 30;
+
+/// A start at most this far in the past means "now".
+const JUST_PASSED_MS: i64 = 5 * 60_000;
+const YEAR_MS: i64 = 366 * 24 * 3_600_000;
+
+/// The beginnings of the words for the parts of a day, the earliest part first, in English, Marathi and Hindi.
+const DAY_PARTS: [&[&str]; 3] = [
+    &["morning", "forenoon", "सकाळ", "सुबह", "प्रात"],
+    &["afternoon", "noon", "दुपार", "दोपहर"],
+    &["evening", "संध्या", "सायं", "शाम"],
+];
+
+/// A batch's name, and the indices of its people.
+type Group = (String, Vec<usize>);
+
+/// Divides the class as the request says. Each batch is open for `window_ms`.
+pub(super) fn divide(
+    asked: &NewClassTest,
+    people: &[Person],
+    window_ms: i64,
+    now: Instant,
+) -> Result<Vec<PlannedBatch>, ServiceError> {
+    let mut next = start(asked.opens, now)?;
+    let groups = match asked.batches {
+        Some(count) => split(people.len(), count.into()),
+        None => as_listed(people.iter().map(|one| (one.name(), one.batch.as_str())))?,
+    };
+    let is_divided = groups.len() > 1;
+    let batches = groups.into_iter().enumerate().map(|(place, (name, people))| {
+        let opens = asked
+            .starts
+            .get(place)
+            .map_or(Ok(next), |own| start(own.opens, now))?;
+        next = opens + window_ms;
+        let title = match name {
+            _ if !is_divided => "Test".into(),
+            name if name.to_lowercase().starts_with("batch") || day_part(&name).is_some() => name,
+            name => format!("Batch {name}"),
+        };
+        Ok(PlannedBatch {
+            title,
+            opens,
+            closes: next,
+            people,
+        })
+    });
+    batches.collect()
+}
+
+fn start(opens: i64, now: Instant) -> Result<i64, ServiceError> {
+    if opens < now.0 - JUST_PASSED_MS {
+        return Err(ServiceError::bad_request(format!(
+            "the start has passed: it is now {}; give a later start",
+            time_in_india(now)
+        )));
+    }
+    if opens > now.0 + YEAR_MS {
+        return Err(ServiceError::bad_request(
+            "the start is more than a year away; check its year",
+        ));
+    }
+    Ok(opens.max(now.0))
+}
+
+/// Splits the indices `0..people` into at most `count` consecutive batches, named A, B and so on, whose sizes differ by
+/// at most one.
+fn split(people: usize, count: usize) -> Vec<Group> {
+    let count = count.min(people).clamp(1, BATCHES_MAX);
+    let bound = |place: usize| (place * people).div_ceil(count);
+    ('A'..='Z')
+        .zip(0..count)
+        .map(|(letter, place)| (letter.into(), (bound(place)..bound(place + 1)).collect()))
+        .collect()
+}
+
+fn day_part(name: &str) -> Option<usize> {
+    let name = name.to_lowercase();
+    let has = |start: &&str| {
+        name.split([' ', '-', '(', '/'])
+            .any(|word| word.starts_with(*start))
+    };
+    DAY_PARTS.iter().position(|starts| starts.iter().any(has))
+}
+
+/// Groups pairs of a person's name and batch. The batches come by their part of the day, and then in natural order.
+fn as_listed<'a>(people: impl Iterator<Item = (&'a str, &'a str)>) -> Result<Vec<Group>, ServiceError> {
+    let (mut groups, mut without) = (BTreeMap::<_, Group>::new(), None);
+    for (place, (person, name)) in people.enumerate() {
+        let bare = name.replace([' ', '-'], "");
+        without = without.or(bare.is_empty().then_some(person));
+        let group = groups.entry((day_part(name), roll_order(&bare)));
+        let short = || (name.chars().take(NAME_CHARS_MAX).collect(), Vec::new());
+        group.or_insert_with(short).1.push(place);
+    }
+    let why = match without {
+        Some(person) if groups.len() > 1 => {
+            format!("{person} has no batch in the list; write one for everybody")
+        }
+        _ if groups.len() > BATCHES_MAX => format!("the list has more than {BATCHES_MAX} batches; join some"),
+        _ => return Ok(groups.into_values().collect()),
+    };
+    Err(ServiceError::bad_request(format!(
+        "{why}, or choose a number of batches"
+    )))
+}
+
+/// Fails if somebody has another exam at their batch's time. Registering them would fail too, but only after the test is
+/// half created.
+pub(super) fn check_free(
+    state: &State,
+    caller: &Caller,
+    (exam, duration_ms): (ExamId, u32),
+    people: &[Person],
+    batches: &[PlannedBatch],
+) -> Result<(), ServiceError> {
+    let timetable = state.timetable();
+    let all = batches
+        .iter()
+        .flat_map(|batch| batch.people.iter().map(move |place| (batch, &people[*place])));
+    for (batch, person) in all {
+        let Some(number) = person.number else {
+            continue;
+        };
+        let extra_ms =
+            i64::from(duration_ms) * i64::from(person.patch.extra_permille.unwrap_or_default()) / 1000;
+        let own = Stay {
+            from: Instant(batch.opens),
+            until: Instant(batch.closes + extra_ms),
+        };
+        if let Some(&(other, stay, _)) = state.other_stays(&timetable, (exam, number), own).first() {
+            let is_visible = caller.examiner().is_none_or(|own| state.runs_sitting(own, other));
+            let label = state.sitting(other).filter(|_| is_visible);
+            let label = label.map_or("another test".into(), |one| {
+                format!("“{}”", query::label(state, one))
+            });
+            return Err(ServiceError::bad_request(format!(
+                "{} has {label} until {}; close that first, or give another start",
+                person.name(),
+                time_in_india(stay.until)
+            )));
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn listed(batches: &[&str]) -> Result<String, String> {
+        as_listed(batches.iter().map(|batch| ("Ravi", *batch)))
+            .map(|groups| format!("{groups:?}"))
+            .map_err(|error| error.message)
+    }
+
+    #[test]
+    fn a_split_leaves_nobody_out_and_no_batch_empty() {
+        assert_eq!(
+            format!("{:?}", split(5, 2)),
+            r#"[("A", [0, 1, 2]), ("B", [3, 4])]"#
+        );
+        assert_eq!(split(2, 6).len(), 2);
+    }
+
+    #[test]
+    fn a_list_names_its_batches_in_any_spelling() {
+        assert_eq!(
+            listed(&["A10", "A2", "a-2", "B 1"]).unwrap(),
+            r#"[("A2", [1, 2]), ("A10", [0]), ("B 1", [3])]"#
+        );
+        assert_eq!(listed(&["", ""]).unwrap(), r#"[("", [0, 1])]"#);
+        assert!(listed(&["अ", ""]).unwrap_err().starts_with("Ravi has no batch"));
+    }
+
+    #[test]
+    fn the_parts_of_a_day_come_in_their_order() {
+        for names in [
+            ["Evening", "Afternoon", "morning batch"],
+            ["संध्याकाळ", "दुपारी", "सकाळ"],
+            ["शाम", "दोपहर", "सुबह"],
+        ] {
+            let groups = as_listed(names.iter().map(|batch| ("", *batch))).unwrap();
+            let order: Vec<_> = groups.iter().map(|(_, people)| people[0]).collect();
+            assert_eq!(order, [2, 1, 0], "{names:?}");
+        }
+    }
+}

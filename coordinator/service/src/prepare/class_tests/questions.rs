@@ -1,0 +1,149 @@
+//! Gets a new class test its papers: one that was uploaded for it, a copy of a bank or of an earlier test's papers, or a
+//! draw for each batch.
+
+use std::collections::{BTreeMap, btree_map::Entry};
+
+use exams::blueprint::Blueprint;
+use ops_api::prepare::class_tests::{ClassDraw, ClassTestPlan};
+use protocol::ids::PaperRef;
+use state::{
+    State,
+    exam::Exam,
+    examiners::{ExaminerId, Side},
+};
+
+use crate::{
+    Caller, Service, ServiceError, lookup,
+    prepare::{banks, papers::publish, pools},
+};
+
+pub(super) enum Questions {
+    /// The batches take these papers in turn. A paper that is not fresh is copied.
+    Whole(Vec<PaperRef>),
+    Drawn(Vec<PaperRef>, ClassDraw),
+    /// The request does not say enough yet. A check accepts that, and creating fails with this message.
+    Missing(&'static str),
+}
+
+impl Questions {
+    /// Checks the sealed papers that a request names. Returns them with the title of their bank or of the first.
+    pub(super) fn from_papers(
+        state: &State,
+        caller: &Caller,
+        names: &[String],
+        draw: Option<ClassDraw>,
+    ) -> Result<(Self, String), ServiceError> {
+        let papers = names.iter().map(|name| lookup::paper_ref(name.trim()));
+        let papers: Vec<_> = papers.collect::<Result<_, _>>()?;
+        let owner = lookup::test_owner(state, caller);
+        pools::check_takes(state, owner, &papers.iter().copied().collect())?;
+        let mut titles = papers.iter().map(|paper| {
+            let row = state.paper(*paper).ok_or_else(|| lookup::unknown_paper(*paper))?;
+            let bank = state.shared_bank_of(*paper);
+            Ok::<_, ServiceError>(bank.map_or(&row.title, |bank| &bank.title).clone())
+        });
+        let title = titles.next().transpose()?.unwrap_or_default();
+        titles.try_for_each(|other| other.map(drop))?;
+        let is_bank = |paper: PaperRef| owner.is_none() && state.is_in_bank(paper);
+        let questions = match draw {
+            Some(draw) => check_draws(state, caller).map(|()| Self::Drawn(papers, draw))?,
+            None if papers.len() == 1 && !is_bank(papers[0]) => Self::Whole(papers),
+            None => Self::Missing("say how many questions each paper takes from the bank"),
+        };
+        Ok((questions, title))
+    }
+
+    /// Returns the papers that the batches of `earlier` have now, in the order of the batches.
+    pub(super) fn same_as(state: &State, caller: &Caller, earlier: &Exam) -> Result<Self, ServiceError> {
+        if lookup::test_owner(state, caller).is_none() {
+            return Err(ServiceError::conflict(
+                "only a test with an examiner can copy the questions of an earlier one; upload the file again",
+            ));
+        }
+        let all = state.sittings_of(earlier).flat_map(|one| state.all_terms(one));
+        let held = all.filter(|terms| terms.is_selected() && terms.named.is_none());
+        let papers: BTreeMap<_, _> = held.map(|terms| (terms.original, terms.planned.paper)).collect();
+        Ok(if papers.is_empty() {
+            Self::Missing("the earlier test has no paper; choose other questions")
+        } else {
+            Self::Whole(papers.into_values().collect())
+        })
+    }
+
+    /// Returns the papers that the batches take in turn. `first` is the first batch's, if an earlier request planned it.
+    pub(super) async fn seal(
+        self,
+        service: &Service,
+        caller: &Caller,
+        (owner, plan): (Option<ExaminerId>, &ClassTestPlan),
+        first: Option<PaperRef>,
+    ) -> Result<Vec<PaperRef>, ServiceError> {
+        let drawn = first.and_then(|paper| {
+            let papers = |state: &State| Some(state.paper_draw(state.draw_of(paper)?)?.papers.clone());
+            service.centre.read(papers)
+        });
+        let differ = matches!(&self, Self::Whole(all) if all.iter().any(|one| *one != all[0]));
+        match (self, first.filter(|_| !differ)) {
+            (_, Some(paper)) => Ok(drawn.unwrap_or_else(|| vec![paper])),
+            (Self::Whole(sources), None) => {
+                let (mut copies, mut papers) = (BTreeMap::new(), Vec::new());
+                for source in sources.into_iter().take(plan.batches.len()) {
+                    papers.push(match copies.entry(source) {
+                        Entry::Occupied(made) => *made.get(),
+                        Entry::Vacant(free) => {
+                            let copy = own_copy(service, caller, (owner, plan), source).await?;
+                            *free.insert(copy)
+                        }
+                    });
+                }
+                Ok(papers)
+            }
+            (Self::Drawn(sources, draw), None) => {
+                let blueprint = Blueprint {
+                    title: plan.title.clone(),
+                    papers: plan.batches.len() as u16,
+                    rows: draw.rows,
+                    penalty: draw.penalty,
+                    reuse: draw.reuse,
+                };
+                banks::draw_for(service, caller, owner, sources.into_iter().collect(), blueprint).await
+            }
+            (Self::Missing(why), None) => Err(ServiceError::bad_request(why)),
+        }
+    }
+}
+
+/// Refuses a draw that would wait for a second officer, because the rest of the request cannot wait with it.
+pub(super) fn check_draws(state: &State, caller: &Caller) -> Result<(), ServiceError> {
+    if lookup::needs_second_officer(state, caller) {
+        return Err(ServiceError::conflict(
+            "a second officer must approve a draw; draw the papers first, and then name one of them",
+        ));
+    }
+    Ok(())
+}
+
+/// Returns `source` if it was sealed for this test, and otherwise a copy. An exam without an owner never copies, because
+/// one officer could then have a sealed paper sat under another number.
+async fn own_copy(
+    service: &Service,
+    caller: &Caller,
+    (owner, plan): (Option<ExaminerId>, &ClassTestPlan),
+    source: PaperRef,
+) -> Result<PaperRef, ServiceError> {
+    let is_fresh = service.centre.read(|state| {
+        state.side_of_paper(source) != Side::Shared
+            && !state.is_in_bank(source)
+            && state.withdrawal(source).is_none()
+            && state.sittings_on(source).next().is_none()
+    });
+    let Some(owner) = owner.filter(|_| !is_fresh) else {
+        return Ok(source);
+    };
+    let sealing = publish::Sealing {
+        title: plan.title.clone(),
+        side: Side::Examiner(owner),
+        ..publish::Sealing::default()
+    };
+    Box::pin(publish::copy(service, caller, source, &sealing)).await
+}

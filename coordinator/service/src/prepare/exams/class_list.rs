@@ -1,0 +1,218 @@
+//! Registers people by name alone in an exam with slips. A test takes its numbers from those that belong to tests, and
+//! keeps its list's IDs and further columns.
+
+use ops_api::prepare::{
+    class_tests::{AddLatecomers, ListedName},
+    registrations::{ImportRegistrations, RegistrationChunk, RegistrationEntry},
+    slips::{RegisterAgain, RegisterNames, SLIPS_MAX},
+};
+use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
+use state::{
+    Command, Outcome, State, SubjectCommand,
+    class_lists::{ClassListCommand, ListRow, ROWS_PER_COMMAND_MAX},
+    exam::{Exam, ExamCommand},
+    examiners::ExaminerCommand,
+    slips::SlipCommand,
+};
+
+use super::{
+    listed_people::{ListReader, Person},
+    slips::derived_code,
+};
+use crate::{Caller, Handler, Service, ServiceError, lookup};
+
+impl Handler for RegisterNames {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let body = self.body.into_iter().map(ListedName::from).collect();
+        AddLatecomers {
+            exam: self.exam,
+            body,
+        }
+        .run(service, caller)
+        .await
+    }
+}
+
+impl Handler for AddLatecomers {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = lookup::exam(&service, &self.exam)?;
+        if self.body.is_empty() {
+            return Err(ServiceError::bad_request(
+                "give at least one person, each with a name and without an application number",
+            ));
+        }
+        let people = service
+            .centre
+            .read(|state| latecomers(state, &caller, &exam, self.body))?;
+        register(&service, &caller, &exam, people).await
+    }
+}
+
+fn latecomers(
+    state: &State,
+    caller: &Caller,
+    exam: &Exam,
+    names: Vec<ListedName>,
+) -> Result<Vec<Person>, ServiceError> {
+    let reader = ListReader {
+        state,
+        caller,
+        owner: state.test(exam.id()).map(|test| test.owner),
+        duration_ms: state.sittings_of(exam).next().map_or(0, |one| one.duration_ms),
+    };
+    let (people, doubts) = reader.read(names)?;
+    let mut known = people.iter().filter_map(|one| Some((one, one.number?)));
+    if let Some((one, number)) = known.find(|(_, number)| state.registered(exam.id(), *number).is_some()) {
+        return Err(ServiceError::conflict(format!(
+            "the ID {} is that of candidate {number}, who is in this test already; print their slip, or give another ID",
+            one.row.id
+        )));
+    }
+    match doubts.iter().find(|doubt| doubt.keeps.is_none()) {
+        Some(doubt) => Err(ServiceError::conflict(format!(
+            "the ID {} is that of {}; give that name if it is the same person, or else another ID",
+            doubt.id, doubt.known
+        ))),
+        None => Ok(people),
+    }
+}
+
+impl Handler for RegisterAgain {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = lookup::exam(&service, &self.exam)?;
+        let from = lookup::own_class_test(&service, &caller, &self.body.from)?;
+        let people = service.centre.read(|state| {
+            let asked = self.body.people.iter();
+            let new = asked.filter(|(id, _)| state.registered(exam.id(), *id).is_none());
+            new.map(|&(id, sitting)| {
+                let mut person = Person::from_earlier(state, &from, id).ok_or_else(|| {
+                    ServiceError::not_found(format!("exam {} has no candidate {id}", from.name))
+                })?;
+                person.patch.sitting = sitting;
+                person
+                    .patch
+                    .preferences
+                    .take_if(|_| state.test(exam.id()).is_some());
+                Ok(person)
+            })
+            .collect::<Result<Vec<_>, ServiceError>>()
+        })?;
+        if people.is_empty() {
+            return Ok(());
+        }
+        register(&service, &caller, &exam, people).await.map(drop)
+    }
+}
+
+/// Registers `people`, and returns their numbers. In a test, whoever has no district gets the test's.
+pub(crate) async fn register(
+    service: &Service,
+    caller: &Caller,
+    exam: &Exam,
+    people: Vec<Person>,
+) -> Result<Vec<CandidateId>, ServiceError> {
+    let since = use_slips(service, caller, exam, people.len()).await?;
+    let (district, offered) = service.centre.read(|state| {
+        let district = state.test(exam.id()).map(|test| test.district);
+        (district, super::counts(state, exam, service.now()).electives)
+    });
+    let new = people.iter().filter(|one| one.number.is_none()).count();
+    let mut next = reserve(service, caller, exam.id(), new as u32).await?;
+    let (mut entries, mut rows) = (Vec::new(), Vec::new());
+    for Person {
+        number,
+        mut patch,
+        row,
+        ..
+    } in people
+    {
+        let id = number.unwrap_or(next);
+        if number.is_some() {
+            patch.electives = patch.electives.map(|own| &own & &offered);
+        } else {
+            next.0 += 1;
+        }
+        if let Some(district) = district {
+            if patch.preferences.as_ref().is_none_or(Vec::is_empty) {
+                patch.preferences = Some(vec![district]);
+            }
+            rows.extend((row != ListRow::default()).then_some((id, row)));
+        }
+        entries.push(RegistrationEntry {
+            number: Some(id),
+            access_code: number.is_none().then(|| derived_code(service, exam, since, id)),
+            patch,
+        });
+    }
+    // The rows go first. An ID counts only once its person is registered, so an interrupted request loses nothing.
+    for chunk in rows.chunks(ROWS_PER_COMMAND_MAX) {
+        let note = SubjectCommand::ClassLists(ClassListCommand::Note(exam.id(), chunk.to_vec()));
+        service.propose(caller, Command::Subject(note)).await?;
+    }
+    if let Some((last, _)) = rows.last() {
+        let is_noted = |state: &State| state.list_row(exam.id(), *last).map(drop);
+        service.wait_until_applied(is_noted).await?;
+    }
+    let numbers: Vec<_> = entries.iter().filter_map(|entry| entry.number).collect();
+    let import = ImportRegistrations {
+        exam: exam.name.clone(),
+        body: RegistrationChunk { entries },
+    };
+    Box::pin(import.run(service.clone(), caller.clone())).await?;
+    Ok(numbers)
+}
+
+/// Reserves `count` consecutive numbers for an exam, and returns the first.
+async fn reserve(
+    service: &Service,
+    caller: &Caller,
+    exam: ExamId,
+    count: u32,
+) -> Result<CandidateId, ServiceError> {
+    if count == 0 {
+        return Ok(CandidateId(0));
+    }
+    let command = if service.centre.read(|state| state.test(exam).is_some()) {
+        SubjectCommand::Examiners(ExaminerCommand::ReserveNumbers(exam, count))
+    } else {
+        SubjectCommand::Exam(ExamCommand::ReserveNumbers(count))
+    };
+    match service.propose(caller, Command::Subject(command)).await? {
+        Outcome::Numbers(first) => Ok(first),
+        _ => Err(ServiceError::fault("reserving numbers gave an unexpected answer")),
+    }
+}
+
+/// Checks that the exam can take `count` more people with slips, switches it to slips if necessary, and returns the
+/// time of that switch.
+async fn use_slips(
+    service: &Service,
+    caller: &Caller,
+    exam: &Exam,
+    count: usize,
+) -> Result<Instant, ServiceError> {
+    service.centre.read(|state| check(state, exam, count))?;
+    let since = |state: &State| state.slips_since(exam.id());
+    if service.centre.read(since).is_none() {
+        let command = SubjectCommand::Slips(SlipCommand::Use(exam.id()));
+        service.propose(caller, Command::Subject(command)).await?;
+    }
+    service.wait_until_applied(since).await
+}
+
+fn check(state: &State, exam: &Exam, count: usize) -> Result<(), ServiceError> {
+    let (name, registered) = (&exam.name, state.registration_count(exam.id()));
+    let why = if registered > 0 && state.slips_since(exam.id()).is_none() {
+        format!("exam {name} has a list of applicants")
+    } else if registered + count as u64 > SLIPS_MAX as u64 {
+        format!("exam {name} would have more than {SLIPS_MAX} candidates")
+    } else {
+        return Ok(());
+    };
+    let remedy = if state.is_examiners_exam(Some(exam.id())) {
+        "hold another test for these people"
+    } else {
+        "import these people with application numbers"
+    };
+    Err(ServiceError::conflict(format!("{why}; {remedy}")))
+}

@@ -25,20 +25,37 @@ impl Context {
         self.service.call(self.caller.clone(), request).await
     }
 
-    /// Calls an operation for an optional part of a page. Returns `None` if the caller lacks the permission, if the
+    /// Calls an operation for an optional part of a page. Returns `None` if the caller may not call it, if the
     /// operation needs a Raft leader and there is none, or if the call fails.
     pub(crate) async fn call_if_allowed<O: Handler>(&self, request: O) -> Option<O::Output> {
-        let permission = O::SPEC.permission;
-        if !self.may(permission) || !(permission.works_without_majority() || self.has_leader()) {
+        if !self.may_call::<O>() || !(O::SPEC.permission.works_without_majority() || self.has_leader()) {
             return None;
         }
         self.call(request).await.ok()
     }
 
     /// Returns whether the caller has `permission`. This only decides what a page offers: the service checks each call
-    /// itself.
+    /// itself. An examiner has no permission, so her pages ask [`Self::may_call`] or [`Self::may_as_owner`].
     pub(crate) fn may(&self, permission: Permission) -> bool {
         self.caller.has(permission)
+    }
+
+    /// Returns whether the caller may call an operation, by a role or as an examiner.
+    pub(crate) fn may_call<O: Handler>(&self) -> bool {
+        self.caller.may_call(O::SPEC)
+    }
+
+    /// Like [`Self::may`], for something that an examiner may do in her own test too.
+    pub(crate) fn may_as_owner(&self, permission: Permission) -> bool {
+        self.is_examiner() || self.may(permission)
+    }
+
+    pub(crate) fn is_examiner(&self) -> bool {
+        self.caller.examiner().is_some()
+    }
+
+    pub(crate) fn is_signed_in(&self) -> bool {
+        self.may_as_owner(Permission::SignedIn)
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -56,12 +73,17 @@ impl Context {
     /// Returns whether the installation has a roster, or sittings outside any exam ("by batch"). Only then may a page
     /// mention rosters and batches.
     pub(crate) fn has_batches(&self) -> bool {
-        self.service.has_batches()
+        !self.is_examiner() && self.service.has_batches()
     }
 
     /// Returns whether this page's list omits older entries: some exist, and the request did not ask for them.
     pub(crate) fn omits_older(&self) -> bool {
-        !self.form.has("older") && self.service.has_older_sittings()
+        !self.is_examiner() && !self.form.has("older") && self.service.has_older_sittings()
+    }
+
+    /// Returns whether the installation has or had an examiner. Only then does the board's menu offer the tests.
+    pub(crate) fn has_examiners(&self) -> bool {
+        self.service.has_examiners()
     }
 
     pub(crate) fn installation(&self) -> ops_api::machines::one_pc::Installation {

@@ -2,6 +2,7 @@
 //! call the page's handler, and send its reply.
 
 use std::{
+    cell::Cell,
     net::{Ipv4Addr, SocketAddr},
     sync::Arc,
     time::Duration,
@@ -23,7 +24,12 @@ use ops_api::{Method, Permission, Spec};
 use ops_http::{read_body, status_of};
 use service::{BrowserSession, Caller, Credentials, ErrorKind, Service};
 
-use crate::{assets, layout, prelude::*, reply::for_excel};
+use crate::{
+    assets, layout,
+    prelude::*,
+    reply::for_excel,
+    texts::{self, Reader},
+};
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; \
                       base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
@@ -72,10 +78,12 @@ pub(crate) fn router(site: &Site, routes: Vec<Route>, page: PageFiles) -> Router
             MethodFilter::POST
         };
         let serve = move |request| {
-            crate::texts::IS_ALONE.scope(
-                site.service.installation().approves_alone,
-                site.serve(route, request),
-            )
+            let reader = if site.service.installation().approves_alone {
+                Reader::Alone
+            } else {
+                Reader::Board
+            };
+            texts::READER.scope(Cell::new(reader), site.serve(route, request))
         };
         router = router.route(spec.path, on(method, serve));
     }
@@ -160,6 +168,7 @@ impl Site {
                 ));
             }
             let caller = self.service.admit(credentials, route.spec).await?;
+            texts::address(&caller);
             let body = read_body(&self.service, body, route.spec, self.read_timeout).await?;
             let form = Form::read(&mut head, body).await?;
             let reply = (route.handler)(Context::new(&self.service, caller.clone(), form)).await;
@@ -236,15 +245,12 @@ impl Site {
         credentials: Credentials<'_>,
         error: &ServiceError,
     ) -> Result<Response, ServiceError> {
+        let caller = self.service.identify(credentials);
+        texts::address(&caller);
         if head.headers.contains_key(SCRIPT) {
             return Ok(Html(layout::error_box(error)?).into_response());
         }
-        self.respond(
-            head,
-            self.service.identify(credentials),
-            layout::error_page(error)?,
-        )
-        .await
+        self.respond(head, caller, layout::error_page(error)?).await
     }
 
     fn held_token<'a>(&self, head: &'a Parts) -> Option<&'a str> {

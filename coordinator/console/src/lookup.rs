@@ -5,6 +5,7 @@
 
 use ops_api::{
     SittingRow,
+    access::examiners::{FindTest, ListTests, TestRow},
     exam_day::overview::{GetOverview, Overview},
     prepare::{
         exams::{ExamRow, ListExams},
@@ -24,8 +25,35 @@ pub(crate) async fn exam(cx: &Context, name: &str) -> Result<Option<ExamRow>, Se
         {
             return Ok(Some(row));
         }
+        if recent && let Some(row) = unlisted(cx, Some(name), None).await {
+            return Ok(Some(row));
+        }
     }
     Ok(None)
+}
+
+/// Finds a test by its name or by one of its sittings. The lists of the board's staff leave examiners' tests out.
+async fn unlisted(cx: &Context, exam: Option<&str>, sitting: Option<u32>) -> Option<ExamRow> {
+    let find = FindTest {
+        exam: exam.map(str::to_owned),
+        sitting: sitting.map(protocol::ids::SittingId),
+        paper: None,
+    };
+    Some(cx.call_if_allowed(find).await??.exam)
+}
+
+/// Returns `None` for an exam of the board.
+pub(crate) async fn test(cx: &Context, name: &str) -> Option<TestRow> {
+    let only = ListTests {
+        exam: Some(name.to_owned()),
+        skip: None,
+    };
+    cx.call_if_allowed(only).await?.tests.pop()
+}
+
+/// Returns whether an exam that the caller can see is an examiner's test. The sole officer's own tests are not.
+pub(crate) async fn is_examiners(cx: &Context, name: &str) -> bool {
+    cx.is_examiner() || test(cx, name).await.is_some_and(|row| row.owner.is_some())
 }
 
 /// Returns the recent exams for a picker. If the exam `name` is older, it is added at the front.
@@ -49,6 +77,9 @@ pub(crate) async fn sitting(cx: &Context, id: u32) -> Result<Option<SittingRow>,
             .find(|row| row.id == id)
         {
             return Ok(Some(row));
+        }
+        if recent && let Some(test) = unlisted(cx, None, Some(id)).await {
+            return Ok(test.sittings.into_iter().find(|row| row.id == id));
         }
     }
     Ok(None)

@@ -10,6 +10,8 @@ use crate::prelude::*;
 const EXAMS: &str = "/exams";
 const BATCHES: &str = "/batches";
 const TODAY: &str = "/today";
+const TESTS: &str = "/tests";
+const TERM: &str = "/term";
 
 /// A page's position in the console's navigation.
 pub(crate) struct Position {
@@ -21,9 +23,17 @@ pub(crate) struct Position {
 
 /// Returns the menu entries that the caller may see, as pairs of path and label.
 pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
+    if cx.is_examiner() {
+        return vec![
+            (TESTS, t("tests.tests")),
+            ("/banks", t("tests.banks")),
+            (TERM, t("common.marks")),
+        ];
+    }
     let all = [
         (Permission::Status, TODAY, t("layout.today")),
         (Permission::Overview, EXAMS, t("common.exams")),
+        (Permission::Records, TESTS, t("tests.tests")),
         (Permission::Overview, BATCHES, t("batches.batches")),
         (Permission::Candidates, "/candidates", t("common.candidates")),
         (Permission::Content, "/papers", t("common.papers")),
@@ -31,7 +41,12 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
         (Permission::Records, "/people", t("common.people")),
     ];
     all.into_iter()
-        .filter(|(permission, path, _)| cx.may(*permission) && (*path != BATCHES || cx.has_batches()))
+        .filter(|(permission, path, _)| match *path {
+            _ if !cx.may(*permission) => false,
+            BATCHES => cx.has_batches(),
+            TESTS => cx.has_examiners(),
+            _ => true,
+        })
         .map(|(_, path, name)| (path, name))
         .collect()
 }
@@ -59,7 +74,7 @@ impl Position {
             (None, Some(name)) => Self::under_exam(cx, name).await,
             (None, None) => None,
         };
-        let mut position = found.unwrap_or_else(|| Self::under_entry(cx, section_of(&parts)));
+        let mut position = found.unwrap_or_else(|| Self::under_entry(cx, section_of(cx, &parts)));
         if let ["exams", exam, "objections", round, about, ..] = parts[..] {
             let all = format!("/exams/{exam}/objections");
             let questions = (
@@ -80,17 +95,18 @@ impl Position {
     }
 
     async fn under_exam(cx: &Context, name: &str) -> Option<Self> {
-        if !cx.may(Permission::Overview) {
+        if !cx.may_as_owner(Permission::Overview) {
             return None;
         }
         let exam = crate::lookup::exam(cx, name).await.ok()??;
-        let mut position = Self::under_entry(cx, EXAMS.into());
+        let is_examiners = crate::lookup::is_examiners(cx, &exam.name).await;
+        let mut position = Self::under_entry(cx, if is_examiners { TESTS } else { EXAMS }.into());
         position.trail.push((format!("/exams/{}", exam.name), exam.title));
         Some(position)
     }
 
     async fn under_sitting(cx: &Context, id: u32, parts: &[&str]) -> Option<Self> {
-        if !cx.may(Permission::Overview) {
+        if !cx.may_as_owner(Permission::Overview) {
             return None;
         }
         let sitting = crate::lookup::sitting(cx, id).await.ok()??;
@@ -102,7 +118,7 @@ impl Position {
             position
                 .trail
                 .push((format!("/marking/{id}"), t("common.marking").into()));
-        } else if cx.may(Permission::Status) {
+        } else if cx.may_as_owner(Permission::Status) {
             position.trail.push((format!("/sittings/{id}"), sitting.title));
         }
         Some(position)
@@ -110,8 +126,12 @@ impl Position {
 }
 
 /// Returns the menu entry for a path that names no known exam or sitting.
-fn section_of(parts: &[&str]) -> String {
+fn section_of(cx: &Context, parts: &[&str]) -> String {
     match parts {
+        ["term", ..] if cx.is_examiner() => TERM.into(),
+        ["banks" | "papers", ..] if cx.is_examiner() => "/banks".into(),
+        ["banks", ..] => "/papers".into(),
+        ["new-exam" | "exams" | "sittings", ..] if cx.is_examiner() => TESTS.into(),
         ["sittings"] => TODAY.into(),
         [
             "new-exam" | "term" | "board" | "applications" | "venues" | "sittings" | "cases",

@@ -6,6 +6,7 @@ pub(crate) mod access;
 pub(crate) mod by_batch;
 pub(crate) mod close;
 pub(crate) mod exam_day;
+pub(crate) mod examiners;
 mod labels;
 pub(crate) mod machines;
 pub(crate) mod mark;

@@ -12,11 +12,12 @@ use crate::{
         by_batch::{batches, roster},
         close::closings,
         exam_day::{amendments, cases, halls, readiness, today, troubled_venues},
+        examiners,
         machines::{invitations, members, one_pc},
         mark::{exam_marking, marks, stored_scores},
         prepare::{
             applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
-            new_exam, papers, sittings, slips, venues,
+            new_exam, papers, shared_banks, sittings, slips, venues,
         },
         publish::{class_marks, objections, portal, publications, results},
     },
@@ -40,7 +41,9 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
     let mut all = [
         people_and_machines(),
         on_one_pc(),
+        the_banks(),
         for_a_class(),
+        for_examiners(),
         before_the_day(),
         the_day_and_after(),
         the_halls(),
@@ -96,6 +99,15 @@ fn people_and_machines() -> Vec<Route> {
     }
 }
 
+fn the_banks() -> Vec<Route> {
+    routes! {
+        Get "/banks", prepare::shared_banks::ListBanks => shared_banks::page;
+        Upload "/banks", prepare::shared_banks::UploadSharedBank => shared_banks::share;
+        Get "/banks/parts/{part}", prepare::shared_banks::ReadBank => shared_banks::read;
+        Post "/banks/{bank}/unshare", prepare::shared_banks::UnshareBank => shared_banks::unshare;
+    }
+}
+
 fn on_one_pc() -> Vec<Route> {
     routes! {
         Get "/first", machines::one_pc::MakeFirstAccount => one_pc::first_account;
@@ -129,13 +141,24 @@ fn for_a_class() -> Vec<Route> {
     }
 }
 
+fn for_examiners() -> Vec<Route> {
+    routes! {
+        Get "/tests", access::examiners::ListTests => examiners::list;
+        Post "/exams/{exam}/options", access::examiners::SetTestOptions => examiners::set_options;
+        Post "/exams/{exam}/colleagues", access::examiners::SetColleagues => examiners::set_colleagues;
+        Post "/exams/{exam}/owner", access::examiners::GiveTest => examiners::give;
+        Post "/exams/{exam}/slips/code", prepare::slips::RenewSlip => slips::renew;
+        Post "/exams/{exam}/slips/hall-code", exam_day::halls::ReplaceTestCode => slips::replace_hall_code;
+    }
+}
+
 fn before_the_day() -> Vec<Route> {
     routes! {
         Get "/exams", prepare::exams::ListExams => exams::list;
-        Get "/new-exam", prepare::exams::CreateExam => new_exam::page;
-        Upload "/exams", prepare::exams::CreateExam => new_exam::create;
+        Get "/new-exam", prepare::class_tests::CheckClassTest => new_exam::page;
+        Upload "/exams", prepare::class_tests::CreateClassTest => new_exam::create;
         Get "/exams/{exam}/slips", prepare::slips::ListSlips => slips::page;
-        Post "/exams/{exam}/slips", prepare::slips::RegisterNames => slips::add;
+        Post "/exams/{exam}/slips", prepare::class_tests::AddLatecomers => slips::add;
         Get "/exams/{exam}", prepare::exams::ListExams => exam_work::page;
         Post "/exams/{exam}", prepare::exams::UpdateExam => exams::update;
         Post "/exams/{exam}/matches", prepare::exams::MatchChoices => exams::matching::save;
@@ -207,7 +230,7 @@ fn the_day_and_after() -> Vec<Route> {
         Post "/marking/{sitting}/{item}", mark::marks::GiveMark => marks::mark;
         Get "/results", mark::stored_scores::ListScoreSets => batches::older_list;
         Get "/results/{sitting}/{step}", mark::stored_scores::ListScoreSets => stored_scores::page;
-        Get "/results/{sitting}/{step}/content", mark::stored_scores::ListScoreSets => stored_scores::content;
+        Get "/results/{sitting}/{step}/content", mark::stored_scores::AnalyseItems => stored_scores::content;
         Get "/results/{sitting}/files/{table}", mark::stored_scores::ExportTable => stored_scores::file;
         Post "/results/{sitting}/scores", mark::stored_scores::ScoreSitting => stored_scores::score;
         Post "/results/{sitting}/decisions", mark::stored_scores::DecideReview => stored_scores::decide;
@@ -236,7 +259,7 @@ fn the_closing() -> Vec<Route> {
         Get "/exams/{exam}/closing", close::closings::ListEditions => closings::page;
         Get "/exams/{exam}/closing/preview", close::closings::PreviewClosing => closings::preview;
         Post "/exams/{exam}/closing", close::closings::CloseExam => closings::close;
-        Post "/exams/{exam}/closing/early", prepare::papers::WithdrawPaper => closings::class_test::end_early;
+        Post "/exams/{exam}/closing/early", close::endings::CloseTest => closings::class_test::end_early;
         Get "/exams/{exam}/editions/{number}", close::closings::ListEditions => closings::record;
         Get "/exams/{exam}/editions/{number}/{file}", close::closings::ExportClosing => closings::file;
         Get "/exams/{exam}/exceptions", close::closings::ListEditions => closings::exceptions::page;

@@ -1,7 +1,7 @@
 //! The console's texts, from `console/texts/en.toml`. They are plain text: templates escape them together with the
 //! values of their placeholders.
 
-use std::{collections::HashMap, fmt, sync::LazyLock};
+use std::{cell::Cell, collections::HashMap, fmt, sync::LazyLock};
 
 use papers::plural;
 
@@ -11,14 +11,40 @@ static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| parse(include
 static ALONE: LazyLock<HashMap<String, String>> =
     LazyLock::new(|| parse(include_str!("../texts/alone.toml")));
 
-tokio::task_local! {
-    /// Whether approvals need no second officer. It is set for each request, and selects the wording of the texts.
-    pub(crate) static IS_ALONE: bool;
+/// Whom a request's texts are worded for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Reader {
+    /// Staff of a board, whose acts need two officers.
+    Board,
+    /// Staff at one PC with a sole officer.
+    Alone,
+    Examiner,
 }
 
-/// Whether approvals need no second officer in the installation that serves this request.
+tokio::task_local! {
+    /// It is set for each request from the installation, and changed once the caller turns out to be an examiner.
+    pub(crate) static READER: Cell<Reader>;
+}
+
+fn reader() -> Reader {
+    READER.try_with(Cell::get).unwrap_or(Reader::Board)
+}
+
+/// Whether the caller of this request needs no second officer.
 pub(crate) fn is_alone() -> bool {
-    IS_ALONE.try_with(|is_alone| *is_alone).unwrap_or_default()
+    reader() != Reader::Board
+}
+
+/// Whether the caller of this request is an examiner, for code that has no `Context`.
+pub(crate) fn is_examiner() -> bool {
+    reader() == Reader::Examiner
+}
+
+/// Selects the wording for `caller` for the rest of this request.
+pub(crate) fn address(caller: &service::Caller) {
+    if caller.examiner().is_some() {
+        READER.with(|reader| reader.set(Reader::Examiner));
+    }
 }
 
 fn parse(file: &str) -> HashMap<String, String> {

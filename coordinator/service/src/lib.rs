@@ -167,6 +167,8 @@ impl Service {
             "paper-dealer",
             prepare::banks::dealer::run(service.clone(), tasks.child_token()),
         );
+        let closer = close::endings::closer::run(service.clone(), tasks.child_token());
+        tasks.spawn("test-closer", closer);
         tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
         service
     }
@@ -203,11 +205,18 @@ impl Service {
             .read(|state| state.candidate_count() > 0 || state.sittings_in(None).next().is_some())
     }
 
+    /// Returns whether any account is an examiner's. Removed accounts count, because their tests remain.
+    pub fn has_examiners(&self) -> bool {
+        self.centre
+            .read(|state| state.accounts().any(|one| one.profile.is_examiner()))
+    }
+
     /// Returns whether any sitting is too old to appear in lists of recent sittings.
     pub fn has_older_sittings(&self) -> bool {
         self.centre.read(|state| {
-            let recent = query::Recent::new(state, self.now());
-            state.sittings().any(|one| !recent.has_sitting(one))
+            let listed = query::Listed::for_board(state);
+            let recent = query::Recent::new(state, listed, self.now());
+            listed.sittings().any(|one| !recent.has_sitting(one))
         })
     }
 

@@ -92,6 +92,7 @@ fn profile(form: &Form) -> Result<Profile, ServiceError> {
         phone: form.text("phone"),
         roles,
         districts: form.all("district"),
+        examiner: form.has("examiner"),
     })
 }
 
@@ -167,13 +168,14 @@ pub(crate) async fn change(cx: Context) -> PageResult {
                 phone,
                 roles,
                 districts,
+                examiner,
                 ..
             } = profile(&cx.form)?;
             cx.call(EditAccount {
                 account,
                 body: ProfileEdit {
                     phone: Some(phone),
-                    roles: Some(roles),
+                    roles: (!examiner).then_some(roles),
                     districts: Some(districts),
                 },
             })

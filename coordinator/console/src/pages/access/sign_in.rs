@@ -107,7 +107,11 @@ pub(crate) async fn activate(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn own_account(cx: Context) -> PageResult {
-    let mut dealings = cx.call(ListDealings {}).await?;
+    let mut dealings = if cx.is_examiner() {
+        Vec::new()
+    } else {
+        cx.call(ListDealings {}).await?
+    };
     dealings.retain(|dealing| {
         let mut holders = dealing.holders.iter();
         holders.any(|one| one.account == cx.name() && !one.forfeited)

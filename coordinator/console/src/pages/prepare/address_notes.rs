@@ -20,7 +20,7 @@ struct AddressNotes {
 /// Renders the notes for all exams, or just for the exam `only`. Usually there are none.
 pub(crate) async fn html(cx: &Context, only: Option<&str>) -> Result<String, ServiceError> {
     let lan = cx.call_if_allowed(GetLan {}).await.unwrap_or_default();
-    let Some(address) = lan.address.filter(|_| cx.may(Permission::Manage)) else {
+    let Some(address) = lan.address.filter(|_| cx.may_as_owner(Permission::Manage)) else {
         return Ok(String::new());
     };
     let mut exams = Vec::new();

@@ -12,9 +12,9 @@ struct Work<'a> {
     exam: &'a ExamRow,
 }
 
-/// Shows the reduced page of an exam. Officers and auditors get the full page with all the exam's steps instead.
+/// Shows the reduced page of an exam. Officers, auditors and examiners get the full page with all the exam's steps instead.
 pub(crate) async fn page(cx: Context) -> PageResult {
-    if cx.may(Permission::Records) {
+    if cx.may_as_owner(Permission::Records) {
         return exams::page(cx).await;
     }
     let exam = &exams::named(&cx).await?;

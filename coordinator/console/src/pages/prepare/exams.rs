@@ -58,6 +58,9 @@ pub(crate) async fn asked(cx: &Context) -> Result<Option<ExamRow>, ServiceError>
 }
 
 pub(crate) async fn list(cx: Context) -> PageResult {
+    if cx.is_examiner() {
+        return Ok(Reply::Redirect("/tests"));
+    }
     let all = cx
         .call(ListExams {
             recent: !cx.form.has("older"),
@@ -140,6 +143,10 @@ pub(crate) fn tabs(exam: &ExamRow, open: &str) -> Vec<(&'static str, Text)> {
         ("marking", t("common.marking")),
         ("analysis", t("marking.analysis")),
     ];
+    if crate::texts::is_examiner() {
+        few.push(("rules", t("results.rules")));
+        return few;
+    }
     few.extend(exam.published.map(|_| ("objections", t("objections.objections"))));
     if exam.has_slips() && few.iter().any(|(part, _)| *part == open) {
         return few;

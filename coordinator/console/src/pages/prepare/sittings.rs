@@ -1,5 +1,6 @@
 //! The list of sittings, and the page that monitors one sitting.
 
+mod batch;
 pub(crate) mod plan;
 pub(crate) mod releases;
 pub(crate) mod shifts;
@@ -70,19 +71,22 @@ impl Sitting<'_> {
         problems::contact(self.overview, Some(&site.district))
     }
 
-    /// Returns `(is possible now, form value, label)` for each kind of change to the sitting.
     fn changes(&self) -> [(bool, &'static str, Text); 6] {
-        use SittingAction::{Cancel, MoreTime, Move, Notice, Paper, Replan, StartLate};
-        let can = |action| self.detail.can(action);
-        [
-            (can(Move) || can(Replan), "move", t("changes.move")),
-            (can(StartLate), "start-late", t("changes.start_late")),
-            (can(MoreTime), "more-time", t("changes.more_time")),
-            (can(Notice), "notice", t("changes.send_notice")),
-            (can(Paper), "paper", t("changes.another_paper")),
-            (can(Cancel), "cancel", t("changes.cancel_sitting")),
-        ]
+        changes(|action| self.detail.can(action))
     }
+}
+
+/// Returns `(is possible now, form value, label)` for each kind of change to a sitting.
+fn changes(can: impl Fn(SittingAction) -> bool) -> [(bool, &'static str, Text); 6] {
+    use SittingAction::{Cancel, MoreTime, Move, Notice, Paper, Replan, StartLate};
+    [
+        (can(Move) || can(Replan), "move", t("changes.move")),
+        (can(StartLate), "start-late", t("changes.start_late")),
+        (can(MoreTime), "more-time", t("changes.more_time")),
+        (can(Notice), "notice", t("changes.send_notice")),
+        (can(Paper), "paper", t("changes.another_paper")),
+        (can(Cancel), "cancel", t("changes.cancel_sitting")),
+    ]
 }
 
 pub(crate) async fn write_off(cx: Context) -> PageResult {
@@ -136,17 +140,24 @@ pub(crate) fn chosen_districts(form: &Form) -> Result<Vec<String>, ServiceError>
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let sitting = cx.form.get("sitting")?;
-    let (overview, progress) = tokio::try_join!(
-        crate::lookup::overview_with(&cx, sitting),
-        cx.call(GetProgress { sitting })
-    )?;
-    let (overview, detail) = (&*overview, &progress.detail);
+    let progress = cx.call(GetProgress { sitting }).await?;
+    if let Some(exam) = &progress.detail.sitting.exam
+        && crate::lookup::is_examiners(&cx, exam).await
+    {
+        return batch::page(&cx, &progress.detail);
+    }
+    let overview = crate::lookup::overview_with(&cx, sitting).await?;
+    boards_page(&cx, &overview, &progress).await
+}
+
+async fn boards_page(cx: &Context, overview: &Overview, progress: &Progress) -> PageResult {
+    let detail = &progress.detail;
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     let mut summary = Summary {
         counts: Counts::default(),
         ..Summary::of(&detail.sitting, overview, &requests)
     };
-    let mut problems = problems::all(&cx, overview);
+    let mut problems = problems::all(cx, overview);
     problems.retain(|one| {
         one.mark != "unknown"
             && one
@@ -186,11 +197,11 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         .iter()
         .filter(|row| row.reserve_of.is_some_and(|of| of.0 == detail.sitting.id))
         .collect();
-    let chart = course(&progress, overview, summary.is_now.then_some(overview.at));
+    let chart = course(progress, overview, summary.is_now.then_some(overview.at));
     Reply::page(
         &detail.sitting.label,
         &Sitting {
-            cx: &cx,
+            cx,
             overview,
             detail,
             summary,

@@ -6,12 +6,13 @@ use exams::Patch;
 use lists::names_file::NamesFile;
 use ops_api::{
     SittingRow,
-    exam_day::halls::{HallSheet, MakeHallSheets},
+    exam_day::halls::{HallSheet, MakeHallSheets, MakeTestSheets, ReplaceTestCode},
     machines::districts::ListDistricts,
     prepare::{
+        class_tests::{AddLatecomers, ListedName},
         exams::{ExamAction, ExamRow},
         registrations::{CorrectRegistration, Correction},
-        slips::{ListSlips, RegisterNames, Slip},
+        slips::{ListSlips, RenewSlip, Slip},
     },
     publish::class_marks::roll_order,
 };
@@ -23,6 +24,8 @@ use crate::prelude::*;
 #[derive(Template)]
 #[template(path = "prepare/slips/page.html")]
 struct Slips<'a> {
+    /// Whether this is an examiner's test, whose invigilator's code acts only on its own people.
+    is_examiners: bool,
     exam: &'a ExamRow,
     sittings: Vec<SittingRow>,
     now: i64,
@@ -30,6 +33,8 @@ struct Slips<'a> {
     /// The candidate numbers whose slips are shown; empty for all.
     only: Vec<String>,
     halls: Vec<HallSheet>,
+    /// Why an invigilator's slip may not work.
+    warnings: Vec<String>,
 }
 
 #[derive(Template)]
@@ -53,6 +58,10 @@ impl Slips<'_> {
             .collect()
     }
 
+    fn takes_ids(&self) -> bool {
+        self.is_examiners || self.all.iter().any(|slip| !slip.id.is_empty())
+    }
+
     fn shows(&self, slip: &Slip) -> bool {
         self.only.is_empty() || self.only.contains(&slip.number.to_string())
     }
@@ -64,6 +73,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         return Ok(Reply::Moved(format!("/exams/{}/cards", exam.name)));
     }
     let mut slips = Slips {
+        is_examiners: crate::lookup::is_examiners(&cx, &exam.name).await,
         exam,
         sittings: exam.joined_sittings(),
         all: cx
@@ -78,10 +88,15 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             .map(str::to_owned)
             .collect(),
         halls: Vec::new(),
+        warnings: Vec::new(),
         now: cx.now(),
     };
-    if slips.only.is_empty() {
+    if slips.only.is_empty() && !slips.is_examiners {
         slips.halls = invigilators(&cx, &slips).await?;
+    } else if slips.only.is_empty() && slips.sittings.iter().any(|row| !row.is_closed && !row.cancelled) {
+        let exam = exam.name.clone();
+        let made = cx.call(MakeTestSheets { exam }).await?;
+        (slips.halls, slips.warnings) = (made.sheets, made.warnings);
     }
     Reply::page(t("slips.slips_of").with("title", &exam.title), &slips)
 }
@@ -162,6 +177,24 @@ pub(crate) async fn change_batch(cx: Context) -> PageResult {
     Ok(Reply::done("", t("slips.is_moved")))
 }
 
+/// Gives a candidate of an examiner's test a new access code. The board's staff do so on the candidate's page.
+pub(crate) async fn renew(cx: Context) -> PageResult {
+    let (exam, candidate) = (named(&cx).await?, cx.form.get("candidate")?);
+    let code = cx.call(RenewSlip { candidate }).await?;
+    code.ok_or_else(|| ServiceError::bad_request(t("tests.slip_cannot_be_renewed")))?;
+    let to = format!("/exams/{}/slips?only={candidate}", exam.name);
+    Ok(Reply::done(to, t("slips.is_renewed")))
+}
+
+pub(crate) async fn replace_hall_code(cx: Context) -> PageResult {
+    cx.call(ReplaceTestCode {
+        exam: cx.form.text("exam"),
+        day: cx.form.get("day")?,
+    })
+    .await?;
+    Ok(Reply::done("", t("tests.hall_code_is_replaced")))
+}
+
 fn is_for(slip: &Slip, row: &SittingRow) -> bool {
     slip.resit.or(slip.sitting) == Some(SittingId(row.id))
 }
@@ -183,9 +216,15 @@ pub(crate) async fn add(cx: Context) -> PageResult {
     let (names, district) = (cx.form.text("names"), DistrictId(district.id));
     let list = blocking::run(move || NamesFile::read(names.as_bytes(), district, &exam.electives)).await?;
     let people = list.map_err(ServiceError::input)?.people.into_iter();
-    let body = people.map(|one| Patch { sitting, ..one }).collect();
+    let id = cx.form.text("id");
+    let listed = |one| ListedName {
+        person: Patch { sitting, ..one },
+        id: id.clone(),
+        ..ListedName::default()
+    };
+    let body = people.map(listed).collect();
     let numbers = cx
-        .call(RegisterNames {
+        .call(AddLatecomers {
             exam: exam.name.clone(),
             body,
         })

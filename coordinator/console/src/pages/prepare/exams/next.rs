@@ -2,6 +2,7 @@
 
 use ops_api::{
     SittingRow,
+    close::endings::{Ending, EndingStep},
     prepare::exams::{ExamRow, ExamStep},
     publish::{
         class_marks::ShownMarks,
@@ -104,6 +105,28 @@ impl Next {
                 Some(stage) if stage.is_final() => Step::End.says(t("steps.result_is_published")),
                 Some(stage) => Step::Result.says(t("steps.stage_is_published").with("stage", stage.name())),
             },
+        }
+    }
+
+    /// Takes the next step of a test from the service, which also has the words for it.
+    pub(super) fn of_ending(exam: &ExamRow, ending: &Ending, now: i64) -> Self {
+        let at = |part: &str| format!("/exams/{}/{part}", exam.name);
+        let says = |step: Step| step.says(t("tests.next").with("next", ending.next.sentence()));
+        match (ending.step, coming(exam, now)) {
+            (EndingStep::Sit, _) if exam.step == ExamStep::Ready => {
+                says(Step::Day).link(at("slips"), t("slips.print_slips"))
+            }
+            (EndingStep::Sit, Some(row)) => {
+                says(Step::Day).link(format!("/sittings/{}", row.id), t("exams.watch_day"))
+            }
+            (EndingStep::Sit | EndingStep::NotSat, _) => says(Step::Day),
+            (EndingStep::Close, _) if ending.may_close && !ending.is_automatic => {
+                says(Step::Closing).link(at("closing"), t("exams.close_exam"))
+            }
+            (EndingStep::Close | EndingStep::Sign, _) => says(Step::Closing),
+            (EndingStep::Mark, _) => says(Step::Marking).link(at("marking"), t("steps.go_to_marking")),
+            (EndingStep::Show, _) => says(Step::Result).link(at("ranking"), t("slips.see_results")),
+            (EndingStep::Done, _) => says(Step::End).link(at("ranking"), t("slips.see_results")),
         }
     }
 

@@ -5,7 +5,11 @@ use std::borrow::Borrow;
 
 use ops_api::{
     ActKind, PaperRow, SittingRow,
-    access::approvals::{ListRequests, PendingRequest},
+    access::{
+        approvals::{ListRequests, PendingRequest},
+        examiners::TestRow,
+    },
+    close::endings::{Ending, GetEnding, WaitKind},
     machines::districts::ListDistricts,
     prepare::{
         exams::{ExamAction, ExamDetail, ExamProblem, ExamProblemKind, ExamRow, ExamStep, GetExam},
@@ -56,45 +60,40 @@ struct Steps<'a> {
     questions: Vec<Question>,
     /// HTML with notes on this PC's network address, such as an offer to reprint slips after it changed.
     address_notes: String,
+    /// `None` for an exam of the board.
+    test: Option<TestRow>,
+    /// `None` unless the page [follows the ending](Self::follows_ending).
+    ending: Option<Ending>,
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let name = || cx.form.text("exam");
     let detail = &cx.call(GetExam { exam: name() }).await?;
-    let (exam, rules) = (&detail.exam, cx.call(ListRules { exam: name() }).await?);
-    let mut all_sittings = cx.call(ListSittings { recent: true }).await?;
-    let recent = !cx.has_batches()
-        && exam
-            .sittings
-            .iter()
-            .all(|own| all_sittings.iter().any(|row| row.id == own.id));
-    if !recent {
-        all_sittings = cx.call(ListSittings { recent }).await?;
-    }
+    let exam = &detail.exam;
     let mut steps = Steps {
         cx: &cx,
         detail,
         exam,
         next: Next::of(exam, cx.now()),
-        papers: cx.call(ListPapers { recent }).await?,
-        all_sittings,
+        papers: Vec::new(),
+        all_sittings: Vec::new(),
         requests: cx.call_if_allowed(ListRequests {}).await.unwrap_or_default(),
-        has_districts: !cx.call(ListDistricts {}).await?.is_empty(),
-        has_venues: !cx.call(ListVenues {}).await?.is_empty(),
-        rules: rules.last().map(|row| super::rules_in_words(exam, &row.rules)),
+        has_districts: true,
+        has_venues: true,
+        rules: None,
         progress: None,
         shown: None,
         address_notes: crate::pages::prepare::address_notes::html(&cx, Some(&exam.name)).await?,
-        questions: detail.unmatched.iter().map(Question::of).collect(),
+        questions: Vec::new(),
+        test: crate::lookup::test(&cx, &exam.name).await,
+        ending: None,
     };
-    if exam.can(ExamAction::Results) {
-        steps.progress = cx.call_if_allowed(GetResultProgress { exam: name() }).await;
-    }
-    if exam.has_slips() && exam.can(ExamAction::Results) {
-        steps.shown = cx.call_if_allowed(GetShownMarks { exam: name() }).await;
-    }
-    if let Some(next) = steps.refined_next_step() {
-        steps.next = next;
+    if steps.follows_ending() {
+        let ending = cx.call(GetEnding { exam: name() }).await?;
+        steps.next = Next::of_ending(exam, &ending, cx.now());
+        steps.ending = Some(ending);
+    } else {
+        steps.load_all_steps().await?;
     }
     if steps.is_requested(steps.next.step) {
         steps.next = steps.next.step.says(t("steps.second_officer_must"));
@@ -103,6 +102,59 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 }
 
 impl Steps<'_> {
+    async fn load_all_steps(&mut self) -> Result<(), ServiceError> {
+        let (cx, exam) = (self.cx, self.exam);
+        let name = || exam.name.clone();
+        self.all_sittings = cx.call(ListSittings { recent: true }).await?;
+        let recent = !cx.has_batches()
+            && exam
+                .sittings
+                .iter()
+                .all(|own| self.all_sittings.iter().any(|row| row.id == own.id));
+        if !recent {
+            self.all_sittings = cx.call(ListSittings { recent }).await?;
+        }
+        self.papers = cx.call(ListPapers { recent }).await?;
+        self.has_districts = !cx.call(ListDistricts {}).await?.is_empty();
+        self.has_venues = !cx.call(ListVenues {}).await?.is_empty();
+        let rules = cx.call(ListRules { exam: name() }).await?;
+        self.rules = rules.last().map(|row| super::rules_in_words(exam, &row.rules));
+        self.questions = self.detail.unmatched.iter().map(Question::of).collect();
+        if exam.can(ExamAction::Results) {
+            self.progress = cx.call_if_allowed(GetResultProgress { exam: name() }).await;
+        }
+        if exam.has_slips() && exam.can(ExamAction::Results) {
+            self.shown = cx.call_if_allowed(GetShownMarks { exam: name() }).await;
+        }
+        if let Some(next) = self.refined_next_step() {
+            self.next = next;
+        }
+        Ok(())
+    }
+
+    fn is_examiners(&self) -> bool {
+        self.cx.is_examiner() || self.test.as_ref().is_some_and(|test| test.owner.is_some())
+    }
+
+    /// Returns whether the page is live, and takes its next step from the test's ending. It then reads none of the
+    /// board's lists, and computes no result.
+    fn follows_ending(&self) -> bool {
+        let closes_itself = self.test.as_ref().is_some_and(|test| test.options.closes_itself);
+        self.is_examiners() || (closes_itself && self.is_short())
+    }
+
+    fn is_held_up(&self) -> bool {
+        let waits = |one: &Ending| one.has_later_answers || !one.waits_for.is_empty();
+        self.test.as_ref().is_some_and(|test| test.is_blocked) || self.ending.as_ref().is_some_and(waits)
+    }
+
+    fn may_close(&self) -> bool {
+        let is_possible = self.exam.can(ExamAction::Close)
+            || self.exam.can(ExamAction::EndEarly)
+            || self.ending.as_ref().is_some_and(|one| one.may_close);
+        is_possible && !self.is_requested(Step::Closing)
+    }
+
     /// Returns a more precise next step than [`Next::of`], if the details on this page allow one.
     fn refined_next_step(&self) -> Option<Next> {
         let (exam, name) = (self.exam, &self.exam.name);
@@ -162,6 +214,7 @@ impl Steps<'_> {
         let has_all = |count: u64| exam.step >= ExamStep::Over || (count > 0 && count >= exam.registered);
         let is_planned = exam.sittings.iter().any(takes_place);
         let is_done = match step {
+            _ if self.ending.is_some() => step < self.next.step,
             Step::Applicants => exam.registered > 0,
             Step::Paper => is_planned,
             Step::Seats => has_all(exam.seated),
@@ -189,7 +242,7 @@ impl Steps<'_> {
     }
 
     fn offers(&self, action: ExamAction) -> bool {
-        self.cx.may(Permission::Manage) && self.exam.can(action)
+        self.cx.may_as_owner(Permission::Manage) && self.exam.can(action)
     }
 
     fn sittings(&self) -> Vec<SittingRow> {
@@ -198,7 +251,7 @@ impl Steps<'_> {
 
     /// Returns whether the page shows only the four steps of a class test.
     fn is_short(&self) -> bool {
-        self.exam.has_slips() && !self.cx.form.has("all")
+        self.is_examiners() || (self.exam.has_slips() && !self.cx.form.has("all"))
     }
 
     fn opened(&self) -> Vec<&SittingRow> {
@@ -275,8 +328,11 @@ impl Steps<'_> {
 
     /// Returns the exam's problems, except those that the form for unmatched electives and mediums already shows.
     fn problems(&self) -> Vec<&ExamProblem> {
-        let is_asked =
-            |kind| self.offers(ExamAction::Import) && matching::covers(&self.detail.unmatched, kind);
+        let is_asked = |kind| {
+            !self.questions.is_empty()
+                && self.offers(ExamAction::Import)
+                && matching::covers(&self.detail.unmatched, kind)
+        };
         let all = self.detail.problems.iter();
         all.filter(|one| !is_asked(one.kind)).collect()
     }

@@ -16,6 +16,8 @@ const WATCHERS = "viewer district officer engineer auditor";
 const ALLOWED = [
   [/ \/(live|me|me\/shares.*|sign-in.*|sign-out|activate|first|machines\/certificate|\{\*unknown\})?$/u, ALL],
   [/^Get \/(batches|exams|exams\/\{exam\}(\/marking)?)$/u, `${WATCHERS} content marker`],
+  [/ \/tests$/u, WATCHERS],
+  [/ \/banks/u, "officer"],
   [/one-pc|slips|make-up|draws| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
   [/portal\/(invite|remove)| \/time$/u, "officer engineer"],
   [/ \/portal$/u, "viewer officer engineer auditor"],
@@ -70,7 +72,7 @@ export async function activateAtThePage(device, name, invitation) {
 }
 
 /** Activates any account by the requests of that page, for stories that only begin there. */
-async function activate(device, name, invitation) {
+export async function activate(device, name, invitation) {
   const desk = Object.assign(await Desk.blank(device), { name });
   const send = async (more) => {
     const multipart = { account: name, invitation, password: PASSWORD, again: PASSWORD, ...more };

@@ -154,3 +154,15 @@ async fn browser_makes_a_class_test_with_two_officers() -> Result<()> {
     write_class_paper(&cluster.plan.data)?;
     run_in(&cluster, "new_exam.mjs", &[]).await
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn browser_holds_a_training_in_two_districts_without_an_officer() -> Result<()> {
+    if !super::is_ready() {
+        return Ok(());
+    }
+    let machines = Cluster::whole().coordinators(1).districts(&["mumbai", "pune"]);
+    let cluster = machines.start().await?;
+    let portal = Portal::of(&cluster).await?;
+    let files = [("PARIKSHA_PORTAL", Path::new(&portal.url))];
+    run_in(&cluster, "training.mjs", &files).await
+}

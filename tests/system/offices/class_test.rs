@@ -91,7 +91,8 @@ async fn browser_holds_a_term_from_one_pc() -> Result<()> {
     let printed = serve(&mut pc, "--name Modern").await?;
     in_browser(&lab, &printed, "term").await?;
     lecturers_bank()?.save(lab.folder.path().join("bank.xlsx"))?;
-    in_browser(&lab, &printed, "bank").await
+    in_browser(&lab, &printed, "bank").await?;
+    in_browser(&lab, &printed, "lecturers").await
 }
 
 /// Has five questions for each unit and worth. Only the sheets' names give the marks.

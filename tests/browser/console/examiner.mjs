@@ -1,0 +1,68 @@
+// An examiner at the console, whose presses and fields are counted, and what the stories of examiners share.
+import assert from "node:assert/strict";
+import { Desk } from "./desk.mjs";
+import { PASSWORD, activate } from "./people.mjs";
+
+/** Both keys are the first option. */
+export const questions = (subject) => ["stem,a,b,key", `What helps a child with ${subject}?,Practice,Haste,A`, `Who leads in ${subject}?,Pupil,Bell,A`];
+
+export class Examiner extends Desk {
+  actions = [];
+
+  static async signsIn(device, name) {
+    const examiner = Object.assign(new Examiner(), await Desk.open(device), { name });
+    await examiner.fill({ Name: name, Password: PASSWORD });
+    await examiner.follow("Sign in");
+    return examiner;
+  }
+
+  press(name, within) {
+    this.actions.push(name);
+    return super.press(name, within);
+  }
+
+  fill(values) {
+    this.actions.push(...Object.keys(values));
+    return super.fill(values);
+  }
+
+  /** Prints and bounds the actions since the last count. */
+  counts(what, most) {
+    const actions = this.actions.splice(0);
+    console.log(`${this.name}, ${what}: ${actions.length} actions: ${actions.join("; ")}`);
+    assert.ok(actions.length <= most, what);
+  }
+
+  /** The test's page is open, and changes without a reload. */
+  async seesMarksShown() {
+    await this.page.locator("#next.good").waitFor().catch((error) => this.fail(error));
+  }
+
+  /** Opens every link that her pages lead to. None is refused, and none speaks of what is the board's. Returns the addresses. */
+  async opensEveryLink() {
+    const found = new Set(["/tests"]);
+    for (const address of found) {
+      const response = await this.page.request.get(address);
+      assert.equal(response.status(), 200, `${this.name}: ${address}`);
+      if (!response.headers()["content-type"].startsWith("text/html") || response.headers()["content-disposition"]) continue;
+      const html = await response.text();
+      assert.doesNotMatch(html, /second officer|two officers|six digits/iu, address);
+      for (const [, link] of html.matchAll(/(?:<a [^>]*?href|data-load)="([^"#]+)/gu)) {
+        const url = new URL(link.replaceAll(/&(?:amp|#38);/gu, "&"), response.url());
+        if (url.origin === new URL(response.url()).origin && url.pathname !== "/sign-in") found.add(url.pathname + url.search);
+      }
+    }
+    return [...found];
+  }
+}
+
+/** `confirm` presses the form's button, and leaves an officer at the new account's page. */
+export async function addsExaminer(device, officer, fields, confirm) {
+  await officer.go("People");
+  await officer.press("Add an examiner…");
+  await officer.fill(fields);
+  const last = await confirm();
+  await last.press("Show the invitation");
+  const desk = await activate(device, fields.Name, await last.page.locator(".secret").innerText());
+  await desk.page.context().close();
+}

@@ -5,4 +5,5 @@ pub(crate) mod act;
 pub mod approvals;
 pub mod audit;
 pub mod examiners;
+pub mod named;
 pub mod officer_secret;

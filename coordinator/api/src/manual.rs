@@ -11,7 +11,9 @@ use serde_json::Value;
 
 use crate::{
     AttemptRow, ChangedRow, Method, OFFICER_HEADER, Operation, Parameter, Permission, PersonalData,
-    ProblemBody, ResultRow, Spec, Upload, Visit, download, operations,
+    ProblemBody, ResultRow, Spec, Upload, Visit,
+    access::{examiners, named::Named},
+    download, operations,
 };
 
 const REFERENCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference");
@@ -109,13 +111,18 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
     } else {
         ""
     };
+    let examiners = if examiners::OPERATIONS.contains(&spec.name) {
+        " An examiner may call it, about her own tests."
+    } else {
+        ""
+    };
     let status = if docs.response.is_some() { 200 } else { 204 };
     openapi::Operation {
         id: spec.name,
         method: spec.method.as_str(),
         path: spec.path,
         summary: summary.into(),
-        description: format!("{description}{dry_run}").trim().into(),
+        description: format!("{description}{examiners}{dry_run}").trim().into(),
         security: match spec.permission {
             Permission::Anyone => None,
             Permission::Host => Some("host"),
@@ -172,6 +179,11 @@ fn the_table_of_permissions_is_up_to_date() {
             other if other.shows_verdicts() => format!("{}; after the exam", Role::list(other.roles())),
             other => Role::list(other.roles()),
         };
+        let who = if examiners::OPERATIONS.contains(&spec.name) {
+            format!("{who}; examiner")
+        } else {
+            who
+        };
         let request = format!("{} {}", spec.method.as_str(), spec.path);
         [request, who, docs.summary_and_description().0.to_owned()]
     });
@@ -190,6 +202,21 @@ fn every_parameter_that_a_path_names_is_a_required_field_of_its_request() {
             .iter()
             .filter(|one| one.is_required && spec.has_path_parameter(one.name));
         assert_eq!(fields.count(), spec.path.matches('{').count(), "{}", spec.name);
+    }
+}
+
+#[test]
+fn every_parameter_that_an_examiner_can_send_is_classified() {
+    let all = declarations();
+    for name in examiners::OPERATIONS {
+        let (_, docs) = all.iter().find(|(spec, _)| spec.name == *name).unwrap();
+        for parameter in &docs.parameters {
+            assert!(
+                Named::by_parameter(parameter.name).is_some(),
+                "say in access/named.rs what `{}` of {name} names",
+                parameter.name
+            );
+        }
     }
 }
 

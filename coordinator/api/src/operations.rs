@@ -5,15 +5,15 @@
 
 use crate::{
     Operation, Spec, Visit,
-    access::{accounts, approvals, audit},
+    access::{accounts, approvals, audit, examiners},
     by_batch::roster,
-    close::{closings, screening},
+    close::{closings, endings, screening},
     exam_day::{amendments, cases, deliveries, halls, monitoring, overview, readiness},
     machines::{backups, districts, lan, logs, members, one_pc},
     mark::{marks, stored_scores},
     prepare::{
         allotment, banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
-        registrations, shares, shifts, sittings, slips, venues,
+        registrations, shared_banks, shares, shifts, sittings, slips, venues,
     },
     publish::{class_marks, objections, portal, publications, results},
 };
@@ -30,7 +30,9 @@ where
     V: sittings::Visitor + stored_scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
-    V: board::Visitor + roster::Visitor + banks::Visitor + allotment::Visitor,
+    V: endings::Visitor,
+    V: examiners::Visitor,
+    V: board::Visitor + roster::Visitor + banks::Visitor + shared_banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
     V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
@@ -53,11 +55,13 @@ where
     board::Visitor::visit_all(visitor);
     cards::Visitor::visit_all(visitor);
     slips::Visitor::visit_all(visitor);
+    examiners::Visitor::visit_all(visitor);
     class_tests::Visitor::visit_all(visitor);
     class_marks::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
     banks::Visitor::visit_all(visitor);
+    shared_banks::Visitor::visit_all(visitor);
     shifts::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);
@@ -68,6 +72,7 @@ where
     stored_scores::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);
+    endings::Visitor::visit_all(visitor);
     results::Visitor::visit_all(visitor);
     screening::Visitor::visit_all(visitor);
     publications::Visitor::visit_all(visitor);

@@ -8,3 +8,4 @@ pub(crate) mod acts;
 pub(crate) mod approvals;
 pub(crate) mod audit;
 pub(crate) mod authentication;
+pub(crate) mod gate;

@@ -37,9 +37,11 @@ pub(crate) fn exam(service: &Service, name: &str) -> Result<Exam, ServiceError> 
 }
 
 pub(crate) fn exam_in<'a>(state: &'a State, name: &str) -> Result<&'a Exam, ServiceError> {
-    state
-        .exam_named(name)
-        .map_err(|why| ServiceError::not_found(why.to_string()).remedy(Remedy::ListExams))
+    state.exam_named(name).map_err(|_| unknown_exam(name))
+}
+
+pub(crate) fn unknown_exam(name: &str) -> ServiceError {
+    ServiceError::not_found(format!("there is no exam {}", name.escape_debug())).remedy(Remedy::ListExams)
 }
 
 pub(crate) fn known_sitting(service: &Service, sitting: SittingId) -> Result<SittingId, ServiceError> {
@@ -72,4 +74,25 @@ pub(crate) fn class_test(service: &Service, name: &str) -> Result<Exam, ServiceE
         )));
     }
     Ok(found)
+}
+
+/// Like [`exam_in`], for a name in a request's body. For an examiner, an exam that she does not run does not exist.
+pub(crate) fn own_exam_in<'a>(
+    state: &'a State,
+    caller: &Caller,
+    name: &str,
+) -> Result<&'a Exam, ServiceError> {
+    let exam = exam_in(state, name)?;
+    let is_own = caller
+        .examiner()
+        .is_none_or(|own| state.runs_test(own, exam.id()));
+    is_own.then_some(exam).ok_or_else(|| unknown_exam(name))
+}
+
+/// Like [`class_test`], for a name in a request's body.
+pub(crate) fn own_class_test(service: &Service, caller: &Caller, name: &str) -> Result<Exam, ServiceError> {
+    service
+        .centre
+        .read(|state| own_exam_in(state, caller, name).map(drop))?;
+    class_test(service, name)
 }

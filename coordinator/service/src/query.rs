@@ -3,6 +3,7 @@
 
 pub(crate) mod halls;
 mod labels;
+mod listed;
 mod recent;
 pub(crate) mod shortfalls;
 mod sittings;
@@ -22,6 +23,7 @@ pub(crate) use self::sittings::{
 };
 pub(crate) use self::{
     labels::{full_title, label},
+    listed::Listed,
     recent::Recent,
 };
 

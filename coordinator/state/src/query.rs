@@ -216,7 +216,7 @@ impl State {
     }
 
     /// All sittings, past ones too, in the order of their ids.
-    pub fn sittings(&self) -> impl Iterator<Item = &Sitting> {
+    pub fn sittings(&self) -> impl DoubleEndedIterator<Item = &Sitting> {
         self.registry.sittings.values().map(|row| &row.sitting)
     }
 

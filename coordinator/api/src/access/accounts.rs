@@ -35,12 +35,12 @@ operations! {
     Get "/api/v1/accounts", Records,
     ListAccounts {} => Vec<AccountRow>;
 
-    /// Creates an account.
+    /// Creates an account, with roles or as an examiner.
     Post "/api/v1/accounts", Officers,
     AddAccount {} with Profile => Decided;
 
     /// Changes an account's phone, roles or districts. Somebody who becomes an officer must activate their account
-    /// again.
+    /// again. An examiner gets no role, and nobody else becomes an examiner.
     Post "/api/v1/accounts/{account}", Officers,
     EditAccount { account: String } with ProfileEdit => Decided;
 
@@ -157,11 +157,27 @@ pub struct Profile {
     /// The phone number at which colleagues reach the person.
     #[serde(default)]
     pub phone: String,
-    /// The roles, of which there is at least one.
+    /// The roles. An examiner has none, and anybody else has at least one.
+    #[serde(default)]
     pub roles: BTreeSet<Role>,
-    /// The districts to which the role `district` applies, by name or number.
+    /// The districts, by name or number, to which the role `district` applies, or in which an examiner may hold tests.
+    /// An examiner without districts may hold them in all.
     #[serde(default)]
     pub districts: Vec<String>,
+    /// Whether this is an examiner, who runs her own tests without approvals. It cannot be changed later.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub examiner: bool,
+}
+
+impl Profile {
+    /// Returns the roles' names with commas, or `examiner`.
+    pub fn roles_in_words(&self) -> String {
+        if self.examiner {
+            "examiner".into()
+        } else {
+            Role::list(&self.roles)
+        }
+    }
 }
 
 /// Changes to a profile. An omitted field keeps its value.

@@ -12,7 +12,6 @@ use ops_api::access::accounts::{
     ActivateAccount, Activation, ChangePassword, GetCaller, NewPassword, Profile, Secret, SignIn, SignInForm,
     SignOut, SignedIn,
 };
-use protocol::role::Role;
 use qrcode::{QrCode, render::unicode::Dense1x2};
 
 use crate::{
@@ -156,7 +155,7 @@ fn who(profile: &Profile) -> String {
     } else {
         format!("; {}", profile.districts.join(", "))
     };
-    format!("{} ({}{places})", profile.name, Role::list(&profile.roles))
+    format!("{} ({}{places})", profile.name, profile.roles_in_words())
 }
 
 fn choose_password() -> Result<Secret, Failure> {

@@ -14,7 +14,7 @@ use ops_api::{
     },
 };
 use protocol::{role::Role, time::Instant};
-use state::{AccessChange, Account, Act, Profile, State};
+use state::{AccessChange, Account, Act, Profile, Rejection, State, examiners::TESTS_LEVEL};
 
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, access::approvals, caller::OPS, machines::districts,
@@ -42,7 +42,11 @@ impl Handler for ListAccounts {
         service.require_upgrade()?;
         Ok(service.centre.read(|state| {
             let row = |one: &Account| AccountRow {
-                profile: shown(state, &one.profile),
+                profile: api::Profile {
+                    // A dismissed officer's account has no role either.
+                    examiner: one.profile.is_examiner() && !one.is_removed,
+                    ..shown(state, &one.profile)
+                },
                 since: one.since.0,
                 active: one.credentials.is_some() && !one.is_removed,
                 removed: one.is_removed,
@@ -68,12 +72,13 @@ impl Handler for EditAccount {
         let (held, edit) = (find(&service, &self.account)?.profile, self.body);
         let held = service.centre.read(|state| shown(state, &held));
         let roles = edit.roles.unwrap_or(held.roles);
-        let kept = roles.contains(&Role::District).then_some(held.districts);
+        let kept = (held.examiner || roles.contains(&Role::District)).then_some(held.districts);
         let edited = api::Profile {
             name: held.name,
             phone: edit.phone.unwrap_or(held.phone),
             roles,
             districts: edit.districts.or(kept).unwrap_or_default(),
+            examiner: held.examiner,
         };
         decide(
             &service,
@@ -204,12 +209,14 @@ pub(crate) fn shown(state: &State, profile: &Profile) -> api::Profile {
     api::Profile {
         name,
         phone,
+        examiner: profile.is_examiner(),
         roles,
         districts: districts.into_iter().map(|id| district_name(state, id)).collect(),
     }
 }
 
 pub(crate) fn stored(service: &Service, profile: api::Profile) -> Result<Profile, ServiceError> {
+    check_examiner(service, &profile)?;
     let districts = districts::find_all(service, &profile.districts)?;
     let profile = Profile {
         name: profile.name.trim().into(),
@@ -224,6 +231,17 @@ pub(crate) fn stored(service: &Service, profile: api::Profile) -> Result<Profile
         )));
     }
     Ok(profile)
+}
+
+/// The state takes any account without a role for an examiner's, so a role that was merely forgotten is refused here.
+fn check_examiner(service: &Service, profile: &api::Profile) -> Result<(), ServiceError> {
+    let why = match (profile.examiner, profile.roles.is_empty()) {
+        (true, true) => return service.require_level(TESTS_LEVEL, "an examiner's account"),
+        (false, false) => return Ok(()),
+        (true, false) => "an examiner cannot have a role; add a second account for that".to_owned(),
+        (false, true) => format!("give at least one role: {}", Role::list(&Role::ALL)),
+    };
+    Err(Rejection::Invalid(why).into())
 }
 
 async fn decide(service: &Service, caller: &Caller, change: AccessChange) -> Result<Decided, ServiceError> {

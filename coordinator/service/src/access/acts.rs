@@ -16,8 +16,8 @@ use protocol::{
 };
 use state::{
     AccessChange, Act, Command, Profile, State, SubjectCommand, cases::CaseCommand, closings::ClosingCommand,
-    deliveries::DeliveryCommand, departures::DepartureCommand, examiners::ExaminerCommand, locks::LockCommand, results::ResultCommand,
-    shares::ShareCommand, shifts::ShiftCommand,
+    deliveries::DeliveryCommand, departures::DepartureCommand, examiners::ExaminerCommand,
+    locks::LockCommand, results::ResultCommand, shares::ShareCommand, shifts::ShiftCommand,
 };
 
 use crate::{
@@ -137,7 +137,9 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
         SubjectCommand::Examiners(command) => of_test(state, command),
         SubjectCommand::SharedBanks(command) => Declaration::new(ActKind::Sharing, None)
             .with(|request| request.warning = Some(crate::prepare::shared_banks::in_words(state, command))),
-        SubjectCommand::ShownMarks(state::shown_marks::ShownMarksCommand::Show(exam, _)) => about_exam(ActKind::Publication, state, *exam).needs_code(),
+        SubjectCommand::ShownMarks(state::shown_marks::ShownMarksCommand::Show(exam, _)) => {
+            about_exam(ActKind::Publication, state, *exam).needs_code()
+        }
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),
         _ => undeclared(),

@@ -24,7 +24,10 @@ use protocol::{hash::Hash, role::Role};
 use state::{Profile, State};
 
 pub use self::idle::BrowserSession;
-use crate::{Caller, ErrorKind, Remedy, Service, ServiceError, caller::OPS, machines::districts, verdicts};
+use crate::{
+    Caller, ErrorKind, Remedy, Service, ServiceError, access::gate, caller::OPS, machines::districts,
+    verdicts,
+};
 
 /// The maximum length of a token. No valid token is longer, so a longer one is rejected without being hashed.
 const TOKEN_BYTES_MAX: usize = 256;
@@ -75,7 +78,7 @@ impl Service {
             .unwrap_or(Caller::Anonymous(credentials.address))
     }
 
-    /// Checks that the caller has `permission`, and may access the districts, markers and sittings named in
+    /// Checks that the caller has `permission`, and may access the districts, markers, sittings and tests named in
     /// `parameters`.
     pub(crate) async fn authorize(
         &self,
@@ -87,6 +90,8 @@ impl Service {
         if !caller.may_call(spec) {
             return Err(denied(caller, permission));
         }
+        self.centre
+            .read(|state| gate::check(state, caller, spec, parameters))?;
         for (name, value) in &parameters.0 {
             match (name.as_str(), caller.profile()) {
                 ("district", Some(_)) if !caller.scope(permission).sees(districts::find(self, value)?) => {

@@ -36,7 +36,7 @@ use state::{Act, Change, NewResit, SittingChange};
 
 use crate::{
     Caller, Handler, Service, ServiceError,
-    access::approvals,
+    access::{approvals, gate},
     lookup::{paper_ref, unknown_sitting},
     machines::districts,
     prepare::venues::names,
@@ -46,15 +46,15 @@ use crate::{
 const LANGUAGES: [&str; 4] = ["en", "hi", "mr", "ur"];
 
 impl Handler for PreviewChange {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let (change, venues) = change(&service, self.sitting, self.body)?;
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (change, venues) = change(&service, &caller, self.sitting, self.body)?;
         preview::of_change(&service, &change, &venues).await
     }
 }
 
 impl Handler for ChangeSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (change, venues) = change(&service, self.sitting, self.body)?;
+        let (change, venues) = change(&service, &caller, self.sitting, self.body)?;
         let plan = preview::plan(&service, &change, &venues)?;
         let who = if venues.is_empty() {
             "districts"
@@ -98,10 +98,12 @@ impl Handler for PlanResit {
 
 fn change(
     service: &Service,
+    caller: &Caller,
     id: SittingId,
     request: ChangeRequest,
 ) -> Result<(SittingChange, BTreeSet<Site>), ServiceError> {
     service.require_upgrade()?;
+    check_for_examiner(service, caller, &request)?;
     let sitting = service
         .centre
         .read(|state| state.sitting(id).cloned())
@@ -158,6 +160,26 @@ fn change(
         },
         venues,
     ))
+}
+
+/// Refuses an examiner's change that names exam centres, or a paper that is not hers.
+fn check_for_examiner(
+    service: &Service,
+    caller: &Caller,
+    request: &ChangeRequest,
+) -> Result<(), ServiceError> {
+    if caller.examiner().is_some() && !request.venues.is_empty() {
+        return Err(ServiceError::bad_request(
+            "a test is held at no exam centre; change its whole batch",
+        ));
+    }
+    if let api::Change::Paper { paper } = &request.change {
+        let paper = paper_ref(paper)?;
+        service
+            .centre
+            .read(|state| gate::check_paper(state, caller, paper))?;
+    }
+    Ok(())
 }
 
 /// Returns the districts to which a change applies if it names none. For a reserve, these are only the districts that

@@ -27,7 +27,7 @@ use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     caller::Scope,
     lookup::{self, known_sitting},
-    query::{CANDIDATES_AT_ONCE, district_name, working_roster},
+    query::{CANDIDATES_AT_ONCE, Listed, district_name, working_roster},
 };
 
 const FOUND_MAX: usize = 50;
@@ -173,10 +173,11 @@ fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[Candidat
     let mut matches = Vec::new();
     for ids in ids.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
+            let board = Listed::for_board(state);
             let ranked = |&id| {
                 let ranks = state
                     .entrants(id)
-                    .filter(|one| scope.sees(one.district))
+                    .filter(|one| scope.sees(one.district) && board.has_exam_or_none(one.group.exam()))
                     .filter_map(|one| {
                         let district = state.district(one.district).map_or("", |row| &row.name);
                         let application = one.group.exam().and_then(|exam| state.registered(exam, id));

@@ -5,7 +5,9 @@
 
 mod allotment;
 mod checker;
+pub(super) mod class_list;
 mod correction;
+pub(super) mod listed_people;
 mod lists;
 mod lock;
 mod matching;
@@ -14,6 +16,7 @@ mod possible;
 mod problems;
 mod registrations;
 mod slips;
+mod test_list;
 
 use exams::Registration;
 use ops_api::{
@@ -34,6 +37,7 @@ use state::{
     exam::{self, Exam, ExamCommand, ExamSettings},
 };
 
+pub(super) use self::possible::is_untouched;
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     caller::Scope,
@@ -47,8 +51,10 @@ impl Handler for ListExams {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (scope, now) = (caller.scope(Permission::Overview), service.now());
         Ok(service.centre.read(|state| {
-            let recent = query::Recent::new(state, now);
-            let exams = state.exams_where(|exam| !self.recent || recent.has_exam(exam));
+            let listed = query::Listed::new(state, &caller);
+            let recent = query::Recent::new(state, listed, now);
+            let exams =
+                state.exams_where(|exam| listed.has_exam(exam) && (!self.recent || recent.has_exam(exam)));
             let mut seen = std::collections::BTreeMap::<_, Vec<_>>::new();
             for row in query::sittings(
                 state,
@@ -170,7 +176,7 @@ fn row(state: &State, exam: &Exam, now: Instant) -> ExamRow {
 }
 
 /// Builds an exam's row without its list of sittings. It loads no registration.
-fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
+pub(super) fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     let offered = state
         .sittings_of(exam)
         .filter_map(|sitting| state.electives(sitting.paper));

@@ -44,8 +44,9 @@ impl Handler for ListSittings {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let scope = caller.scope(Permission::Overview);
         Ok(service.centre.read(|state| {
-            let recent = query::Recent::new(state, service.now());
-            let wanted = state
+            let listed = query::Listed::new(state, &caller);
+            let recent = query::Recent::new(state, listed, service.now());
+            let wanted = listed
                 .sittings()
                 .filter(|one| !self.recent || recent.has_sitting(one));
             query::sittings(state, wanted, |district| scope.sees(district))

@@ -1,10 +1,13 @@
 //! Labels for sittings. A label is a sitting's full title, followed by its number if another sitting has the same
-//! title. A reserve sitting uses the number of the one that it replaces.
+//! title. A reserve sitting uses the number of the one that it replaces. The sittings of an examiner's test are compared
+//! with no others, so that a label tells nothing of other people's tests.
 
 use std::collections::{BTreeSet, HashMap};
 
 use protocol::{ids::SittingId, sitting::Sitting};
 use state::State;
+
+use super::listed::Listed;
 
 /// Computes the labels of several sittings with a single pass over the exams.
 pub(super) struct Labels<'a> {
@@ -16,12 +19,19 @@ pub(super) struct Labels<'a> {
 
 impl<'a> Labels<'a> {
     pub(super) fn of(state: &'a State, sittings: &[&Sitting]) -> Self {
-        let wanted: BTreeSet<_> = sittings.iter().map(|one| exam_title(state, one)).collect();
+        let compared = sittings
+            .iter()
+            .filter(|one| Listed::for_board(state).has_sitting(one));
+        let wanted: BTreeSet<_> = compared.map(|one| exam_title(state, one)).collect();
         let all = state.unsorted_exams().map(Some).chain([None]);
         let mut owners = HashMap::new();
+        if wanted.is_empty() {
+            return Self { state, owners };
+        }
         for (exam, title) in all
             .map(|exam| (exam, exam.map(|exam| exam.settings.title.as_str())))
             .filter(|(_, title)| wanted.contains(title))
+            .filter(|(exam, _)| !state.is_examiners_exam(exam.map(state::exam::Exam::id)))
         {
             for one in state.sittings_in(exam.map(state::exam::Exam::id)) {
                 let id = original(state, one);
@@ -40,7 +50,9 @@ impl<'a> Labels<'a> {
             .owners
             .get(&(exam_title(self.state, sitting), sitting.title.as_str()))
         {
-            Some(owner) if *owner != Some(id) => format!("{title} (sitting {id})"),
+            Some(owner) if *owner != Some(id) && Listed::for_board(self.state).has_sitting(sitting) => {
+                format!("{title} (sitting {id})")
+            }
             Some(_) | None => title,
         }
     }

@@ -11,8 +11,10 @@ use protocol::{
 };
 use state::State;
 
+use super::listed::Listed;
+
 /// The number of newest sittings that are shown even if they are over.
-const NEWEST: u32 = 200;
+const NEWEST: usize = 200;
 /// How long a sitting is shown after its end, however many were planned since.
 const SHOWN_FOR_MS: i64 = 12 * 3_600_000;
 
@@ -23,10 +25,12 @@ pub(crate) struct Recent<'a> {
 }
 
 impl<'a> Recent<'a> {
-    pub(crate) fn new(state: &'a State, now: Instant) -> Self {
+    /// Counts only the `listed` sittings, so that nobody's tests push anybody else's exams out of a list.
+    pub(crate) fn new(state: &'a State, listed: Listed<'_>, now: Instant) -> Self {
+        let mut newest = state.sittings().rev().filter(|one| listed.has_sitting(one));
         Self {
             state,
-            first: state.first_of_newest_sittings(NEWEST),
+            first: newest.nth(NEWEST - 1).map_or(SittingId(0), |one| one.id),
             now,
         }
     }

@@ -10,6 +10,7 @@ mod differences;
 mod door;
 mod editions;
 mod endings;
+mod examiners;
 mod further_editions;
 mod hall;
 mod instants;

@@ -7,7 +7,7 @@ mod content;
 use std::{collections::BTreeSet, fmt};
 
 use numbered::numbered;
-use protocol::{codec, hash::Hash, ids::PaperRef, role::Role, site::Site, time::Instant};
+use protocol::{codec, hash::Hash, ids::PaperRef, site::Site, time::Instant};
 use serde::{Deserialize, Serialize};
 
 pub use self::content::{AccessChange, Change, KeyCorrection, NewResit, Profile, SittingChange};
@@ -300,11 +300,12 @@ impl fmt::Display for SittingChange {
 
 impl fmt::Display for AccessChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let described = |Profile {
-                             name, phone, roles, ..
-                         }: &Profile| match phone.as_str() {
-            "" => format!("{name} as {}", Role::list(roles)),
-            phone => format!("{name} (phone {phone}) as {}", Role::list(roles)),
+        let described = |profile: &Profile| {
+            let (name, roles) = (&profile.name, profile.roles_in_words());
+            match profile.phone.as_str() {
+                "" => format!("{name} as {roles}"),
+                phone => format!("{name} (phone {phone}) as {roles}"),
+            }
         };
         match self {
             Self::AddAccount(profile) => write!(f, "an account for {}", described(profile)),

@@ -6,6 +6,9 @@ use state::{AccessChange, State};
 pub(super) const OF_WRITE_OFF: &str =
     "whoever has no attempt gets the status `not received`, and every publication lists the write-off";
 
+pub(super) const OF_NEW_EXAMINER: &str =
+    "whoever runs a test can read its paper and its marks, and print its people's slips";
+
 /// Returns a warning for access changes that are risky while fewer than three officers can sign in.
 pub(super) fn of_access(state: &State, change: &AccessChange) -> Option<String> {
     let officers: Vec<_> = state

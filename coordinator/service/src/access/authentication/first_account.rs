@@ -38,6 +38,7 @@ impl Handler for MakeFirstAccount {
             phone: String::new(),
             roles: [Role::Officer, Role::Engineer].into(),
             districts: Vec::new(),
+            examiner: false,
         };
         let profile = accounts::stored(&service, profile)?;
         let credentials = Credentials {

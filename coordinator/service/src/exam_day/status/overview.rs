@@ -196,7 +196,7 @@ async fn compute(service: &Service) -> Result<Shared, ServiceError> {
         fill_lists(
             &mut overview,
             state,
-            Some(&query::Recent::new(state, now)),
+            Some(&query::Recent::new(state, query::Listed::for_board(state), now)),
             |_| true,
         );
         fill_not_known(&mut overview, &sites, &attendance);
@@ -212,7 +212,8 @@ fn fill_lists(
     recent: Option<&query::Recent<'_>>,
     sees: impl Fn(DistrictId) -> bool,
 ) {
-    let (listed, older): (Vec<_>, Vec<_>) = state
+    let board = query::Listed::for_board(state);
+    let (listed, older): (Vec<_>, Vec<_>) = board
         .sittings()
         .partition(|one| recent.is_none_or(|recent| recent.has_sitting(one)));
     let originals = listed.iter().filter(|one| {
@@ -226,7 +227,9 @@ fn fill_lists(
         .collect();
     overview.omits_older = !older.is_empty();
     overview.sittings = query::sittings(state, listed, sees);
-    overview.papers = query::papers(state, |paper| recent.is_none_or(|recent| recent.has_paper(paper)));
+    overview.papers = query::papers(state, |paper| {
+        board.has_paper(paper) && recent.is_none_or(|recent| recent.has_paper(paper))
+    });
 }
 
 /// Records the districts and venues whose counts are stale. A whole district is reported as not known only if all its

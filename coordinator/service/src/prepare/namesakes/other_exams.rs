@@ -132,9 +132,12 @@ fn find<T>(
     read_each(service, named, |state, (id, asked)| {
         people.push((*id, asked, key_of(state, exam, *id), state.exams_of(*id).to_vec()));
     });
-    let exams: Vec<_> = service
-        .centre
-        .read(|state| state.exams().into_iter().cloned().collect());
+    // Nothing is matched between an examiner's test and any other exam.
+    let exams: Vec<_> = service.centre.read(|state| {
+        let is_boards = |exam| !state.is_examiners_exam(Some(exam));
+        let others = state.exams_where(|other| is_boards(exam) && is_boards(other));
+        others.into_iter().cloned().collect()
+    });
     let mut found = Vec::new();
     for row in exams.into_iter().filter(|row| row.id() != exam) {
         let (other, mut candidates, mut namesakes) = (row.id(), BTreeSet::new(), BTreeSet::new());

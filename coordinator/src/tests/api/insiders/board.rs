@@ -145,7 +145,11 @@ impl Board {
                 .collect(),
             ..Profile::default()
         };
-        let approvers = if role == Role::Officer {
+        self.add_profile(name, profile).await;
+    }
+
+    pub(super) async fn add_profile(&mut self, name: &'static str, profile: Profile) {
+        let approvers = if profile.is_officer() {
             vec![None]
         } else {
             vec![Some("asha"), Some("bala")]

@@ -107,7 +107,7 @@ impl Board {
         self.get("setter", &format!("{FIRST}/questions")).await.unwrap()
     }
 
-    async fn answer(&self, item: u16, remedy: Value, mediums: &[&str]) -> Reply {
+    async fn rule_on(&self, item: u16, remedy: Value, mediums: &[&str]) -> Reply {
         let answer = json!({ "text": "PRIVATE answer\r\n", "remedy": remedy, "mediums": mediums });
         self.post("setter", &format!("{FIRST}/questions/1v1/{item}"), answer)
             .await

@@ -60,7 +60,9 @@ async fn absentees_and_a_district_with_one_shift_do_not_choose_the_scale() {
     assert_eq!(release.unwrap()["scales"], json!([scale]));
 
     let [morning, evening] = [1, 2].map(|id| board.members_of(id));
-    board.hold(&clock, [&morning[..1_500], &evening[..1_500]]).await;
+    board
+        .hold_shifts(&clock, [&morning[..1_500], &evening[..1_500]])
+        .await;
     board
         .place(
             morning[1_500..]
@@ -130,7 +132,7 @@ async fn a_draw_that_was_taken_back_or_kept_in_part_is_not_the_lot() {
     );
 
     board
-        .hold(&clock, [&[1, 2, 3, 4, 5, 6], &[7, 8, 9, 10, 11, 12]])
+        .hold_shifts(&clock, [&[1, 2, 3, 4, 5, 6], &[7, 8, 9, 10, 11, 12]])
         .await;
     board.close().await;
     assert_eq!(
@@ -154,7 +156,7 @@ async fn a_draw_that_other_exams_have_steered_is_not_the_lot() {
             .post("asha", "exams", json!({ "name": name, "title": name }))
             .await
             .unwrap();
-        let paper = board.seal(name).await;
+        let paper = board.seal_titled(name).await;
         board.plan_in(name, &paper, minutes, &["mumbai"]).await;
         let entry = |id| json!({ "number": id, "patch": { "preferences": [1] } });
         let entries = json!({ "entries": people.map(entry).collect::<Vec<_>>() });
@@ -210,7 +212,7 @@ async fn equate_on_all_papers_declares_their_mean_and_only_two_officers_change_i
     board
         .agree("rules", pass_rules(&json!({ "papers": equated })))
         .await;
-    let own = board.seal("Own").await;
+    let own = board.seal_titled("Own").await;
     board.plan_in("tet", &own, 180..220, &["pune"]).await;
     let scale = board.scale().await;
     assert_eq!(
@@ -221,7 +223,7 @@ async fn equate_on_all_papers_declares_their_mean_and_only_two_officers_change_i
     assert_has(&scale["warnings"], "has papers 1v1, 2v1 with fewer than 1500");
 
     let [morning, evening] = [1, 2].map(|id| board.members_of(id));
-    board.hold(&clock, [&morning, &evening]).await;
+    board.hold_shifts(&clock, [&morning, &evening]).await;
     let closing = board.post("asha", "exams/tet/closing", json!({})).await.unwrap();
     let wider = pass_rules(&json!({ "scale": ["1v1", "2v1", "3v1"] }));
     for officer in ["asha", "bala"] {
@@ -304,7 +306,7 @@ async fn taking_a_closing_back_restores_its_scale() {
         board.draw_seats(7).await;
         board.agree("rules", json!({ "scale": scale })).await;
         let [morning, evening] = [1, 2].map(|id| board.members_of(id));
-        board.hold(&clock, [&morning, &evening]).await;
+        board.hold_shifts(&clock, [&morning, &evening]).await;
         boards.push(board);
     }
     let (restored, lost) = (boards.pop().unwrap(), boards.pop().unwrap());

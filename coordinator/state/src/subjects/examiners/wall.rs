@@ -34,7 +34,6 @@ use crate::{
         plans::PlanCommand,
         portal::PortalCommand,
         results::ResultCommand,
-        shown_marks::ShownMarksCommand,
         slips::SlipCommand,
     },
 };
@@ -103,7 +102,7 @@ impl State {
         }
         self.check_one_side(&things)?;
         self.check_planned_batch(&stamped.command)?;
-        self.check_place(&stamped.command)
+        self.check_district_of_test(&stamped.command)
     }
 
     fn is_hers(&self, examiner: ExaminerId, thing: Thing<'_>) -> bool {
@@ -166,7 +165,7 @@ impl State {
     }
 
     /// Keeps an examiner's test on its district's own nodes, and its people out of the board's applications.
-    fn check_place(&self, command: &Command) -> Result<(), Rejection> {
+    fn check_district_of_test(&self, command: &Command) -> Result<(), Rejection> {
         let district_of = |exam: ExamId| {
             let test = self.test(exam).filter(|test| test.owner != ExaminerId::OFFICER);
             test.map(|test| test.district)
@@ -188,7 +187,7 @@ impl State {
                     ..
                 },
                 _,
-            ) => return self.check_place(wrapped.command()),
+            ) => return self.check_district_of_test(wrapped.command()),
             _ => return Ok(()),
         };
         match district.filter(|_| !is_within) {
@@ -334,9 +333,8 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
             | ResultCommand::Draft { exam, .. }
             | ResultCommand::Publish(exam, _),
         )
-        | S::ShownMarks(ShownMarksCommand::Show(exam, _))
         | S::Portal(PortalCommand::Schedule(exam, ..)) => vec![Exam(*exam)],
-        S::ShownMarks(ShownMarksCommand::NoteSharedCopy(paper)) => vec![Thing::Paper(*paper)],
+        S::ShownMarks(command) => vec![command.subject(Exam, Thing::Paper)],
         S::ClassLists(command) => [Exam(command.exam())]
             .into_iter()
             .chain(command.people().map(Person))

@@ -78,6 +78,15 @@ impl Profile {
         self.roles.is_empty()
     }
 
+    /// Returns the roles' names with commas, or `examiner`.
+    pub(crate) fn roles_in_words(&self) -> String {
+        if self.is_examiner() {
+            "examiner".into()
+        } else {
+            Role::list(&self.roles)
+        }
+    }
+
     /// Whether an examiner may hold tests in a district. One without districts may do so in all.
     pub fn examines_in(&self, district: DistrictId) -> bool {
         self.districts.is_empty() || self.districts.contains(&district)

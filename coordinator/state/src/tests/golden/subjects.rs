@@ -87,7 +87,19 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Banks(_)) {
             must_apply(&mut state, samples::publication(5));
         }
+        if matches!(golden.commands[0].1, SubjectCommand::ClassLists(_)) {
+            crate::class_lists::prepare_golden(&mut state);
+        }
         let mut founding = matches!(golden.commands[0].1, SubjectCommand::OnePc(_)).then(being_founded);
+        if matches!(golden.commands[0].1, SubjectCommand::Examiners(_)) {
+            founding = Some(crate::examiners::prepare_golden());
+        }
+        if matches!(golden.commands[0].1, SubjectCommand::SharedBanks(_)) {
+            founding = Some(with_uploaded_banks());
+        }
+        if matches!(golden.commands[0].1, SubjectCommand::ShownMarks(_)) {
+            founding = Some(with_a_test());
+        }
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
             // An exam has only one first closing, so the second form of it needs a state of its own.
@@ -122,6 +134,21 @@ fn before_closing() -> State {
         }
         apply(&mut state, command);
     }
+    state
+}
+
+fn with_uploaded_banks() -> State {
+    let mut state = with_an_exam();
+    for command in crate::shared_banks::golden_papers(&mut state) {
+        must_apply(&mut state, command);
+    }
+    state
+}
+
+fn with_a_test() -> State {
+    let mut state = with_an_exam();
+    must_apply(&mut state, Command::FinishUpgrade { level: 12 });
+    crate::shown_marks::prepare_golden(&mut state);
     state
 }
 

@@ -42,11 +42,11 @@ async fn a_callers_objections_have_their_own_numbers_and_such_a_number_answers_n
     assert_eq!(board.get("asha", FIRST).await.unwrap()["total"], 2);
     for item in [2, 3] {
         refused(
-            board.answer(item, json!("bonus"), &[]).await,
+            board.rule_on(item, json!("bonus"), &[]).await,
             "nobody has objected",
         );
     }
-    board.answer(1, json!("bonus"), &[]).await.unwrap();
+    board.rule_on(1, json!("bonus"), &[]).await.unwrap();
     board.import(vec![board.sealed(1, &[withdrawn(1)])]).await;
     let questions = board.questions().await;
     assert_eq!(
@@ -72,9 +72,9 @@ async fn a_callers_objections_have_their_own_numbers_and_such_a_number_answers_n
 async fn the_preview_warns_where_an_answer_and_the_result_disagree_and_a_later_publication_ends_a_round() {
     let board = Board::with_provisional_key(PAPER).await;
     board.import(vec![board.sealed(1, &[objection(1, "mr")])]).await;
-    board.answer(1, json!({ "key": "A" }), &[]).await.unwrap();
+    board.rule_on(1, json!({ "key": "A" }), &[]).await.unwrap();
     board.correct_key().await;
-    board.answer(1, Value::Null, &[]).await.unwrap();
+    board.rule_on(1, Value::Null, &[]).await.unwrap();
     assert_eq!(
         board.warnings().await[1],
         "objections to publication 1 were rejected, but the key of paper 1v1 was changed for them: question 1"

@@ -310,7 +310,7 @@ async fn many_objections_are_counted_paged_and_answered_at_once() {
         column(&board.questions().await, "objections"),
         json!([people, people, people])
     );
-    board.answer(1, Value::Null, &[]).await.unwrap();
+    board.rule_on(1, Value::Null, &[]).await.unwrap();
     assert_eq!(board.counts(1).await, [3 * people, 2 * people].map(u64::from));
     let page = board
         .get("asha", &format!("{FIRST}?skip={}", 3 * people - 150))

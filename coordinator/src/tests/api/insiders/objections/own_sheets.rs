@@ -27,7 +27,7 @@ async fn officers_answer_a_disputed_answer_and_the_experts_answer_does_not() {
     board.import(lists).await;
     assert_eq!(column(&board.questions().await, "objections"), json!([1, 1]));
     for item in [1, 2] {
-        board.answer(item, Value::Null, &[]).await.unwrap();
+        board.rule_on(item, Value::Null, &[]).await.unwrap();
     }
     assert_eq!(board.counts(1).await, [3, 1]);
 

@@ -182,7 +182,7 @@ async fn only_what_is_scheduled_leaves_the_centre_with_its_times_answers_and_not
         "{warnings}"
     );
     board.import(vec![board.sealed(1, &[objection(1, "mr")])]).await;
-    board.answer(1, Value::Null, &[]).await.unwrap();
+    board.rule_on(1, Value::Null, &[]).await.unwrap();
     let held = Schedule::open(stick.file("tet.schedule").await).unwrap();
     assert_eq!(held.rounds[&2].timing.live_at.0, later);
     let answer = held

@@ -55,14 +55,14 @@ async fn accepted_objections_become_one_correction_and_the_preview_warns_until_t
     );
     refused(board.correction().await, "no accepted objection waits");
 
-    let given = board.answer(1, json!({ "key": "A" }), &[]).await.unwrap();
+    let given = board.rule_on(1, json!({ "key": "A" }), &[]).await.unwrap();
     assert_eq!(
         [&given["new_key"], &given["answer"]["text"]],
         ["Pune (1 mark)", "PRIVATE answer"]
     );
-    board.answer(2, json!("drop"), &["Urdu", "kn"]).await.unwrap();
-    board.answer(3, json!("bonus"), &[]).await.unwrap();
-    board.answer(3, json!({ "also": "Torna" }), &[]).await.unwrap();
+    board.rule_on(2, json!("drop"), &["Urdu", "kn"]).await.unwrap();
+    board.rule_on(3, json!("bonus"), &[]).await.unwrap();
+    board.rule_on(3, json!({ "also": "Torna" }), &[]).await.unwrap();
     let warnings = board.warnings().await;
     assert!(
         warnings.len() == 2 && warnings[1].ends_with("question 1, 2, 3"),
@@ -130,7 +130,7 @@ async fn a_remedy_that_does_not_fit_or_changes_nothing_is_refused_and_not_stored
         (1, Value::Null, &["ur"], "a rejection is for all"),
         (4, json!("drop"), &[], "has no question 4"),
     ] {
-        refused(board.answer(item, remedy, mediums).await, words);
+        refused(board.rule_on(item, remedy, mediums).await, words);
     }
     board.send("setter", "papers?title=Next", PAPER).await.unwrap();
     let answer = json!({ "text": "x", "remedy": { "key": "C" } });
@@ -150,7 +150,7 @@ async fn the_correction_means_the_right_question_where_each_section_is_numbered_
     let board = Board::with_provisional_key(paper).await;
     board.import(vec![board.sealed(1, &[objection(2, "mr")])]).await;
     assert_eq!(
-        board.answer(2, json!({ "key": "B" }), &[]).await.unwrap()["new_key"],
+        board.rule_on(2, json!({ "key": "B" }), &[]).await.unwrap()["new_key"],
         "f (1 mark)"
     );
     let changes = board.correct_key().await;
@@ -224,8 +224,8 @@ async fn an_answer_can_spread_a_question_or_give_its_marks_for_attempts() {
     board
         .import(vec![board.sealed(1, &[1, 2].map(|item| objection(item, "ur")))])
         .await;
-    board.answer(1, json!("spread"), &[]).await.unwrap();
-    board.answer(2, json!("bonus"), &[]).await.unwrap();
+    board.rule_on(1, json!("spread"), &[]).await.unwrap();
+    board.rule_on(2, json!("bonus"), &[]).await.unwrap();
     assert!(
         board
             .correct_key()
@@ -233,7 +233,7 @@ async fn an_answer_can_spread_a_question_or_give_its_marks_for_attempts() {
             .to_string()
             .contains("spread over the rest")
     );
-    board.answer(2, json!("attempted"), &[]).await.unwrap();
+    board.rule_on(2, json!("attempted"), &[]).await.unwrap();
     assert_eq!(
         board.correct_key().await[0]["after"],
         "bonus: only those who answered it have its marks"

@@ -25,7 +25,7 @@ impl Board {
     /// Candidates from 1 on are in Mumbai. Shift 1 is there in an hour, and shift 2 there and in Pune in three.
     pub(super) async fn in_two_shifts(clock: Arc<SkippingClock>, people: u32) -> Self {
         let board = Self::on(Cluster::start_on(clock, &[], |_| ()).await, Mode::Exam, PAPER).await;
-        let evening = board.seal("Evening").await;
+        let evening = board.seal_titled("Evening").await;
         let halls: Vec<_> = (1..=20)
             .map(|name| json!({ "name": name.to_string(), "seats": 100, "accessible": false }))
             .collect();
@@ -41,7 +41,7 @@ impl Board {
         board
     }
 
-    pub(super) async fn seal(&self, title: &str) -> String {
+    pub(super) async fn seal_titled(&self, title: &str) -> String {
         let (path, text) = (format!("papers?title={title}"), PAPER.replace("SECRET", title));
         let sealed = self.send("setter", &path, &text).await.unwrap();
         sealed["paper"].as_str().unwrap().to_owned()
@@ -84,7 +84,7 @@ impl Board {
     }
 
     /// These people sit the two shifts, and the day ends. The first shift's paper is the easier one.
-    pub(super) async fn hold(&self, clock: &SkippingClock, shifts: [&[u32]; 2]) {
+    pub(super) async fn hold_shifts(&self, clock: &SkippingClock, shifts: [&[u32]; 2]) {
         for (sitting, people) in (1..).zip(shifts) {
             self.release(&format!("{sitting}v1")).await;
             clock.skip(61 * MINUTE);

@@ -7,7 +7,6 @@ use protocol::{
     choices::{self, Choices},
     hall::Seat,
     ids::{CandidateId, ItemNo, PaperRef, SittingId},
-    role::Role,
 };
 
 use crate::{
@@ -275,7 +274,7 @@ impl Reader<'_> {
             profile.name.clone(),
             [
                 ("phone", profile.phone.clone()),
-                ("roles", Role::list(&profile.roles)),
+                ("roles", profile.roles_in_words()),
                 ("districts", districts),
             ],
         );

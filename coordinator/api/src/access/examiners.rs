@@ -1,0 +1,245 @@
+//! Tests and their examiners. A test is an exam with an owner, who runs it alone. An examiner is an account without a
+//! role, which may call only [`OPERATIONS`], and only about its own tests.
+
+use protocol::ids::SittingId;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Decided, Operation, PaperRow,
+    access::accounts,
+    exam_day::{amendments, overview},
+    machines::{districts, lan, one_pc},
+    operation::operations,
+    prepare::{
+        banks, class_tests,
+        exams::{self, ExamRow, ExamStep},
+        papers, shared_banks, sittings, slips,
+    },
+};
+
+/// The names of the operations that an examiner may call. The service checks what their parameters name. Each handler
+/// must itself check what its body names, and must list nothing of the board's or of another examiner's.
+pub const OPERATIONS: &[&str] = &[
+    // Her own account, and the installation.
+    accounts::GetCaller::SPEC.name,
+    accounts::ChangePassword::SPEC.name,
+    accounts::SignOut::SPEC.name,
+    lan::GetLan::SPEC.name,
+    one_pc::GetInstallation::SPEC.name,
+    districts::ListDistricts::SPEC.name,
+    // Her tests.
+    ListTests::SPEC.name,
+    FindTest::SPEC.name,
+    SetTestOptions::SPEC.name,
+    SetColleagues::SPEC.name,
+    exams::ListExams::SPEC.name,
+    exams::GetExam::SPEC.name,
+    sittings::ListSittings::SPEC.name,
+    class_tests::CheckClassTest::SPEC.name,
+    class_tests::CreateClassTest::SPEC.name,
+    class_tests::AddLatecomers::SPEC.name,
+    class_tests::HideExam::SPEC.name,
+    // Papers and banks.
+    banks::CountBank::SPEC.name,
+    banks::ListDraws::SPEC.name,
+    banks::PreviewDraw::SPEC.name,
+    banks::DrawPapers::SPEC.name,
+    banks::TracePaper::SPEC.name,
+    shared_banks::ListBanks::SPEC.name,
+    shared_banks::ReadBank::SPEC.name,
+    papers::ListPapers::SPEC.name,
+    papers::ImportPaper::SPEC.name,
+    papers::ExportPaper::SPEC.name,
+    // People and slips.
+    slips::RegisterNames::SPEC.name,
+    slips::ListSlips::SPEC.name,
+    slips::RegisterAgain::SPEC.name,
+    slips::RenewSlip::SPEC.name,
+    crate::prepare::registrations::CorrectRegistration::SPEC.name,
+    // The day of the test.
+    crate::exam_day::halls::MakeTestSheets::SPEC.name,
+    crate::exam_day::halls::ReplaceTestCode::SPEC.name,
+    class_tests::StartNow::SPEC.name,
+    class_tests::ReplacePaper::SPEC.name,
+    class_tests::EndEarly::SPEC.name,
+    class_tests::PlanMakeUp::SPEC.name,
+    overview::GetProgress::SPEC.name,
+    amendments::GetSitting::SPEC.name,
+    amendments::PreviewChange::SPEC.name,
+    amendments::ChangeSitting::SPEC.name,
+    // Closing and marking.
+    crate::close::endings::GetEnding::SPEC.name,
+    crate::close::endings::CloseTest::SPEC.name,
+    crate::close::closings::PreviewClosing::SPEC.name,
+    crate::close::closings::CloseExam::SPEC.name,
+    crate::close::closings::ListEditions::SPEC.name,
+    crate::close::closings::ListArrivals::SPEC.name,
+    crate::close::closings::PreviewException::SPEC.name,
+    crate::close::closings::AdmitException::SPEC.name,
+    crate::mark::marks::GetMarkingStatus::SPEC.name,
+    crate::mark::marks::GetMarkedQuestion::SPEC.name,
+    crate::mark::marks::GetScript::SPEC.name,
+    crate::mark::marks::GiveMark::SPEC.name,
+    crate::mark::stored_scores::ListReviews::SPEC.name,
+    crate::mark::stored_scores::DecideReview::SPEC.name,
+    crate::mark::stored_scores::AnalyseItems::SPEC.name,
+    papers::PreviewKey::SPEC.name,
+    papers::CorrectKey::SPEC.name,
+    crate::publish::class_marks::PreviewSharedKey::SPEC.name,
+    crate::publish::class_marks::ShareKey::SPEC.name,
+    crate::publish::results::ListRules::SPEC.name,
+    crate::publish::results::PreviewRules::SPEC.name,
+    crate::publish::results::SetRules::SPEC.name,
+    crate::publish::results::GetResultProgress::SPEC.name,
+    // Marks.
+    crate::publish::class_marks::GetShownMarks::SPEC.name,
+    crate::publish::class_marks::ShowMarks::SPEC.name,
+    crate::publish::class_marks::ListMarkedSheets::SPEC.name,
+    crate::publish::results::ListExamResults::SPEC.name,
+    crate::publish::results::ExplainResult::SPEC.name,
+    crate::publish::results::ExportExamResults::SPEC.name,
+    crate::publish::results::SummariseExam::SPEC.name,
+];
+
+/// The maximum number of tests in one reply of [`ListTests`].
+pub const TESTS_AT_ONCE: usize = 50;
+
+operations! {
+    /// Lists the tests, the newest first, 50 at a time. An examiner gets her own, and officers and auditors get all.
+    /// Other roles get only titles and times, and the role `district` only those of its own districts.
+    Get "/api/v1/tests", Status,
+    ListTests {
+        /// Lists only the test of this name. The list is empty for an exam that is no test.
+        exam: Option<String>,
+        /// How many of the newest tests to leave out.
+        skip: Option<u32>,
+    } => TestList;
+
+    /// Returns the rows of one test, which the lists of exams, sittings and papers leave out for the board's staff. Give
+    /// one of the parameters. The result is null if it names nothing that belongs to a test.
+    Get "/api/v1/tests/find", Records,
+    FindTest {
+        /// The test's name.
+        exam: Option<String>,
+        /// One of its sittings.
+        sitting: Option<SittingId>,
+        /// One of its papers, such as `2v1`.
+        paper: Option<String>,
+    } => Option<FoundTest>;
+
+    /// Changes whether a test closes by itself, and whether its candidates see their rank.
+    Post "/api/v1/exams/{exam}/options", Officers,
+    SetTestOptions { exam: String } with TestOptionsChange => Decided;
+
+    /// Replaces a test's further examiners, who may do all that its owner may.
+    Post "/api/v1/exams/{exam}/colleagues", Officers,
+    SetColleagues { exam: String } with Colleagues => Decided;
+
+    /// Gives a test to another examiner. Its former owner and colleagues lose it.
+    Post "/api/v1/exams/{exam}/owner", Officers,
+    GiveTest { exam: String } with NewOwner => Decided;
+}
+
+/// One page of the list of tests.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct TestList {
+    /// At most 50 tests, the newest first.
+    pub tests: Vec<TestRow>,
+    /// The number of all tests that the caller may see.
+    pub total: u64,
+}
+
+/// A test. For roles other than officer and auditor, `owner`, `colleagues`, `options` and `registered` are empty.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct TestRow {
+    /// The exam's short name, which commands and paths use.
+    pub name: String,
+    /// The title that candidates see.
+    pub title: String,
+    /// The name of the examiner who owns it. Null for a test of one PC's sole officer.
+    pub owner: Option<String>,
+    /// The names of its further examiners.
+    pub colleagues: Vec<String>,
+    /// The name of the district whose exam servers hold it.
+    pub district: String,
+    /// The choices that its examiners can change at any time.
+    pub options: TestOptions,
+    /// Its batches and make-ups, in the order of their start.
+    pub batches: Vec<TestBatch>,
+    /// The number of candidates, not counting removed ones.
+    pub registered: u64,
+    /// How far it has come.
+    pub step: ExamStep,
+    /// Whether its examiner has hidden it from the console's lists.
+    pub is_hidden: bool,
+    /// Whether one of its batches cannot start, because an exam of the board sits in the district on that day.
+    pub is_blocked: bool,
+}
+
+/// A test, in the forms of the ordinary lists.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct FoundTest {
+    /// The test as an exam, with its sittings.
+    pub exam: ExamRow,
+    /// The papers of its sittings.
+    pub papers: Vec<PaperRow>,
+}
+
+/// One batch or make-up of a test.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct TestBatch {
+    /// The number of its sitting.
+    pub sitting: SittingId,
+    /// Its title, such as `Morning`.
+    pub title: String,
+    /// From when attempts may start.
+    pub opens: i64,
+    /// Until when attempts may start.
+    pub closes: i64,
+    /// Whether it cannot start, because an exam of the board sits in the district on that day.
+    pub is_blocked: bool,
+}
+
+/// The choices that a test's examiners can change at any time.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct TestOptions {
+    /// Whether the test closes once its last batch is over and every answer has arrived. A test without essays then
+    /// shows the marks, without the answers.
+    pub closes_itself: bool,
+    /// Whether candidates see their rank and percentile.
+    pub shows_rank: bool,
+}
+
+/// Changes to a test's options. A field that is null keeps its value.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct TestOptionsChange {
+    /// Whether the test closes by itself.
+    pub closes_itself: Option<bool>,
+    /// Whether candidates see their rank and percentile.
+    pub shows_rank: Option<bool>,
+}
+
+/// The further examiners of a test.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Colleagues {
+    /// The names of at most 20 examiners' accounts. An empty list leaves the test to its owner.
+    pub names: Vec<String>,
+}
+
+/// The examiner who is to own a test.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct NewOwner {
+    /// The name of an examiner's account.
+    pub examiner: String,
+}

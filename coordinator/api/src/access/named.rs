@@ -1,0 +1,69 @@
+//! What each parameter of an operation names. The service uses this to keep examiners within their tests, and other
+//! roles out of them.
+
+/// The kind of thing that a parameter names.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Named {
+    /// An exam, by its short name.
+    Exam,
+    /// Sittings' numbers, separated by commas.
+    Sittings,
+    /// A paper's version, such as `1v1`.
+    Paper,
+    /// The versions of papers that questions are drawn from, separated by commas.
+    Sources,
+    /// The number of a paper that gets a new version.
+    PaperNumber,
+    /// A candidate number.
+    Candidate,
+    /// Nothing that can be a test's, or only a part of what another parameter names.
+    Nothing,
+}
+
+impl Named {
+    /// Returns `None` for a parameter that nobody has classified. The service refuses an examiner who sends one.
+    pub fn by_parameter(name: &str) -> Option<Self> {
+        Some(match name {
+            "exam" => Self::Exam,
+            "sitting" | "sittings" => Self::Sittings,
+            "paper" => Self::Paper,
+            "sources" | "part" => Self::Sources,
+            "version_of" => Self::PaperNumber,
+            "candidate" => Self::Candidate,
+            _ if HARMLESS.contains(&name) => Self::Nothing,
+            _ => return None,
+        })
+    }
+}
+
+/// The other parameters of [`super::examiners::OPERATIONS`].
+const HARMLESS: &[&str] = &[
+    // The service checks these two for every caller.
+    "district",
+    "marker",
+    // Parts of an exam or a sitting that another parameter names.
+    "differences",
+    "item",
+    "key_version",
+    "publication",
+    "ticket",
+    // How a file is read or written.
+    "columns",
+    "extended",
+    "format",
+    "keep_order",
+    "key_from_emphasis",
+    "language",
+    "partial",
+    "penalty",
+    "title",
+    // Filters and switches.
+    "count_late",
+    "day",
+    "marked",
+    "moderate",
+    "recent",
+    "reuse",
+    "skip",
+    "status",
+];

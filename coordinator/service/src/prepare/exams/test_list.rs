@@ -1,0 +1,187 @@
+//! Lists the tests, and changes their options and examiners.
+
+use std::collections::BTreeSet;
+
+use ops_api::{
+    Decided, Permission, SittingRow,
+    access::examiners::{
+        self as api, FindTest, FoundTest, GiveTest, ListTests, SetColleagues, SetTestOptions, TESTS_AT_ONCE,
+        TestBatch, TestList, TestRow,
+    },
+};
+use protocol::{
+    exam::ExamId,
+    ids::{PaperRef, SittingId},
+    sitting::Sitting,
+    time::Instant,
+};
+use state::{
+    Act, State, SubjectCommand,
+    exam::Exam,
+    examiners::{ExaminerCommand, ExaminerId, Test, TestOptions},
+};
+
+use crate::{Caller, Handler, Service, ServiceError, access::approvals, exam_day::board_days, lookup, query};
+
+impl Handler for ListTests {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (scope, now) = (caller.scope(Permission::Status), service.now());
+        let sees_all = caller.examiner().is_some() || caller.has(Permission::Records);
+        let only = self.exam.map(|name| ExamId::of(&name.to_ascii_lowercase()));
+        Ok(service.centre.read(|state| {
+            let is_listed = |id: ExamId| {
+                may_open(state, &caller, id) && state.test(id).is_some_and(|test| scope.sees(test.district))
+            };
+            let all = match only {
+                Some(id) => Vec::from_iter(state.exam(id).filter(|_| is_listed(id))),
+                None => state.exams_where(is_listed),
+            };
+            let page = all
+                .iter()
+                .skip(self.skip.unwrap_or(0) as usize)
+                .take(TESTS_AT_ONCE);
+            let rows = page.filter_map(|exam| {
+                let test = state.test(exam.id())?;
+                let brief = brief_row(state, exam, test, now);
+                Some(if sees_all {
+                    whole_row(state, exam, test, brief)
+                } else {
+                    brief
+                })
+            });
+            TestList {
+                tests: rows.collect(),
+                total: all.len() as u64,
+            }
+        }))
+    }
+}
+
+impl Handler for FindTest {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let paper = self.paper.and_then(|text| text.parse::<PaperRef>().ok());
+        let (named, now) = (self.exam.map(|name| name.to_ascii_lowercase()), service.now());
+        let sitting = self.sitting;
+        Ok(service.centre.read(|state| {
+            let id = named
+                .as_deref()
+                .map(ExamId::of)
+                .or_else(|| state.sitting(sitting?)?.exam())
+                .or_else(|| state.sittings_on(paper?).filter_map(Sitting::exam).last())
+                .filter(|id| state.test(*id).is_some() && may_open(state, &caller, *id))?;
+            let papers: BTreeSet<PaperRef> = state.sittings_in(Some(id)).map(|one| one.paper).collect();
+            Some(FoundTest {
+                exam: super::row(state, state.exam(id)?, now),
+                papers: query::papers(state, |paper| papers.contains(&paper)),
+            })
+        }))
+    }
+}
+
+impl Handler for SetTestOptions {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = lookup::exam(&service, &self.exam)?.id();
+        let held = service
+            .centre
+            .read(|state| state.test(exam).map(|test| test.options))
+            .unwrap_or_default();
+        let options = TestOptions {
+            closes_itself: self.body.closes_itself.unwrap_or(held.closes_itself),
+            shows_rank: self.body.shows_rank.unwrap_or(held.shows_rank),
+        };
+        decide(&service, &caller, ExaminerCommand::SetOptions(exam, options)).await
+    }
+}
+
+impl Handler for SetColleagues {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = lookup::exam(&service, &self.exam)?.id();
+        let names = self.body.names.iter().map(|name| examiner_named(&service, name));
+        let colleagues = names.collect::<Result<BTreeSet<_>, _>>()?;
+        decide(
+            &service,
+            &caller,
+            ExaminerCommand::SetColleagues(exam, colleagues),
+        )
+        .await
+    }
+}
+
+impl Handler for GiveTest {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = lookup::exam(&service, &self.exam)?.id();
+        let owner = examiner_named(&service, &self.body.examiner)?;
+        decide(&service, &caller, ExaminerCommand::Give(exam, owner)).await
+    }
+}
+
+fn may_open(state: &State, caller: &Caller, exam: ExamId) -> bool {
+    caller
+        .examiner()
+        .is_none_or(|examiner| state.runs_test(examiner, exam))
+}
+
+/// Builds the part of a test's row that every role may see.
+fn brief_row(state: &State, exam: &Exam, test: &Test, now: Instant) -> TestRow {
+    let row = super::row(state, exam, now);
+    let batch = |one: SittingRow| {
+        let sitting = SittingId(one.id);
+        TestBatch {
+            sitting,
+            title: one.title,
+            opens: one.opens,
+            closes: one.closes,
+            is_blocked: board_days::blocked(state, sitting),
+        }
+    };
+    let mut batches: Vec<_> = row.joined_sittings().into_iter().map(batch).collect();
+    batches.sort_by_key(|one| (one.opens, one.sitting));
+    TestRow {
+        name: row.name,
+        title: row.title,
+        district: query::district_name(state, test.district),
+        is_blocked: batches.iter().any(|one| one.is_blocked),
+        batches,
+        step: row.step,
+        is_hidden: row.is_hidden,
+        ..TestRow::default()
+    }
+}
+
+fn whole_row(state: &State, exam: &Exam, test: &Test, brief: TestRow) -> TestRow {
+    let name = |id: &ExaminerId| state.examiner_name(*id).to_owned();
+    // A colleague whose account was removed is left out, so that the list can be sent back with a name added.
+    let colleagues = test.colleagues.iter().filter(|id| state.examiner(**id).is_some());
+    TestRow {
+        owner: (test.owner != ExaminerId::OFFICER).then(|| name(&test.owner)),
+        colleagues: colleagues.map(name).collect(),
+        options: api::TestOptions {
+            closes_itself: test.options.closes_itself,
+            shows_rank: test.options.shows_rank,
+        },
+        registered: state.registration_count(exam.id()),
+        ..brief
+    }
+}
+
+/// The error is the same for an account with roles as for none, so that an examiner learns no names of the staff.
+fn examiner_named(service: &Service, name: &str) -> Result<ExaminerId, ServiceError> {
+    let found = service.centre.read(|state| {
+        let account = state.account(name).ok().filter(|one| one.profile.is_examiner());
+        account.map(|one| ExaminerId(one.number))
+    });
+    found.ok_or_else(|| {
+        ServiceError::not_found(format!(
+            "there is no examiner {}; give the name with which they sign in",
+            name.escape_debug()
+        ))
+    })
+}
+
+async fn decide(
+    service: &Service,
+    caller: &Caller,
+    command: ExaminerCommand,
+) -> Result<Decided, ServiceError> {
+    approvals::decide(service, caller, Act::Subject(SubjectCommand::Examiners(command))).await
+}

@@ -1,0 +1,205 @@
+//! Tests at each stage of their life, for requests to name.
+
+use std::collections::BTreeMap;
+
+use ops_api::{Method, Spec};
+use protocol::{
+    epoch::Epoch,
+    ids::{DeviceTag, ItemNo, OptionId, ResponseSeq},
+    record::Event,
+    response::Response,
+};
+use serde_json::{Value, json};
+
+use super::{
+    super::{
+        board::{Board, ESSAY, RIGHT, WRONG},
+        hall::{answered, answers, submitted},
+    },
+    Held, QUIZ,
+};
+
+const DAY_MS: i64 = 86_400_000;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Stage {
+    /// It opens in a day or two.
+    Planned,
+    /// Like `Planned`, on a paper that was drawn.
+    Drawn,
+    /// It has opened, and nobody has begun.
+    Open,
+    /// Everybody has handed in.
+    Sat,
+    Closed,
+    /// It is closed, and has essays to mark.
+    Essays,
+    /// It is closed, and one answer is under review.
+    Disputed,
+    /// Its make-up is closed too, and the first paper's key was corrected since. The target's paper is the make-up's.
+    MadeUp,
+}
+
+/// A test or an exam that a request names.
+#[derive(Debug, Clone)]
+pub(super) struct Target {
+    pub(super) test: Held,
+    /// A sealed paper of the same owner that is not planned.
+    pub(super) spare: String,
+    /// The ticket of an essay, or the id of an answer under review.
+    pub(super) token: Value,
+}
+
+/// One examiner's tests. Requests that change nothing share a test, because creating one takes a second.
+pub(super) struct Targets {
+    owner: &'static str,
+    title: &'static str,
+    shared: BTreeMap<Stage, Target>,
+}
+
+/// Returns a time that is one to two days ahead, and stays the same all day.
+pub(super) fn later() -> i64 {
+    (Board::now() / DAY_MS + 2) * DAY_MS + DAY_MS / 4
+}
+
+impl Target {
+    pub(super) fn of(test: Held, spare: &str) -> Self {
+        Self {
+            test,
+            spare: spare.into(),
+            token: "none".into(),
+        }
+    }
+
+    /// Nothing that it names exists.
+    pub(super) fn nothing() -> Self {
+        let test = Held {
+            owner: "nobody",
+            name: "test-none".into(),
+            sitting: 9_999,
+            paper: "9999v1".into(),
+            people: vec![9_999_998, 9_999_999],
+        };
+        Self::of(test, "9998v1")
+    }
+
+    /// Fills in the parameters of an address. One that names nothing of a test becomes 1.
+    pub(super) fn fill(&self, address: &str) -> String {
+        let mut pieces = address.split('{');
+        let first = pieces.next().unwrap().to_owned();
+        pieces.fold(first, |filled, piece| {
+            let (name, rest) = piece.split_once('}').unwrap();
+            let value = match name {
+                "exam" => self.test.name.clone(),
+                "sitting" => self.test.sitting.to_string(),
+                "paper" => self.test.paper.clone(),
+                "candidate" => self.test.people[0].to_string(),
+                "spare" | "part" => self.spare.clone(),
+                "spare_number" => self.spare.split_once('v').unwrap().0.to_owned(),
+                _ => "1".into(),
+            };
+            format!("{filled}{value}{rest}")
+        })
+    }
+}
+
+impl Targets {
+    pub(super) fn new(owner: &'static str, title: &'static str) -> Self {
+        Self {
+            owner,
+            title,
+            shared: BTreeMap::new(),
+        }
+    }
+
+    pub(super) async fn get(&mut self, board: &Board, spec: Spec, stage: Stage) -> Target {
+        if spec.method != Method::Get && !spec.name.starts_with("Preview") {
+            return board.target(self.owner, self.title, stage).await;
+        }
+        if let Some(shared) = self.shared.get(&stage) {
+            return shared.clone();
+        }
+        let target = board.target(self.owner, self.title, stage).await;
+        self.shared.insert(stage, target.clone());
+        target
+    }
+}
+
+impl Board {
+    /// Marks can be shown only where there is a portal. The centre never calls this one.
+    pub(super) async fn add_uncalled_portal(&self) {
+        let portal = json!({ "url": "https://results.example.org", "is_offline": true });
+        self.post("ops", "portals", portal).await.unwrap();
+    }
+
+    pub(super) async fn target(&self, owner: &'static str, title: &str, stage: Stage) -> Target {
+        let questions = if stage == Stage::Essays { ESSAY } else { QUIZ };
+        let mut body = Self::test_body(title, &self.seal(owner, questions).await);
+        if stage <= Stage::Drawn {
+            body["opens"] = later().into();
+        }
+        if stage == Stage::Drawn {
+            body["draw"] = json!({ "rows": [{ "questions": 3 }], "reuse": true });
+        }
+        let test = Box::pin(self.hold_with(owner, body)).await;
+        let mut target = Target::of(test, &self.seal(owner, QUIZ).await);
+        if stage >= Stage::Sat {
+            self.sit_for(&target.test, stage).await;
+        }
+        if stage >= Stage::Closed {
+            self.close_test(&target.test).await;
+        }
+        let read = async |rest: &str| {
+            let path = format!("sittings/{}/{rest}", target.test.sitting);
+            self.get(owner, &path).await.unwrap()
+        };
+        target.token = match stage {
+            Stage::Essays => read(&format!("scripts/1/next?marker={owner}")).await[0]["ticket"].clone(),
+            Stage::Disputed => read("review").await[0]["answers"][0]["id"].clone(),
+            _ => Value::Null,
+        };
+        if stage == Stage::MadeUp {
+            target.test.paper = Box::pin(self.make_up_and_correct(&target.test)).await;
+        }
+        target
+    }
+
+    async fn sit_for(&self, test: &Held, stage: Stage) {
+        for (id, given) in test.people.iter().zip([RIGHT, WRONG]) {
+            let mut events = vec![self.started(test.sitting)];
+            if stage == Stage::Essays {
+                events.push(answered(1, 1, Response::Text("An essay.".into()), false));
+            } else {
+                events.extend(answers(given, 0, false));
+            }
+            if stage == Stage::Disputed && given == WRONG {
+                events.push(Event::Answered {
+                    item: ItemNo(1),
+                    epoch: Epoch::first(DeviceTag(10)),
+                    seq: ResponseSeq(1),
+                    response: Some(Response::Choice(OptionId(3))),
+                    marked: false,
+                    late: false,
+                });
+            }
+            events.push(submitted());
+            self.record(0, (test.sitting, *id), events).await;
+        }
+    }
+
+    /// Returns the make-up's paper.
+    async fn make_up_and_correct(&self, test: &Held) -> String {
+        let body = json!({ "candidates": [test.people[1]], "opens": Self::now() });
+        self.post(test.owner, &test.path("make-ups"), body).await.unwrap();
+        let released = |state: &state::State| {
+            let last = state.sittings_in(Some(test.id())).max_by_key(|one| one.id)?;
+            (last.id.0 != test.sitting && state.is_released(last.paper)).then_some((last.id, last.paper))
+        };
+        let (sitting, paper) = self.cluster.until(released).await;
+        self.sit(sitting.0, test.people[1], RIGHT).await;
+        self.close_test(test).await;
+        let key = format!("papers/{}/key", test.paper);
+        self.send(test.owner, &key, "item,key\n1,B\n").await.unwrap();
+        paper.to_string()
+    }
+}

@@ -1,0 +1,185 @@
+//! Every operation and every address of the console, called by an examiner about what is not hers.
+
+use std::net::TcpListener;
+
+use ops_api::{Method, Permission, access::examiners::OPERATIONS, operations::specs};
+use protocol::audit::AuditOutcome;
+
+use super::{
+    super::board::{Board, Mode, PAPER, Reply},
+    ESHA, FARID, Held,
+    samples::{Request, for_examiners, requests},
+    targets::{Stage, Target, Targets},
+};
+use crate::harness::Cluster;
+
+const ROUTES: &str = include_str!("../../../../../console/src/routes.rs");
+
+const TITLE: &str = "Hidden title";
+/// Parts of the title, the people and the questions of Esha's tests and of the board's exam.
+const SECRETS: [&str; 5] = [TITLE, "Gita Gore", "Teacher 1", "QUIZ", "SECRET"];
+
+/// Gives the board's exam people and a sitting. It is some days ahead, so that tests can be held today.
+async fn exam_of(board: &Board) -> Target {
+    board.enrol(&[1, 2], "real").await;
+    board.plan("asha", "1v1", "real", 7_200..7_320).await.unwrap();
+    let held = Held {
+        owner: "asha",
+        name: "tet".into(),
+        sitting: 1,
+        paper: "1v1".into(),
+        people: vec![1, 2],
+    };
+    Target::of(held, "1v1")
+}
+
+/// Counts the audit log's entries of what Farid has done.
+fn deeds(board: &Board) -> usize {
+    board.read(|state| {
+        let all = state.audit_from(1);
+        all.filter(|entry| entry.by == "examiner farid" && entry.outcome != AuditOutcome::Refused)
+            .count()
+    })
+}
+
+#[track_caller]
+fn assert_shows_nothing(what: &str, reply: &str) {
+    for secret in SECRETS {
+        assert!(!reply.contains(secret), "{what} shows `{secret}`: {reply}");
+    }
+}
+
+/// Returns a reply without the name and the numbers that an error repeats.
+fn anonymous(reply: &Reply, target: &Target) -> String {
+    let text = format!("{reply:?}").replace(&format!(" {}", target.test.name), " X");
+    text.replace(|sign: char| sign.is_ascii_digit(), "")
+}
+
+/// Sends Farid's request about `target`, and then the same about something that does not exist.
+async fn intrude(board: &Board, target: &Target, request: impl Fn(&Target) -> Request) {
+    let (nothing, before) = (Target::nothing(), deeds(board));
+    let (real, unreal) = (request(target), request(&nothing));
+    let (reply, usual) = (real.send(board, FARID).await, unreal.send(board, FARID).await);
+    assert_shows_nothing(&real.path, &format!("{reply:?}"));
+    assert_eq!(anonymous(&reply, target), anonymous(&usual, &nothing), "{real:?}");
+    if real.spec.method != Method::Get {
+        assert!(reply.is_err() && deeds(board) == before, "{real:?}: {reply:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_examiner_is_refused_every_operation_that_is_not_on_her_list() {
+    let board = Board::with_examiners().await;
+    let targets = [
+        exam_of(&board).await,
+        board.target(ESHA, TITLE, Stage::Closed).await,
+    ];
+    let mut others = specs();
+    others.retain(|spec| spec.permission != Permission::Anyone && !OPERATIONS.contains(&spec.name));
+    for spec in others {
+        for (who, target) in [(FARID, &targets[0]), (FARID, &targets[1]), (ESHA, &targets[1])] {
+            let request = Request {
+                spec,
+                path: target.fill(spec.path),
+                body: "{}".into(),
+            };
+            let status = if spec.permission == Permission::Host {
+                "401"
+            } else {
+                "403"
+            };
+            let why = request.send(&board, who).await.unwrap_err();
+            assert!(why.starts_with(status), "{request:?}: {why}");
+        }
+    }
+    assert_eq!(deeds(&board), 0);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn what_succeeds_for_the_owner_finds_nothing_for_another_examiner_or_in_an_exam() {
+    let board = Board::with_examiners().await;
+    let exam = exam_of(&board).await;
+    board.add_uncalled_portal().await;
+    let (mut all_hers, mut all_his) = (Targets::new(ESHA, TITLE), Targets::new(FARID, "Own"));
+    for (spec, stage) in for_examiners() {
+        let hers = all_hers.get(&board, spec, stage).await;
+        for (place, own) in requests(spec, &hers, &hers).into_iter().enumerate() {
+            let build = |path: &Target, body: &Target| requests(spec, path, body).swap_remove(place);
+            // A body that names something is also sent about a test that is Farid's own.
+            let mut his = None;
+            if build(&hers, &exam).body != own.body {
+                his = Some(all_his.get(&board, spec, stage).await);
+            }
+            for target in [&hers, &exam] {
+                intrude(&board, target, |named| build(named, named)).await;
+                if let Some(his) = &his {
+                    intrude(&board, target, |named| build(his, named)).await;
+                }
+            }
+            let reply = own.send(&board, ESHA).await;
+            assert!(reply.is_ok(), "{own:?}: {reply:?}");
+        }
+    }
+    board.stop().await;
+}
+
+/// Returns the method and the path of each route that the console declares.
+fn console_routes() -> Vec<(reqwest::Method, &'static str)> {
+    let route = |line: &'static str| {
+        let (kind, rest) = line.trim().split_once(" \"")?;
+        let method = match kind {
+            "Get" => reqwest::Method::GET,
+            "Post" | "Upload" | "Roster" => reqwest::Method::POST,
+            _ => return None,
+        };
+        Some((method, rest.split_once('"')?.0))
+    };
+    let routes: Vec<_> = ROUTES.lines().filter_map(route).collect();
+    assert!(routes.len() > 150, "{routes:?}");
+    routes
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() {
+    let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let cluster = Cluster::start_with(&[], |settings| settings.console.address = address.to_string()).await;
+    let mut board = Board::on(cluster, Mode::Exam, PAPER).await;
+    board.add_examiner(ESHA, &[1]).await;
+    board.add_examiner(FARID, &[]).await;
+    let targets = [
+        exam_of(&board).await,
+        board.target(ESHA, TITLE, Stage::Open).await,
+        board.target(ESHA, TITLE, Stage::Closed).await,
+    ];
+    let http = board.cluster.http();
+    let visit = async |who: &str, method: reqwest::Method, path: &str, target: &Target| {
+        let query = "?exam={exam}&from={exam}&sitting={sitting}&candidate={candidate}&paper={paper}";
+        let url = format!("https://{address}{}", target.fill(&format!("{path}{query}")));
+        let request = http
+            .request(method, url)
+            .header("Pariksha-Console", "form")
+            .header("Cookie", format!("__Host-pariksha={}", board.tokens[who]));
+        let response = request.send().await.unwrap();
+        assert!(!response.status().is_server_error(), "{path}: {response:?}");
+        String::from_utf8_lossy(&response.bytes().await.unwrap()).into_owned()
+    };
+    for (method, path) in console_routes() {
+        let is_reading = method == reqwest::Method::GET;
+        // These change only Farid's own account.
+        if !is_reading && ["/me", "/sign-out"].contains(&path) {
+            continue;
+        }
+        for target in &targets {
+            let before = deeds(&board);
+            assert_shows_nothing(path, &visit(FARID, method.clone(), path, target).await);
+            assert!(is_reading || deeds(&board) == before, "{path}");
+        }
+    }
+    for (path, shown) in [("/exams/{exam}", TITLE), ("/exams/{exam}/slips", "Gita Gore")] {
+        let page = visit(ESHA, reqwest::Method::GET, path, &targets[1]).await;
+        assert!(page.contains(shown), "{path}: {page}");
+    }
+    drop(http);
+    board.stop().await;
+}

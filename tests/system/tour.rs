@@ -100,6 +100,7 @@ async fn the_tour_ends_at_a_portal_with_a_published_sample_even_after_an_interru
         status.contains("portal: running") && status.contains(&url),
         "{status}"
     );
+    the_examiner_has_held_both_tests(&cluster, &me).await?;
     the_school_has_its_own_nodes(&cluster).await
 }
 
@@ -147,6 +148,36 @@ async fn there_is_an_exam_at_each_stage(cluster: &Cluster, newcomer: &SignIn) ->
         .ctl(&["marks", "status", &sitting_at("essay", "closed").await?])
         .await?;
     assert!(marking[0]["agreed"] == 47 && marking[0]["once"] == 3, "{marking}");
+    Ok(())
+}
+
+async fn the_examiner_has_held_both_tests(cluster: &Cluster, me: &str) -> Result<()> {
+    let token = cluster.path("trainer.token").display().to_string();
+    let ask = async |command: &[&str]| cluster.ctl(&[command, &["--token-file", &token]].concat()).await;
+    assert_eq!(ask(&["test", "list"]).await?["total"], 2);
+    let mut totals = Vec::new();
+    for test in ["test-training", "test-training-after"] {
+        let marks = ask(&["test", "marks", test]).await?;
+        totals.push(
+            marks[0]["marks"]["total"]
+                .as_str()
+                .context("no marks")?
+                .parse::<f64>()?,
+        );
+    }
+    assert!(totals[0] < totals[1], "{totals:?}");
+    let slip = &ask(&["test", "slips", "test-training"]).await?[0];
+    let teacher = sign_in_of(cluster, "training-codes.csv", &slip["number"].to_string())?;
+    let sign_in = format!(
+        "Candidate {} {}",
+        teacher.candidate,
+        teacher.code.replace('-', "")
+    );
+    let shown = read(me, &sign_in).await?.to_string();
+    assert!(
+        shown.contains("pre-test") && shown.contains("post-test"),
+        "{shown}"
+    );
     Ok(())
 }
 

@@ -29,9 +29,9 @@ use super::{
         stored_scores::{ReportCommand, ResultCommand, ReviewCommand},
     },
     prepare::{
-        board::BoardCommand, candidates::CandidateCommand, exams::ExamCommand, papers::PaperCommand,
-        registrations::RosterCommand, release::OfficerCommand, sittings::SittingCommand,
-        venues::VenueCommand,
+        board::BoardCommand, candidates::CandidateCommand, class_tests::TestCommand, exams::ExamCommand,
+        papers::PaperCommand, registrations::RosterCommand, release::OfficerCommand,
+        sittings::SittingCommand, venues::VenueCommand,
     },
     publish::{
         notices::NoticeCommand,
@@ -101,6 +101,9 @@ pub(super) enum Command {
     /// Exams: where each stands, its seats, its lists, its closing and its result
     #[command(subcommand)]
     Exam(ExamCommand),
+    /// Tests, which an examiner runs alone, from the list of names to the marks
+    #[command(subcommand)]
+    Test(TestCommand),
     /// Exam centres and their halls
     #[command(subcommand)]
     Venue(VenueCommand),

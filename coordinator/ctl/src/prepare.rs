@@ -1,10 +1,11 @@
-//! The commands that prepare an exam: `exam`, `candidate`, `venue`, `paper`, `sitting` and `board`, and the older
+//! The commands that prepare an exam: `exam`, `candidate`, `venue`, `paper`, `sitting`, `test` and `board`, and the older
 //! `roster` and `officer`.
 //!
 //! The subcommands of `exam` for its later stages are in [`crate::close`] and [`crate::publish`].
 
 pub(crate) mod board;
 pub(crate) mod candidates;
+pub(crate) mod class_tests;
 pub(crate) mod debarments;
 pub(crate) mod exams;
 pub(crate) mod import_flags;

@@ -90,7 +90,7 @@ async function publish([first, second]) {
 }
 
 test("a newcomer prepares, sits, marks and publishes the sample's exams", () => withDevices(async ({ device }) => {
-  const officers = await Promise.all(LINKS.map((link) => Desk.open(device, link)));
+  const officers = await Promise.all(LINKS.slice(0, 2).map((link) => Desk.open(device, link)));
   await lookAround(officers[0]);
   await prepare(officers[0]);
   await cutTheLine(officers[0], await sitAndInvigilate(device));

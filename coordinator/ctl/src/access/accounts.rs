@@ -37,8 +37,20 @@ pub(crate) enum AccountCommand {
     Add {
         /// The name that they sign in with, and that the audit log shows
         name: String,
-        #[command(flatten)]
-        rights: Rights,
+        /// One or more of: viewer, district, content, marker, officer, engineer, auditor, metrics
+        #[arg(
+            long,
+            alias = "role",
+            value_delimiter = ',',
+            required_unless_present = "examiner"
+        )]
+        roles: Vec<Role>,
+        /// Make an examiner, who has no role and runs her own tests alone
+        #[arg(long, conflicts_with = "roles")]
+        examiner: bool,
+        /// For the role district, or to limit an examiner: latur,beed
+        #[arg(long, alias = "district", value_delimiter = ',')]
+        districts: Vec<String>,
         /// Where colleagues reach them
         #[arg(long)]
         phone: Option<String>,
@@ -158,6 +170,7 @@ impl Rights {
             phone: phone.unwrap_or_default(),
             roles: self.roles.into_iter().collect(),
             districts: self.districts,
+            examiner: false,
         }
     }
 }
@@ -172,10 +185,18 @@ pub(crate) async fn run(
         AccountCommand::List => output.show(&client.call(ListAccounts {}).await?, |rows| list(rows)),
         AccountCommand::Add {
             name,
-            rights,
+            roles,
+            examiner,
+            districts,
             phone,
             officer,
-        } => add(rights.of(name, phone), &officer.on(client)?, output).await,
+        } => {
+            let profile = Profile {
+                examiner,
+                ..Rights { roles, districts }.of(name, phone)
+            };
+            add(profile, &officer.on(client)?, output).await
+        }
         AccountCommand::Invitation { name, officer } => output.show(
             &officer.on(client)?.call(GetInvitation { account: name }).await?,
             invitation,
@@ -337,7 +358,7 @@ fn list(rows: &[AccountRow]) -> String {
         };
         vec![
             profile.name.clone(),
-            Role::list(&profile.roles),
+            profile.roles_in_words(),
             profile.districts.join(", "),
             profile.phone.clone(),
             times::shown(*since),

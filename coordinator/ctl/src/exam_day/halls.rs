@@ -156,7 +156,7 @@ fn attendance(found: &Attendance) -> String {
     )
 }
 
-fn show_sheets(made: &HallSheets, out: Option<&Path>, output: &Output) -> Result<(), Failure> {
+pub(crate) fn show_sheets(made: &HallSheets, out: Option<&Path>, output: &Output) -> Result<(), Failure> {
     for warning in &made.warnings {
         output.warn(warning);
     }

@@ -24,7 +24,7 @@ impl State {
     /// Returns the days between `from` and `until` on which the district's own nodes serve no examiner's test.
     pub fn board_days(&self, district: DistrictId, from: Instant, until: Instant) -> BTreeSet<Day> {
         let own = self
-            .sittings()
+            .active_sittings()
             .filter(|one| one.districts.contains(&district) && self.claims_its_days(one));
         let held = own
             .map(|one| self.terms(one, district))

@@ -63,7 +63,7 @@ pub(crate) enum Verb {
         /// E.g. `coordinator-2`.
         name: String,
     },
-    /// Print new links that sign the sample's officers in to the console, and the codes of their authenticator apps.
+    /// Print new links that sign the sample's officers and its examiner in to the console, and the codes of their authenticator apps.
     Console,
     /// Show districts, exam servers, the main server, lines and the portal.
     Status {
@@ -234,7 +234,7 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     if teachers > 0 {
         seed::with_candidates(system, teachers, &say).await?;
     }
-    setup::venue(system, &say).await?;
+    setup::sample_nodes(system, &say).await?;
     setup::portal(system, &say).await?;
     say("waiting for every exam server to be ready");
     system.wait_until_ready().await?;

@@ -1,4 +1,4 @@
-//! The sample's two officers. They are ordinary accounts whose passwords and authenticator secrets are stored in the
+//! The sample's two officers and its examiner. They are ordinary accounts whose passwords and authenticator secrets are stored in the
 //! data directory, so that this program can sign them in and print a link for each.
 
 use std::{
@@ -16,32 +16,48 @@ use totp_rs::Totp;
 use crate::{demo::plan::Plan, role::Role};
 
 pub(crate) const NAMES: [&str; 2] = ["Controller", "Secretary"];
+pub(crate) const EXAMINER: &str = "Trainer";
 
 #[derive(Serialize, Deserialize)]
 struct Secrets {
     password: String,
-    totp_uri: String,
+    /// An examiner has no authenticator.
+    totp_uri: Option<String>,
 }
 
-/// Sets the password and the authenticator of an invited officer.
+/// Sets the password of an invited account, and an officer's authenticator.
 pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Result<()> {
     let password = format!("{:032x}", rand::random::<u128>());
     let (command, typed) = (
         ["account", "activate", name],
         format!("{invitation}\n{password}\n"),
     );
-    let asked = String::from_utf8(ctl(plan, name, &command, &typed).await?.stderr)?;
+    let first = ctl(plan, name, &command, &typed).await?;
+    let asked = String::from_utf8_lossy(&first.stderr);
     let totp_uri = asked
         .lines()
         .find(|line| line.starts_with("otpauth:"))
-        .with_context(|| asked.clone())?
-        .to_owned();
-    let code = Totp::from_url(&totp_uri)?.generate_current();
+        .map(str::to_owned);
+    let app = totp_uri.as_deref().map(Totp::from_url).transpose()?;
     fs::write(
         file(plan, name, "json"),
         serde_json::to_vec(&Secrets { password, totp_uri })?,
     )?;
+    let Some(code) = app.map(|app| app.generate_current()) else {
+        return succeeded(&first);
+    };
     succeeded(&ctl(plan, name, &command, &format!("{typed}{code}\n")).await?)
+}
+
+/// Runs `command` under the account `name`, and returns the JSON that it prints.
+pub(crate) async fn ask(plan: &Plan, name: &str, command: &[&str]) -> Result<serde_json::Value> {
+    let mut output = ctl(plan, name, command, "").await?;
+    if !output.status.success() {
+        session(plan, name).await?;
+        output = ctl(plan, name, command, "").await?;
+    }
+    succeeded(&output)?;
+    Ok(serde_json::from_slice(&output.stdout)?)
 }
 
 /// Runs `command` as each of the two officers, for an action that needs both approvals.
@@ -76,8 +92,8 @@ pub(crate) fn unless_asked(
     }
 }
 
-/// Returns the console's address and a sign-in link for each sample officer. Each link uses a different coordinator, so
-/// one browser can be signed in as both.
+/// Returns the console's address and a sign-in link for each sample officer and the examiner. Each link uses a different
+/// coordinator, so one browser can be signed in as all.
 pub(crate) async fn links(plan: &Plan) -> Result<String> {
     let mut text = format!(
         "The board's console is at http://localhost:{}\n",
@@ -85,6 +101,7 @@ pub(crate) async fn links(plan: &Plan) -> Result<String> {
     );
     let officers = NAMES
         .into_iter()
+        .chain([EXAMINER])
         .zip(plan.coordinators())
         .filter(|(name, _)| file(plan, name, "json").exists());
     for (name, coordinator) in officers {
@@ -106,8 +123,7 @@ pub(crate) fn codes(plan: &Plan) -> Result<String> {
     let mut text = String::new();
     for name in NAMES.into_iter().filter(|name| file(plan, name, "json").exists()) {
         let Secrets { totp_uri, .. } = serde_json::from_slice(&fs::read(file(plan, name, "json"))?)?;
-        let app = Totp::from_url(&totp_uri)?;
-        let code = app.generate(app.next_step_current());
+        let code = next_code(totp_uri.as_deref())?;
         write!(text, "\n  code of {name:<13}  {code} (for a minute, and once)")?;
     }
     Ok(text)
@@ -116,19 +132,18 @@ pub(crate) fn codes(plan: &Plan) -> Result<String> {
 async fn session(plan: &Plan, name: &str) -> Result<String> {
     if !ctl(plan, name, &["whoami"], "").await?.status.success() {
         let Secrets { password, totp_uri } = serde_json::from_slice(&fs::read(file(plan, name, "json"))?)?;
-        let app = Totp::from_url(&totp_uri)?;
-        // Use the next code, because the activation may have used up the current one.
-        succeeded(
-            &ctl(
-                plan,
-                name,
-                &["login", name],
-                &format!("{password}\n{}\n", app.generate(app.next_step_current())),
-            )
-            .await?,
-        )?;
+        let typed = format!("{password}\n{}\n", next_code(totp_uri.as_deref())?);
+        succeeded(&ctl(plan, name, &["login", name], &typed).await?)?;
     }
     Ok(fs::read_to_string(file(plan, name, "token"))?.trim().to_owned())
+}
+
+/// Returns an authenticator's next code, because the current one may be used up. It is empty without an authenticator.
+fn next_code(totp_uri: Option<&str>) -> Result<String> {
+    let app = totp_uri.map(Totp::from_url).transpose()?;
+    Ok(app
+        .map(|app| app.generate(app.next_step_current()).to_string())
+        .unwrap_or_default())
 }
 
 fn file(plan: &Plan, name: &str, extension: &str) -> PathBuf {
@@ -144,7 +159,7 @@ fn succeeded(output: &Output) -> Result<()> {
     Ok(())
 }
 
-/// Runs `parikshactl` as the officer `name`, with `typed` on its stdin.
+/// Runs `parikshactl` under the account `name`, with `typed` on its stdin.
 async fn ctl(plan: &Plan, name: &str, command: &[&str], typed: &str) -> Result<Output> {
     let mut child = Command::new(std::env::current_exe()?)
         .args([Role::Ctl.argument(), "--json", "--context"])

@@ -25,6 +25,10 @@ pub const VENUE: VenuePlan = VenuePlan {
     nodes: ["school-1", "school-2"],
 };
 
+/// The district and the node of the sample's training. No exam of the board sits there, because on such a day a node
+/// starts no test.
+pub const TRAINING: (&str, &str) = ("satara", "satara-1");
+
 pub const PORTAL: &str = "portal";
 
 pub const PORT_BASE: u16 = 7400;
@@ -201,13 +205,26 @@ impl Plan {
             .collect()
     }
 
-    /// Returns the districts' nodes, and also the venue's nodes if the file [`Self::venue_mark`] exists.
+    /// Returns the plan of the node of [`TRAINING`], whether or not the sample has invited it. Only the full topology
+    /// has it.
+    pub fn training_node(&self) -> Option<NodePlan> {
+        let (district, name) = TRAINING;
+        let last = self.venue_nodes().pop()?;
+        Some(self.node(last.index + 1, name, district, district))
+    }
+
+    /// Returns the districts' nodes, and also those of the venue and the training if the sample has them.
     pub fn all_nodes(&self) -> Vec<NodePlan> {
         let of_venue = self
             .venue_nodes()
             .into_iter()
             .filter(|_| self.venue_mark().exists());
-        self.nodes().into_iter().chain(of_venue).collect()
+        let of_training = self.training_node().filter(|_| self.training_mark().exists());
+        self.nodes()
+            .into_iter()
+            .chain(of_venue)
+            .chain(of_training)
+            .collect()
     }
 
     /// Returns the names of the lines of [`Self::all_nodes`].
@@ -245,6 +262,8 @@ impl Plan {
         let first = match 60 + (node.index - 1) * COORDINATORS {
             // Skip the offsets 81 and 82, which belong to Mumbai's peer relays.
             81 => 83,
+            // The training's node takes free offsets below those of the nodes.
+            84 => 4,
             other => other,
         };
         self.coordinators()
@@ -276,6 +295,7 @@ impl Plan {
         self.nodes()
             .iter()
             .chain(&self.venue_nodes())
+            .chain(&self.training_node())
             .flat_map(of_node)
             .collect()
     }
@@ -304,9 +324,19 @@ impl Plan {
         self.data.join("portal-codes.csv")
     }
 
+    /// Returns the path of the file with the access codes of the teachers who sat the sample's training.
+    pub fn training_codes(&self) -> PathBuf {
+        self.data.join("training-codes.csv")
+    }
+
     /// Returns the path of the marker file that exists if the system has the nodes of [`VENUE`].
     pub fn venue_mark(&self) -> PathBuf {
         self.data.join("venue.sample")
+    }
+
+    /// Returns the path of the marker file that exists if the system has the district and the node of [`TRAINING`].
+    pub fn training_mark(&self) -> PathBuf {
+        self.data.join("training.sample")
     }
 
     /// Returns the path of the marker file for a sample that consists of exams. Without that file, any sample is the
@@ -339,7 +369,12 @@ impl Plan {
                 format!("{} (ops API)", coordinator.name),
             ));
         }
-        for node in self.nodes().into_iter().chain(self.venue_nodes()) {
+        for node in self
+            .nodes()
+            .into_iter()
+            .chain(self.venue_nodes())
+            .chain(self.training_node())
+        {
             all.push((node.link, Transport::Udp, format!("{} (link)", node.name)));
             all.push((node.https, Transport::Tcp, format!("{} (HTTPS)", node.name)));
             all.push((

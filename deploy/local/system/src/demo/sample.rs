@@ -16,8 +16,9 @@ use crate::demo::plan::DISTRICTS;
 /// The sample paper, in the columns that `parikshactl paper import` takes.
 pub const PAPER: &str = include_str!("../../../sample/paper.csv");
 
-/// The flags of `sitting create` for a sitting that opens at once.
-pub(crate) const SITTING_NOW: [&str; 4] = [
+/// The flags of `sitting create` for a sitting that opens at once. It leaves the district of the training free for tests.
+pub(crate) const SITTING_NOW: [&str; 5] = [
+    "--districts=mumbai,pune,nagpur,nashik,aurangabad",
     "--title=Main sitting",
     "--opens=now",
     "--closes=+2h",

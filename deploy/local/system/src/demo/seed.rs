@@ -2,12 +2,13 @@
 //! anything else is left unchanged.
 //!
 //! The sample has an exam at each stage of its life. The exam in `upcoming` is being prepared, the one in `running` can
-//! be sat now, and those in `published` are closed. `by_batch` is the sample of earlier versions.
+//! be sat now, and those in `published` are closed. An examiner holds the tests in `training`. `by_batch` is the sample of earlier versions.
 
 mod by_batch;
 pub(crate) mod published;
 mod running;
 mod staff;
+mod training;
 mod upcoming;
 
 use std::fs;
@@ -159,6 +160,8 @@ async fn fill(system: &mut System, found: &Found, teachers: usize, say: &dyn Fn(
         running::add(system, teachers).await?;
         say("registering applicants for next week's exam");
         upcoming::add(system, &[upcoming::WINTER]).await?;
+        say("adding an examiner, with a district of her own");
+        training::add_examiner(system).await?;
     }
     say("making the sample's accounts");
     staff::add(system).await

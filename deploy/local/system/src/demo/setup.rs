@@ -229,12 +229,10 @@ async fn nodes(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     start_nodes(system, system.plan.nodes(), say).await
 }
 
-/// Starts the nodes of the sample's venue, if the system has them. The sample must have imported that venue.
-pub async fn venue(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
-    if !system.plan.venue_mark().exists() {
-        return Ok(());
-    }
-    start_nodes(system, system.plan.venue_nodes(), say).await
+/// Starts the nodes that only the sample has: those of its venue and of its training. New ones join first.
+pub async fn sample_nodes(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
+    let own = system.plan.nodes().len();
+    start_nodes(system, system.plan.all_nodes().split_off(own), say).await
 }
 
 async fn start_nodes(system: &mut System, nodes: Vec<NodePlan>, say: &dyn Fn(&str)) -> anyhow::Result<()> {

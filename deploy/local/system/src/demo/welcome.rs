@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::{
     demo::{
-        plan::{DISTRICTS, Plan, VENUE},
+        plan::{DISTRICTS, Plan, TRAINING, VENUE},
         sample::{FIRST_HALL, published},
         sign_ins::{self, of_district},
     },
@@ -38,6 +38,9 @@ pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> 
                 "   {} in {}, for next week's exam",
                 VENUE.name, VENUE.district
             )?;
+        }
+        if node.line == TRAINING.0 {
+            text.push_str("   for the Trainer's tests");
         }
         text.push('\n');
     }
@@ -120,6 +123,14 @@ fn portal(plan: &Plan) -> anyhow::Result<String> {
                 one.access_code
             )?;
         }
+    }
+    if plan.training_mark().exists() {
+        let codes = plan.training_codes();
+        writeln!(
+            text,
+            "\nThe sign-ins in {} show a training's marks.",
+            codes.display()
+        )?;
     }
     if published::unfinished(plan).exists() {
         writeln!(

@@ -141,7 +141,7 @@ pub(crate) fn applicants(exams: &[&Exam]) -> String {
 
 /// Returns correct answers to the first `known` questions. Of the rest, the odd-numbered questions are answered wrongly
 /// and the others are left blank.
-fn answers(known: u16) -> Vec<(ItemNo, Response)> {
+pub(crate) fn answers(known: u16) -> Vec<(ItemNo, Response)> {
     let rows = csv::Reader::from_reader(super::PAPER.as_bytes()).into_deserialize::<Row>();
     let answered = rows
         .flatten()

@@ -109,6 +109,9 @@ async fn run(plan: Plan) -> Result<()> {
     if rows(&board.ask(&["notice", "list"]).await?).is_empty() {
         board.ask(&[&["notice", "post"], &NOTICE[..]].concat()).await?;
     }
+    if board.plan.training_mark().exists() {
+        super::training::hold(&board.plan).await?;
+    }
     board.wait_for_portal().await?;
     Ok(fs::remove_file(published::unfinished(&board.plan))?)
 }

@@ -63,9 +63,9 @@ fn in_turn(all: &[SignIn]) -> Vec<SignIn> {
 /// Returns the URLs of a district's nodes, rotated by `index` so that teachers start at different nodes.
 pub(super) fn urls(plan: &Plan, district: &str, index: usize) -> Vec<String> {
     let nodes: Vec<NodePlan> = plan
-        .nodes()
+        .all_nodes()
         .into_iter()
-        .filter(|node| node.district == district)
+        .filter(|node| node.line == district)
         .collect();
     let url = |node: &NodePlan| format!("http://localhost:{}", node.plain.port());
     (0..nodes.len())

@@ -94,9 +94,9 @@ async fn start(
 /// Unlocks the candidate's attempt for another device, as an invigilator does when a computer has died.
 async fn unlock(plan: &Plan, who: &SignIn) -> anyhow::Result<()> {
     let node = plan
-        .nodes()
+        .all_nodes()
         .into_iter()
-        .find(|node| node.district == who.district);
+        .find(|node| node.line == who.district);
     let data = node.context("the district has no exam server")?.data;
     let command = ["attempt", "unlock", &who.candidate.to_string(), "--data"].map(OsString::from);
     run_role(Role::Node, command.into_iter().chain([data.into()]).collect()).await

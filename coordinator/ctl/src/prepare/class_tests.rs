@@ -1,0 +1,213 @@
+//! `parikshactl test`: what an examiner does with her own tests, from the list of names to the shown marks.
+
+mod arguments;
+mod create;
+mod view;
+
+use std::path::Path;
+
+use lists::application_file::Options;
+use ops_api::{
+    Decided,
+    access::examiners::{
+        Colleagues, GiveTest, ListTests, NewOwner, SetColleagues, SetTestOptions, TestOptionsChange,
+    },
+    close::endings::{CloseTest, GetEnding, TestClosing},
+    exam_day::halls::{MakeTestSheets, ReplaceTestCode},
+    prepare::{
+        class_tests::{
+            AddLatecomers, HideExam, Listing, NewMakeUp, OtherPaper, PlanMakeUp, ReplacePaper, StartNow,
+        },
+        slips::{ListSlips, RenewSlip},
+    },
+    publish::class_marks::{ListMarkedSheets, ShowMarks, Showing},
+};
+use protocol::choices::Electives;
+
+pub(crate) use self::arguments::TestCommand;
+use self::arguments::{MakeUpOptions, Settings};
+use super::release::summary;
+use crate::{client::Client, exam_day::halls, failure::Failure, output::Output, times};
+
+pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    match command {
+        TestCommand::Create(options) => create::run(*options, client, output).await,
+        TestCommand::List { skip } => {
+            output.show(&client.call(ListTests { exam: None, skip }).await?, view::list)
+        }
+        TestCommand::Show { test } => show(test, client, output).await,
+        TestCommand::Slips { test } => output.show(&client.call(ListSlips { exam: test }).await?, |all| {
+            view::slips(all)
+        }),
+        TestCommand::RenewSlip { candidate } => {
+            let code = client.call(RenewSlip { candidate }).await?;
+            let code = code.ok_or_else(|| Failure::conflict(format!("candidate {candidate} has no slip")))?;
+            output.show(&code, |code| format!("the new access code is {}", code.0))
+        }
+        TestCommand::Sheet { test, new_code, out } => {
+            let made = if new_code {
+                client
+                    .call(ReplaceTestCode {
+                        exam: test,
+                        day: None,
+                    })
+                    .await?
+            } else {
+                client.call(MakeTestSheets { exam: test }).await?
+            };
+            halls::show_sheets(&made, out.as_deref(), output)
+        }
+        TestCommand::Add { test, names } => add(test, &names, client, output).await,
+        TestCommand::Start { sitting } => output.show(&client.call(StartNow { sitting }).await?, summary),
+        TestCommand::ReplacePaper { test, paper } => {
+            let body = OtherPaper { paper };
+            show_all(&client.call(ReplacePaper { exam: test, body }).await?, output)
+        }
+        TestCommand::Close {
+            test,
+            without_missing,
+        } => {
+            let body = TestClosing {
+                without_missing,
+                ..TestClosing::default()
+            };
+            let work = client.call(CloseTest {
+                exam: test.clone(),
+                body,
+            });
+            output.show(&output.spin("closing the test", work).await?, summary)?;
+            output.note(&client.call(GetEnding { exam: test }).await?.next);
+            Ok(())
+        }
+        TestCommand::Marks { test } => {
+            let all = client
+                .call(ListMarkedSheets {
+                    exam: test,
+                    publication: None,
+                })
+                .await?;
+            let results: Vec<_> = all.into_iter().map(|sheet| sheet.result).collect();
+            output.show(&results, |results| view::marks(results))
+        }
+        TestCommand::ShowMarks { test, with_answers } => {
+            let body = Showing {
+                marks_only: !with_answers,
+                ..Showing::default()
+            };
+            let waiting = client.call(ShowMarks { exam: test, body }).await?;
+            output.show(&waiting, |waiting| {
+                waiting
+                    .as_ref()
+                    .map_or_else(|| "candidates see their marks on the portal".into(), summary)
+            })
+        }
+        TestCommand::MakeUp(options) => make_up(options, client, output).await,
+        TestCommand::Set { test, settings } => set(test, settings, client, output).await,
+        TestCommand::Give {
+            test,
+            examiner,
+            officer,
+        } => {
+            let body = NewOwner { examiner };
+            output.show(
+                &officer.on(client)?.call(GiveTest { exam: test, body }).await?,
+                summary,
+            )
+        }
+    }
+}
+
+async fn show(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
+    let ending = client.call(GetEnding { exam: exam.clone() }).await?;
+    let found = client
+        .call(ListTests {
+            exam: Some(exam.clone()),
+            skip: None,
+        })
+        .await?;
+    let test = found.tests.into_iter().next().ok_or_else(|| {
+        Failure::conflict(format!(
+            "{exam} has no examiner; see it with: parikshactl exam show {exam}"
+        ))
+    })?;
+    output.show(&view::Shown { test, ending }, view::one)
+}
+
+async fn add(exam: String, list: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
+    let body = create::read_list(list, &Options::default(), &Electives::new())?.names;
+    let added = client
+        .call(AddLatecomers {
+            exam: exam.clone(),
+            body,
+        })
+        .await?;
+    let mut slips = client.call(ListSlips { exam }).await?;
+    slips.retain(|slip| added.contains(&slip.number));
+    output.show(&slips, |slips| view::slips(slips))
+}
+
+async fn make_up(options: MakeUpOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let body = NewMakeUp {
+        candidates: options.candidates.into_iter().collect(),
+        paper: options.paper,
+        opens: options.opens.resolve_ms(times::now_ms()),
+        draws: options.draw,
+    };
+    show_all(
+        &client
+            .call(PlanMakeUp {
+                exam: options.test,
+                body,
+            })
+            .await?,
+        output,
+    )
+}
+
+async fn set(exam: String, settings: Settings, client: &Client, output: &Output) -> Result<(), Failure> {
+    let mut done = Vec::new();
+    if settings.closes_itself.or(settings.rank).is_some() {
+        let body = TestOptionsChange {
+            closes_itself: settings.closes_itself,
+            shows_rank: settings.rank,
+        };
+        done.push(
+            client
+                .call(SetTestOptions {
+                    exam: exam.clone(),
+                    body,
+                })
+                .await?,
+        );
+    }
+    if let Some(mut names) = settings.colleagues {
+        names.retain(|name| !name.is_empty());
+        let body = Colleagues { names };
+        done.push(
+            client
+                .call(SetColleagues {
+                    exam: exam.clone(),
+                    body,
+                })
+                .await?,
+        );
+    }
+    if let Some(is_hidden) = settings.hidden {
+        client
+            .call(HideExam {
+                exam,
+                body: Listing { is_hidden },
+            })
+            .await?;
+        output.note(if is_hidden {
+            "the console's lists leave it out"
+        } else {
+            "the console lists it"
+        });
+    }
+    show_all(&done, output)
+}
+
+fn show_all(all: &[Decided], output: &Output) -> Result<(), Failure> {
+    output.show(&all, |all| all.iter().map(summary).collect::<Vec<_>>().join("\n"))
+}

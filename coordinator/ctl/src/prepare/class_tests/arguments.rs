@@ -1,0 +1,210 @@
+//! The arguments of `parikshactl test`.
+
+use std::path::PathBuf;
+
+use clap::{Subcommand, builder::BoolishValueParser};
+use import::mapping::ColumnMapping;
+use protocol::ids::{CandidateId, SittingId};
+
+use crate::{
+    prepare::{import_flags::PaperFlags, release::OfficerToken},
+    times::{self, Moment},
+};
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum TestCommand {
+    /// Creates a test with its batches, papers and slips
+    ///
+    /// Give the people with --names, and the questions with --file or --bank. --again takes both from an earlier test.
+    Create(Box<CreateOptions>),
+    /// Lists the tests, the newest first, 50 at a time
+    List {
+        /// Leave out this many of the newest
+        #[arg(long, value_name = "COUNT")]
+        skip: Option<u32>,
+    },
+    /// Shows a test's batches, what happens next, and what that waits for
+    Show {
+        /// Its short name, as `test list` shows it
+        test: String,
+    },
+    /// Lists each person's number, access code and address
+    Slips {
+        /// Its short name, as `test list` shows it
+        test: String,
+    },
+    /// Gives somebody a new access code, for all their tests
+    RenewSlip {
+        /// The number on their slip
+        candidate: CandidateId,
+    },
+    /// Shows the invigilator's code for each day of an examiner's test
+    Sheet {
+        /// Its short name, as `test list` shows it
+        test: String,
+        /// Replace today's code, and sign out whoever used it
+        #[arg(long)]
+        new_code: bool,
+        /// Writes a page for each day, to print from a browser
+        #[arg(long, value_name = "FILE.html")]
+        out: Option<PathBuf>,
+    },
+    /// Adds latecomers, and lists their slips
+    Add {
+        /// Its short name, as `test list` shows it
+        test: String,
+        /// A list of only the new people
+        #[arg(value_name = "FILE")]
+        names: PathBuf,
+    },
+    /// Starts a batch now
+    Start {
+        /// Its sitting's number, as `test show` shows it
+        sitting: SittingId,
+    },
+    /// Gives another paper to the batches that nobody has begun
+    ReplacePaper {
+        /// Its short name, as `test list` shows it
+        test: String,
+        /// A paper from `paper import`, e.g. 2v1
+        paper: String,
+    },
+    /// Ends a test, so that no absentee can begin, and closes it
+    Close {
+        /// Its short name, as `test list` shows it
+        test: String,
+        /// Do not wait for an exam server that has not delivered its answers
+        #[arg(long)]
+        without_missing: bool,
+    },
+    /// Lists the marks of a closed test
+    ///
+    /// For a workbook, use: parikshactl exam results TEST --out FILE.xlsx
+    Marks {
+        /// Its short name, as `test list` shows it
+        test: String,
+    },
+    /// Shows each candidate their present marks on the portal
+    ShowMarks {
+        /// Its short name, as `test list` shows it
+        test: String,
+        /// Also show the questions and the key, which are then public for good
+        #[arg(long)]
+        with_answers: bool,
+    },
+    /// Plans a make-up for some candidates of a closed test
+    MakeUp(MakeUpOptions),
+    /// Changes a test's options, or its further examiners
+    Set {
+        /// Its short name, as `test list` shows it
+        test: String,
+        #[command(flatten)]
+        settings: Settings,
+    },
+    /// Gives a test to another examiner; takes two officers
+    Give {
+        /// Its short name, as `test list` shows it
+        test: String,
+        /// The name of the examiner's account
+        examiner: String,
+        #[command(flatten)]
+        officer: OfficerToken,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("who").required(true).multiple(true))]
+#[command(group = clap::ArgGroup::new("questions").required(true).multiple(true))]
+pub(crate) struct CreateOptions {
+    /// The title [default: the bank's, or the earlier test's with "post-test"]
+    #[arg(long)]
+    pub(super) title: Option<String>,
+    /// The list of people, with any of the columns ID, Batch and Extra time
+    #[arg(long, value_name = "FILE", group = "who")]
+    pub(super) names: Option<PathBuf>,
+    /// What a column of the list is, or that it is left out: "Sevarth=id", "Phone=skip"; may be given several times
+    #[arg(long = "names-column", value_name = "HEADER=NAME", requires = "names")]
+    pub(super) names_columns: Vec<ColumnMapping>,
+    /// Which name is right if an earlier test has an ID under another name
+    #[arg(long, value_name = "WHICH", value_parser = ["known", "listed"], requires = "names")]
+    pub(super) keep_name: Option<String>,
+    /// Take the people and the questions of this earlier test, unless other flags give them
+    #[arg(long, value_name = "TEST", groups = ["who", "questions"])]
+    pub(super) again: Option<String>,
+    /// The file of questions, a folder, or the files of one paper
+    #[arg(long, value_name = "FILE", num_args = 1.., group = "questions", conflicts_with = "bank")]
+    pub(super) file: Vec<PathBuf>,
+    #[command(flatten)]
+    pub(super) flags: PaperFlags,
+    /// The papers of a bank, as `paper banks` shows them
+    #[arg(long, value_name = "PAPER", value_delimiter = ',', group = "questions")]
+    pub(super) bank: Vec<String>,
+    /// Draw a paper for each batch, as in `paper draw` [default: all questions]
+    #[arg(long, value_name = "FILE")]
+    pub(super) blueprint: Option<PathBuf>,
+    /// Let the draw take used questions, if the others are too few
+    #[arg(long, requires = "blueprint")]
+    pub(super) reuse: bool,
+    /// When each batch opens: now, +30m, 14:00; a batch without a time follows the one before
+    #[arg(long, value_name = "TIME", value_delimiter = ',', value_parser = times::moment, required = true)]
+    pub(super) opens: Vec<Moment>,
+    /// How many minutes an attempt lasts [default: 60, or as in the earlier test]
+    #[arg(long)]
+    pub(super) minutes: Option<u16>,
+    /// How many minutes late somebody may begin and get the full time [default: 15, or as in the earlier test]
+    #[arg(long, value_name = "MINUTES")]
+    pub(super) grace: Option<u16>,
+    /// Split the list into this many batches [default: as the list says]
+    #[arg(long, value_name = "COUNT")]
+    pub(super) batches: Option<u16>,
+    /// The district, unless you have only one
+    #[arg(long)]
+    pub(super) district: Option<String>,
+    /// Whether it closes by itself and then shows the marks [default: yes for an examiner]
+    #[arg(long, value_name = "yes|no", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+    pub(super) closes_itself: Option<bool>,
+    /// Show candidates their rank and percentile
+    #[arg(long)]
+    pub(super) rank: bool,
+    /// The short name; giving it again completes an interrupted command [default: from the title]
+    #[arg(long)]
+    pub(super) name: Option<String>,
+    /// Only check the list and the times, and show the batches
+    #[arg(long)]
+    pub(super) dry_run: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct MakeUpOptions {
+    /// Its short name, as `test list` shows it
+    pub(super) test: String,
+    /// The numbers of those who may sit it
+    #[arg(value_name = "CANDIDATE", value_delimiter = ',', required = true)]
+    pub(super) candidates: Vec<CandidateId>,
+    /// When it opens: now, +30m, 14:00
+    #[arg(long, value_name = "TIME", value_parser = times::moment)]
+    pub(super) opens: Moment,
+    /// A paper from `paper import` [default: the same questions, with the corrected key]
+    #[arg(long)]
+    pub(super) paper: Option<String>,
+    /// Draw another paper from the test's bank
+    #[arg(long, conflicts_with = "paper")]
+    pub(super) draw: bool,
+}
+
+#[derive(Debug, clap::Args)]
+#[group(required = true, multiple = true)]
+pub(crate) struct Settings {
+    /// Whether it closes by itself and then shows the marks
+    #[arg(long, value_name = "yes|no", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+    pub(super) closes_itself: Option<bool>,
+    /// Whether candidates see their rank and percentile
+    #[arg(long, value_name = "yes|no", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+    pub(super) rank: Option<bool>,
+    /// All its further examiners from now on; "" for none
+    #[arg(long, value_name = "NAMES", value_delimiter = ',')]
+    pub(super) colleagues: Option<Vec<String>>,
+    /// Whether the console's lists leave it out
+    #[arg(long, value_name = "yes|no", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+    pub(super) hidden: Option<bool>,
+}

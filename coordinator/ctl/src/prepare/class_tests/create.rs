@@ -1,0 +1,188 @@
+//! `parikshactl test create`, which reads the files and leaves every decision to the centre.
+
+use std::path::Path;
+
+use lists::{application_file::Options, class_file::ClassFile};
+use ops_api::prepare::{
+    banks::CountBank,
+    class_tests::{
+        BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, CreateClassTest, KeptName,
+        NewClassTest,
+    },
+    paper_file,
+    papers::ImportPaper,
+};
+use protocol::choices::Electives;
+
+use super::{arguments::CreateOptions, view};
+use crate::{
+    client::Client,
+    failure::Failure,
+    files,
+    output::Output,
+    prepare::{papers::input, release::summary},
+    times,
+};
+
+pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let mut body = request(&options, output)?;
+    let plan = client.call(CheckClassTest { body: body.clone() }).await?;
+    plan.warnings.iter().for_each(|warning| output.warn(warning));
+    for doubt in &plan.doubts {
+        output.warn(&format!(
+            "the ID {} is {} here, and {} in an earlier test",
+            doubt.id, doubt.listed, doubt.known
+        ));
+    }
+    if options.dry_run {
+        output.note("this was a dry run: nothing was created");
+        return output.show(&plan, view::plan);
+    }
+    if plan.doubts.iter().any(|doubt| doubt.keeps.is_none()) {
+        return Err(Failure::conflict(
+            "nothing was created; mend the list, or say which name is right with --keep-name".into(),
+        ));
+    }
+    if !options.file.is_empty() && !plan.has_paper {
+        body.questions = Some(ClassQuestions::Papers(
+            upload(&options, &plan.title, client, output).await?,
+        ));
+    }
+    // A list's column of subjects is read only if the paper has electives, which the centre knows only now.
+    if let Some(ClassQuestions::Papers(papers)) = &body.questions {
+        let sources = Some(papers.join(","));
+        let counted = client.call(CountBank { sources, reuse: true }).await;
+        if let Some(bank) = counted.ok().filter(|bank| !bank.electives.is_empty()) {
+            body.people = people(&options, &bank.electives)?.0;
+        }
+    }
+    (body.name, body.title) = (Some(plan.name), plan.title);
+    let created = output
+        .spin("creating the test", client.call(CreateClassTest { body }))
+        .await?;
+    for waiting in created.releases.iter().filter(|one| !one.done) {
+        output.note(&summary(waiting));
+    }
+    output.show(&created.plan, view::plan)?;
+    output.note(&format!(
+        "hand out the slips: parikshactl test slips {}",
+        created.plan.name
+    ));
+    Ok(())
+}
+
+fn request(options: &CreateOptions, output: &Output) -> Result<NewClassTest, Failure> {
+    let (people, remarks) = people(options, &Electives::new())?;
+    remarks.iter().for_each(|remark| output.warn(remark));
+    let questions = if !options.bank.is_empty() {
+        Some(ClassQuestions::Papers(options.bank.clone()))
+    } else if options.file.is_empty() {
+        options.again.clone().map(ClassQuestions::SameAs)
+    } else {
+        None
+    };
+    let draw = options.blueprint.as_deref().map(|file| {
+        let rows = import::blueprint::read(&files::read_input(file)?)
+            .map_err(|errors| Failure::input("the blueprint cannot be read", errors))?;
+        Ok::<_, Failure>(ClassDraw {
+            rows,
+            penalty: None,
+            reuse: options.reuse,
+        })
+    });
+    let now = times::now_ms();
+    let starts: Vec<_> = options
+        .opens
+        .iter()
+        .map(|at| BatchStart {
+            opens: at.resolve_ms(now),
+        })
+        .collect();
+    Ok(NewClassTest {
+        name: options.name.clone(),
+        title: options.title.clone().unwrap_or_default(),
+        district: options.district.clone(),
+        people,
+        questions,
+        draw: draw.transpose()?,
+        opens: starts.first().map_or(now, |first| first.opens),
+        starts,
+        minutes: options.minutes,
+        grace_minutes: options.grace,
+        batches: options.batches,
+        closes_itself: options.closes_itself,
+        shows_rank: options.rank,
+    })
+}
+
+/// Returns who sits the test, and the remarks about their list.
+fn people(options: &CreateOptions, offered: &Electives) -> Result<(ClassPeople, Vec<String>), Failure> {
+    let Some(path) = &options.names else {
+        return Ok((
+            ClassPeople::Earlier(options.again.clone().unwrap_or_default()),
+            Vec::new(),
+        ));
+    };
+    let columns = options.names_columns.iter().cloned().collect();
+    let ClassFile {
+        mut names, remarks, ..
+    } = read_list(
+        path,
+        &Options {
+            columns,
+            ..Options::default()
+        },
+        offered,
+    )?;
+    for name in &mut names {
+        name.keeps = match options.keep_name.as_deref() {
+            Some("known") => Some(KeptName::Known),
+            Some(_) => Some(KeptName::Listed),
+            None => None,
+        };
+    }
+    let remarks = [
+        ("not read", &remarks.skipped),
+        ("several people have the same name", &remarks.namesakes),
+        ("left out, because it stands below the list", &remarks.footer),
+        ("taken, though perhaps a heading or a signature", &remarks.doubted),
+    ];
+    let remarks = remarks.into_iter().filter(|(_, all)| !all.is_empty());
+    let remarks = remarks.map(|(what, all)| format!("{what}: {}", all.join(", ")));
+    Ok((ClassPeople::List(names), remarks.collect()))
+}
+
+pub(super) fn read_list(path: &Path, options: &Options, offered: &Electives) -> Result<ClassFile, Failure> {
+    ClassFile::read(&files::read_input(path)?, options, offered).map_err(|errors| {
+        let message = format!("{} has errors; nobody was added", path.display());
+        Failure::Input { message, errors }
+    })
+}
+
+/// Seals the file of questions, and returns its papers. A long file has several.
+async fn upload(
+    options: &CreateOptions,
+    title: &str,
+    client: &Client,
+    output: &Output,
+) -> Result<Vec<String>, Failure> {
+    let (input, flags) = (input::read_all(&options.file, None)?, &options.flags);
+    let language = input.language(flags).to_owned();
+    let (format, body) = paper_file::joined(input.format.id(), input.bytes.into(), &flags.decisions());
+    let work = client.call(ImportPaper {
+        title: Some(title.to_owned()),
+        partial: false,
+        version_of: None,
+        format,
+        columns: flags.columns(),
+        key_from_emphasis: flags.key_from_emphasis(),
+        language: Some(language),
+        keep_order: None,
+        penalty: None,
+        body,
+    });
+    let imported = output.spin("importing and sealing the paper", work).await?;
+    output.list("look at these:", &imported.warnings);
+    let rows = std::iter::once(imported.row).chain(imported.further);
+    Ok(rows.map(|row| row.paper).collect())
+}

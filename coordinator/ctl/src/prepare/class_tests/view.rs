@@ -1,0 +1,150 @@
+//! The tables that `parikshactl test` prints.
+
+use std::fmt::Write;
+
+use ops_api::{
+    access::examiners::{TestList, TestRow},
+    close::endings::Ending,
+    prepare::{class_tests::ClassTestPlan, exams::ExamStep, slips::Slip},
+    publish::results::ExamResult,
+};
+use papers::plural::counted;
+use serde::Serialize;
+
+use crate::{
+    output::{printable, table},
+    times,
+};
+
+/// What `test show --json` prints.
+#[derive(Serialize)]
+pub(super) struct Shown {
+    #[serde(flatten)]
+    pub(super) test: TestRow,
+    pub(super) ending: Ending,
+}
+
+pub(super) fn list(list: &TestList) -> String {
+    let row = |one: &TestRow| {
+        let state = match one.step {
+            _ if one.is_blocked => "the board has that day",
+            ExamStep::Running => "running",
+            ExamStep::Over | ExamStep::Closing => "over",
+            ExamStep::Closed => "closed",
+            _ => "planned",
+        };
+        vec![
+            one.name.clone(),
+            one.title.clone(),
+            one.owner.clone().unwrap_or_default(),
+            one.district.clone(),
+            one.batches
+                .first()
+                .map(|first| times::shown(first.opens))
+                .unwrap_or_default(),
+            one.registered.to_string(),
+            state.to_owned(),
+        ]
+    };
+    let header = [
+        "test", "title", "examiner", "district", "opens", "people", "state",
+    ];
+    let rows = table(&header, list.tests.iter().map(row));
+    format!("{rows}\n{} of {}", list.tests.len(), list.total)
+}
+
+pub(super) fn one(Shown { test, ending }: &Shown) -> String {
+    let rows = test.batches.iter().map(|batch| {
+        vec![
+            batch.sitting.to_string(),
+            batch.title.clone(),
+            times::shown(batch.opens),
+            times::shown(batch.closes),
+            if batch.is_blocked {
+                "cannot start: the board has that day"
+            } else {
+                ""
+            }
+            .to_owned(),
+        ]
+    });
+    let examiners: Vec<_> = test
+        .owner
+        .iter()
+        .chain(&test.colleagues)
+        .map(String::as_str)
+        .collect();
+    let mut text = format!(
+        "{}: {} in {}\nexaminers: {}\n{}\n{}",
+        printable(&test.title),
+        counted(test.registered as usize, "candidate", "candidates"),
+        printable(&test.district),
+        if examiners.is_empty() {
+            "the officer".to_owned()
+        } else {
+            printable(&examiners.join(", "))
+        },
+        table(&["sitting", "batch", "opens", "ends", "remark"], rows),
+        printable(&ending.next)
+    );
+    for wait in &ending.waits_for {
+        // Writing to a string cannot fail.
+        let _ = write!(text, "\n  {}", printable(&wait.text));
+    }
+    text
+}
+
+pub(super) fn plan(plan: &ClassTestPlan) -> String {
+    let rows = plan.batches.iter().map(|batch| {
+        vec![
+            batch.title.clone(),
+            times::shown(batch.opens),
+            times::shown(batch.closes),
+            batch.people.len().to_string(),
+        ]
+    });
+    format!(
+        "{} ({}) in {}, {}; {} of {} keep their slips\n{}",
+        printable(&plan.title),
+        plan.name,
+        printable(&plan.district),
+        times::length(plan.duration_ms.into()),
+        plan.known,
+        plan.people.len(),
+        table(&["batch", "opens", "ends", "people"], rows)
+    )
+}
+
+pub(super) fn slips(slips: &[Slip]) -> String {
+    let row = |slip: &Slip| {
+        vec![
+            slip.id.clone(),
+            slip.roll.clone(),
+            slip.name.clone(),
+            slip.number.to_string(),
+            slip.access_code
+                .as_ref()
+                .map(|code| code.0.clone())
+                .unwrap_or_default(),
+            slip.address.clone(),
+        ]
+    };
+    table(
+        &["ID", "roll", "name", "number", "access code", "address"],
+        slips.iter().map(row),
+    )
+}
+
+pub(super) fn marks(results: &[ExamResult]) -> String {
+    let row = |one: &ExamResult| {
+        vec![
+            one.candidate.to_string(),
+            one.roll.clone(),
+            one.name.clone(),
+            one.marks
+                .as_ref()
+                .map_or_else(|| one.status.to_string(), ToString::to_string),
+        ]
+    };
+    table(&["number", "roll", "name", "marks"], results.iter().map(row))
+}

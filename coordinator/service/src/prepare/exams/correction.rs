@@ -23,70 +23,80 @@ impl Handler for CorrectRegistration {
                 .centre
                 .read(|state| check_examiner(state, examiner, &asked))?;
         }
-        let (mut corrected, mut entries) = (Corrected::default(), Vec::new());
-        check_fields(&caller, &asked.patch)?;
-        for exam in exams(&service, &caller, id, &asked)? {
-            let entry = RegistrationEntry {
-                number: Some(id),
-                access_code: asked.access_code.clone(),
-                patch: asked.patch.clone(),
-            };
-            let checked = service.centre.read(|state| {
-                let checked = Checker::new(state, &exam, service.now()).check(entry);
-                checked.map(|one| one.matched(state, &Matcher::new(&service, state, exam.id())))
-            });
-            let mut matches: Vec<_> = checked.iter().flat_map(Accepted::warnings).collect();
-            matches.retain(|line| !corrected.warnings.contains(line));
-            corrected.warnings.extend(matches);
-            let Accepted {
-                entry,
-                new,
-                checked,
-                concerned,
-            } = checked.map_err(|(_, problem)| ServiceError::bad_request(problem))?;
-            if let (Some((of, holder)), Some(seat)) = (checked.seat_holders.first(), &checked.seat) {
-                let free = service
-                    .centre
-                    .read(|state| free_seats(state, (exam.id(), id), &new));
-                return Err(ServiceError::conflict(format!(
-                    "candidate {holder} of exam {of} has {seat} at that time, extra time counted; give another seat{free}"
-                )));
-            }
-            if asked.patch.venue.is_some() && service.centre.read(|state| is_venue_unknown(state, &new)) {
-                let message = format!(
-                    "their district has no exam centre {}; check its name and the district, or import it",
-                    new.seat.hall.centre
-                );
-                return Err(ServiceError::not_found(message).remedy(Remedy::ListVenues));
-            }
-            let inspector = Inspector::new(&service, &exam).await?;
-            let problems = service.centre.read(|state| inspector.problems(state, id, &new));
-            corrected.warnings.extend(
-                problems
-                    .into_iter()
-                    .map(|(_, what)| format!("in exam {}, {what}", exam.name)),
-            );
-            if service
-                .centre
-                .read(|state| inspector.takes_scribes_seat(state, id, &new))
-            {
-                corrected.warnings.push(format!(
-                    "in exam {}, their neighbour's scribe needs this seat",
-                    exam.name
-                ));
-            }
-            corrected.outdates_card |= checked.outdates_card;
-            corrected.concerned.extend(concerned);
-            corrected.changes.push((exam.name.clone(), checked.changes));
-            entries.push((exam.id(), entry));
-        }
-        if !asked.dry_run {
-            for (exam, entry) in entries {
-                correct(&service, &caller, exam, entry).await?;
-            }
-        }
-        Ok(corrected)
+        Box::pin(correct_in_exams(service, caller, id, asked)).await
     }
+}
+
+/// Makes a correction. The caller has checked that an examiner may change these fields.
+pub(super) async fn correct_in_exams(
+    service: Service,
+    caller: Caller,
+    id: CandidateId,
+    asked: Correction,
+) -> Result<Corrected, ServiceError> {
+    let (mut corrected, mut entries) = (Corrected::default(), Vec::new());
+    check_fields(&caller, &asked.patch)?;
+    for exam in exams(&service, &caller, id, &asked)? {
+        let entry = RegistrationEntry {
+            number: Some(id),
+            access_code: asked.access_code.clone(),
+            patch: asked.patch.clone(),
+        };
+        let checked = service.centre.read(|state| {
+            let checked = Checker::new(state, &exam, service.now()).check(entry);
+            checked.map(|one| one.matched(state, &Matcher::new(&service, state, exam.id())))
+        });
+        let mut matches: Vec<_> = checked.iter().flat_map(Accepted::warnings).collect();
+        matches.retain(|line| !corrected.warnings.contains(line));
+        corrected.warnings.extend(matches);
+        let Accepted {
+            entry,
+            new,
+            checked,
+            concerned,
+        } = checked.map_err(|(_, problem)| ServiceError::bad_request(problem))?;
+        if let (Some((of, holder)), Some(seat)) = (checked.seat_holders.first(), &checked.seat) {
+            let free = service
+                .centre
+                .read(|state| free_seats(state, (exam.id(), id), &new));
+            return Err(ServiceError::conflict(format!(
+                "candidate {holder} of exam {of} has {seat} at that time, extra time counted; give another seat{free}"
+            )));
+        }
+        if asked.patch.venue.is_some() && service.centre.read(|state| is_venue_unknown(state, &new)) {
+            let message = format!(
+                "their district has no exam centre {}; check its name and the district, or import it",
+                new.seat.hall.centre
+            );
+            return Err(ServiceError::not_found(message).remedy(Remedy::ListVenues));
+        }
+        let inspector = Inspector::new(&service, &exam).await?;
+        let problems = service.centre.read(|state| inspector.problems(state, id, &new));
+        corrected.warnings.extend(
+            problems
+                .into_iter()
+                .map(|(_, what)| format!("in exam {}, {what}", exam.name)),
+        );
+        if service
+            .centre
+            .read(|state| inspector.takes_scribes_seat(state, id, &new))
+        {
+            corrected.warnings.push(format!(
+                "in exam {}, their neighbour's scribe needs this seat",
+                exam.name
+            ));
+        }
+        corrected.outdates_card |= checked.outdates_card;
+        corrected.concerned.extend(concerned);
+        corrected.changes.push((exam.name.clone(), checked.changes));
+        entries.push((exam.id(), entry));
+    }
+    if !asked.dry_run {
+        for (exam, entry) in entries {
+            correct(&service, &caller, exam, entry).await?;
+        }
+    }
+    Ok(corrected)
 }
 
 /// Limits an examiner to the fields of a class list, in one test of her own. The warnings about a seat or an exam centre

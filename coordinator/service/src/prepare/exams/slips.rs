@@ -5,7 +5,7 @@ use exams::Registration;
 use ops_api::{
     access::accounts::Secret,
     prepare::{
-        registrations::{CorrectRegistration, Correction},
+        registrations::Correction,
         slips::{ListSlips, RenewSlip, SLIPS_MAX, Slip},
     },
 };
@@ -16,7 +16,7 @@ use protocol::{
 };
 use state::{Command, State, SubjectCommand, exam::Exam, slips::SlipCommand};
 
-use super::walk;
+use super::{correction::correct_in_exams, walk};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 
 impl Handler for RenewSlip {
@@ -46,9 +46,7 @@ impl Handler for RenewSlip {
             access_code: Some(code.clone()),
             ..Correction::default()
         };
-        CorrectRegistration { candidate, body }
-            .run(service, caller)
-            .await?;
+        Box::pin(correct_in_exams(service, caller, candidate, body)).await?;
         Ok(Some(Secret(code)))
     }
 }

@@ -59,7 +59,8 @@ impl Handler for Publish {
         let (stage, note) = (self.body.stage, note_of(&self.body)?);
         // Refuse a non-officer before the draft is written, or the operators' token could replace a draft that an
         // officer has requested.
-        if caller.officer().is_none() && service.centre.read(State::has_officers) {
+        let takes_two = |state: &State| lookup::needs_second_officer(state, &caller);
+        if caller.officer().is_none() && service.centre.read(takes_two) {
             return Err(state::Rejection::OfficerNeeded.into());
         }
         service.centre.is_up_to_date(APPLIED_WITHIN).await;

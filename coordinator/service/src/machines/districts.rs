@@ -23,6 +23,12 @@ impl Handler for ListDistricts {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (mut rows, scope) = (service.centre.read(rows), caller.scope(Permission::Overview));
         rows.retain(|row| scope.sees(DistrictId(row.id)));
+        if caller.examiner().is_some() {
+            // The count includes the board's candidates, and those of other examiners.
+            for row in &mut rows {
+                row.candidates = 0;
+            }
+        }
         Ok(rows)
     }
 }

@@ -387,7 +387,10 @@ fn warn_of_times(
             .filter(|other| other.original != own.original && other.takes_place())
         {
             let meets = |one: &Terms<'_>| one.opens() < other.ends() && other.opens() < one.ends();
-            if meets(own) && (!meets(&before) || shared.contains_key(&other.planned.id)) {
+            // A test's examiner must not read of other exams, and the board's plan wins over any test.
+            let is_apart = other.exam != own.exam
+                && (state.is_examiners_exam(own.exam) || state.is_examiners_exam(other.exam));
+            if !is_apart && meets(own) && (!meets(&before) || shared.contains_key(&other.planned.id)) {
                 clashes
                     .entry((other.planned.id, &other.planned.title))
                     .or_default()

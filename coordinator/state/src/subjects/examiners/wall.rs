@@ -155,13 +155,24 @@ impl State {
         };
         let is_sat =
             |thing, side| side == Side::Shared && matches!(thing, Thing::Paper(_) | Thing::Versions(_));
+        let may_mix = target == Side::Examiner(ExaminerId::OFFICER) && !self.has_colleagues(first);
         let crossing = std::iter::once((first, target))
             .chain(sides)
             .find(|&(thing, side)| {
                 let is_mixed = (side == Side::Board) != (target == Side::Board);
-                is_sat(thing, side) || (is_mixed && target != Side::Examiner(ExaminerId::OFFICER))
+                is_sat(thing, side) || (is_mixed && !may_mix)
             });
         crossing.map_or(Ok(()), |(thing, side)| Err(crossed(thing, side)))
+    }
+
+    /// Whether `thing` is a test with further examiners, or one of its sittings. They print its slips and show its key.
+    fn has_colleagues(&self, thing: Thing<'_>) -> bool {
+        let test = match thing {
+            Thing::Exam(exam) => self.test(exam),
+            Thing::Sitting(sitting) => self.test_of_sitting(sitting),
+            _ => None,
+        };
+        test.is_some_and(|test| !test.colleagues.is_empty())
     }
 
     /// Keeps an examiner's test on its district's own nodes, and its people out of the board's applications.

@@ -234,6 +234,21 @@ fn not_even_an_officer_mixes_a_test_with_an_exam_of_the_board() {
 }
 
 #[test]
+fn an_officers_test_takes_nothing_of_the_board_once_an_examiner_runs_it_too() {
+    let (mut state, [held, _, board]) = three_sides();
+    let mut test = state.test(held.exam()).unwrap().clone();
+    (test.owner, test.colleagues) = (ExaminerId::OFFICER, [ESHA].into());
+    let tests = &mut state.subjects.examiners.tests;
+    tests.put(&mut crate::model::effects::Changes::default(), held.exam(), test);
+    for command in [
+        register(held.exam(), board.person),
+        plan(held.name, board.spare, MUMBAI),
+    ] {
+        refused(&state, AS_OFFICER, command, "is the board's");
+    }
+}
+
+#[test]
 fn a_test_that_two_officers_give_away_takes_its_paper_and_people_along() {
     let (mut state, [test, ..]) = three_sides();
     let has = |state: &State, who| {

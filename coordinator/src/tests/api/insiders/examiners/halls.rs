@@ -43,6 +43,20 @@ async fn a_test_has_its_own_code_which_its_examiner_can_replace() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_preview_of_new_times_names_no_test_of_another_examiner() {
+    let board = Board::with_examiners().await;
+    board.hold(FARID, "Other", QUIZ).await;
+    let mut body = Board::test_body("Quiz", &board.seal(ESHA, QUIZ).await);
+    body["opens"] = json!(Board::now() + 3 * 3_600_000);
+    let test = board.hold_with(ESHA, body).await;
+    let path = format!("sittings/{}/changes/preview", test.sitting);
+    let earlier = json!({ "change": { "kind": "move", "opens": Board::now() + 1_800_000 } });
+    let preview = board.post(ESHA, &path, earlier).await.unwrap().to_string();
+    assert!(!preview.contains("runs into"), "{preview}");
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_board_plans_over_a_test_and_its_examiner_is_told() {
     let board = Board::with_examiners().await;
     let test = board.hold(ESHA, "Quiz", QUIZ).await;

@@ -3,9 +3,15 @@
 //! An examiner writes a test's questions, titles and notices. On a day of the board, a candidate could read them at a
 //! locked computer. So this node then serves no examiner's test, whichever of the two was planned first.
 
-use protocol::{exam::ExamId, hall::Day, ids::CandidateId, sitting::Sitting, time::Instant};
+use protocol::{
+    exam::ExamId,
+    hall::Day,
+    ids::{AttemptKey, CandidateId},
+    sitting::Sitting,
+    time::Instant,
+};
 
-use crate::feed::Catalogue;
+use crate::{attempts::AttemptTable, feed::Catalogue};
 
 /// Returns the examiner's test that `sitting` belongs to. Returns `None` for the board's sittings, and for the tests of
 /// one PC's sole officer.
@@ -13,13 +19,23 @@ pub fn test_of(catalogue: &Catalogue, sitting: &Sitting) -> Option<ExamId> {
     sitting.exam().filter(|exam| is_walled(catalogue, *exam))
 }
 
-/// Returns whether only examiners' tests list this candidate.
-pub fn is_only_in_tests(catalogue: &Catalogue, id: CandidateId) -> bool {
+/// Returns whether only examiners' tests list this candidate. Somebody on no list counts if they began such a test,
+/// because they can still sign in after they were removed or the test has retired.
+pub fn is_only_in_tests(catalogue: &Catalogue, table: &AttemptTable, id: CandidateId) -> bool {
     let mut lists = catalogue
         .lists()
         .filter(|list| catalogue.is_listed(*list, id))
         .peekable();
-    lists.peek().is_some() && lists.all(|list| list.is_some_and(|exam| is_walled(catalogue, exam)))
+    if lists.peek().is_some() {
+        return lists.all(|list| list.is_some_and(|exam| is_walled(catalogue, exam)));
+    }
+    catalogue.sittings.values().any(|sitting| {
+        let key = AttemptKey {
+            sitting: sitting.id,
+            candidate: id,
+        };
+        table.has_begun(key) && test_of(catalogue, sitting).is_some()
+    })
 }
 
 /// Returns whether the board has any day between `from` and `until`. A sitting has every day on which it may be sat,

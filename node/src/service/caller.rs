@@ -153,7 +153,7 @@ impl Service {
             Some(test) => catalogue.is_listed(Some(test), candidate),
             None => {
                 placement::is_in_hall(catalogue, self.deps.attempts.table(), scope.hall, candidate)
-                    && !wall::is_only_in_tests(catalogue, candidate)
+                    && !wall::is_only_in_tests(catalogue, self.deps.attempts.table(), candidate)
             }
         }
     }

@@ -57,7 +57,9 @@ pub async fn sign_in(
     let device = DeviceTag(rand::random());
     let now = backend.when().at;
     // Even the lobby shows what an examiner wrote.
-    if wall::is_only_in_tests(&catalogue, candidate.id) && wall::has_board_day(&catalogue, now, now) {
+    if wall::is_only_in_tests(&catalogue, backend.attempts().table(), candidate.id)
+        && wall::has_board_day(&catalogue, now, now)
+    {
         return Err(Problem::board_day());
     }
     if backend.limiter().is_sign_in_noted(candidate.id) {

@@ -168,6 +168,9 @@ async fn no_test_is_served_on_the_boards_day_or_runs_into_it() {
     ] {
         assert_eq!(refused.problem(409), "board-day");
     }
+    let removed = EntrantsPage::new(ExamId::of("test-a"), 0, Vec::new());
+    node.receive(Document::Entrants(removed));
+    assert_eq!(node.sign_in(11, CODE).await.problem(409), "board-day");
     let hall = school
         .sign_in_to(&test_hall("test-a"), Day::of(midnight()), 0)
         .await;

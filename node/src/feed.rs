@@ -435,11 +435,21 @@ impl Feed {
         store::whole_file::mark(&self.shared.knows_gates)
     }
 
-    /// Returns the hashes of the papers that were announced and have not arrived yet.
+    /// Returns the hashes of the papers that were announced and have not arrived yet. Those of examiners' tests come
+    /// last, so that on a slow line the board's papers do not wait for them.
     pub(crate) fn missing_blobs(&self) -> Vec<Hash> {
         let catalogue = self.catalogue();
-        let blobs = catalogue.papers.values().map(|notice| notice.blob);
-        blobs.filter(|hash| !self.has_blob(*hash)).collect()
+        let papers = catalogue.papers.values();
+        let mut missing: Vec<_> = papers.filter(|notice| !self.has_blob(notice.blob)).collect();
+        missing.sort_by_cached_key(|notice| {
+            let users = catalogue
+                .sittings
+                .values()
+                .filter(|one| one.paper == notice.paper);
+            let mut tests = users.filter_map(|one| catalogue.test(one.exam()?));
+            tests.any(|test| test.is_walled)
+        });
+        missing.into_iter().map(|notice| notice.blob).collect()
     }
 
     /// Returns how many bytes of the announced papers remain to be fetched.

@@ -1,7 +1,7 @@
 //! The feed against a coordinator that speaks the protocol.
 
 mod editions;
-mod retired_tests;
+pub(super) mod retired_tests;
 mod shared_line;
 mod years;
 

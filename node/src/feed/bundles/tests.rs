@@ -1,3 +1,5 @@
+mod many_tests;
+
 use bytes::Bytes;
 use futures::stream;
 use protocol::{
@@ -61,7 +63,7 @@ fn bundle_for(name: &str, entries: Vec<FeedEntry>, made: Instant) -> Vec<u8> {
         district: DistrictId(1),
         district_name: name.into(),
         made,
-        revision: Revision(3),
+        revision: entries.iter().map(|one| one.revision).max().unwrap(),
         entries,
         papers: vec![Bytes::from_static(&PAPER)],
     };

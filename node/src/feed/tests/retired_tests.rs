@@ -7,7 +7,7 @@ use protocol::{
     feed::{Document, DocumentKey, FeedEntry, RetiredTests, TestNotice},
     hall::Seat,
     hash::Hash,
-    ids::{CandidateId, DistrictId, Revision, SittingId},
+    ids::{CandidateId, DistrictId, PaperId, Revision, SittingId},
     needs::Needs,
     sitting::Sitting,
     time::Instant,
@@ -23,7 +23,7 @@ fn exam(number: u32) -> ExamId {
 }
 
 /// The documents of a test whose sitting closes at the time `number`. Its notice has the revision `10 * number`.
-fn documents(number: u32) -> Vec<FeedEntry> {
+pub(in crate::feed) fn documents(number: u32) -> Vec<FeedEntry> {
     let sitting = Sitting {
         id: SittingId(number),
         title: "Morning".into(),
@@ -58,7 +58,7 @@ fn documents(number: u32) -> Vec<FeedEntry> {
     entries
 }
 
-fn retired(revision: u64, before: i64, current: &[u32]) -> FeedEntry {
+pub(in crate::feed) fn retired(revision: u64, before: i64, current: &[u32]) -> FeedEntry {
     let current = current.iter().copied().map(exam).collect();
     FeedEntry {
         revision: Revision(revision),
@@ -107,6 +107,19 @@ fn a_bundle_tells_a_retired_test_from_one_that_a_restored_centre_has_lost() {
         [false, true, true]
     );
     assert!(catalogue.papers.contains_key(&PAPER));
+}
+
+#[test]
+fn the_boards_paper_is_fetched_before_a_tests() {
+    let directory = tempfile::tempdir().unwrap();
+    let feed = Feed::open(directory.path()).unwrap();
+    let own = Bytes::from_static(b"the board's");
+    let mut later = announce(20, &own);
+    if let Document::Paper(notice) = &mut later.document {
+        notice.paper.paper = PaperId(2);
+    }
+    feed.store([documents(1), vec![later]].concat()).unwrap();
+    assert_eq!(feed.missing_blobs(), [Hash::blake3(&own), Hash::blake3(&SEALED)]);
 }
 
 #[test]

@@ -205,10 +205,13 @@ impl Service {
             .read(|state| state.candidate_count() > 0 || state.sittings_in(None).next().is_some())
     }
 
-    /// Returns whether any account is an examiner's. Removed accounts count, because their tests remain.
+    /// Returns whether there is an examiner, or a test that a former one has left.
     pub fn has_examiners(&self) -> bool {
-        self.centre
-            .read(|state| state.accounts().any(|one| one.profile.is_examiner()))
+        self.centre.read(|state| {
+            let mut accounts = state.accounts().filter(|one| !one.is_removed);
+            accounts.any(|one| one.profile.is_examiner())
+                || state.tests().any(|(exam, _)| state.is_examiners_exam(Some(exam)))
+        })
     }
 
     /// Returns whether any sitting is too old to appear in lists of recent sittings.

@@ -25,8 +25,8 @@ use super::steps::{Linked, open, receive};
 const PUNE: DistrictId = DistrictId(1);
 
 async fn give(centre: &Centre, commands: Vec<Command>) {
-    for outcome in centre.propose_all("years", commands).await.unwrap() {
-        outcome.unwrap();
+    for command in commands {
+        centre.propose("years", command).await.unwrap();
     }
 }
 

@@ -134,7 +134,9 @@ impl Board {
 
     pub(super) async fn target(&self, owner: &'static str, title: &str, stage: Stage) -> Target {
         let questions = if stage == Stage::Essays { ESSAY } else { QUIZ };
-        let mut body = Self::test_body(title, &self.seal(owner, questions).await);
+        // An examiner's coming tests have different titles.
+        let title = format!("{title} {}", self.read(|state| state.tests().count()));
+        let mut body = Self::test_body(&title, &self.seal(owner, questions).await);
         if stage <= Stage::Drawn {
             body["opens"] = later().into();
         }

@@ -40,19 +40,24 @@ export class Examiner extends Desk {
 
   /** Opens every link that her pages lead to. None is refused, and none speaks of what is the board's. Returns the addresses. */
   async opensEveryLink() {
-    const found = new Set(["/tests"]);
-    for (const address of found) {
+    // Each address has the page against which its links resolve. For a fragment, that is the page that loads it.
+    const found = new Map([["/tests", undefined]]);
+    for (const [address, loader] of found) {
       const response = await this.page.request.get(address);
       assert.equal(response.status(), 200, `${this.name}: ${address}`);
       if (!response.headers()["content-type"].startsWith("text/html") || response.headers()["content-disposition"]) continue;
       const html = await response.text();
       assert.doesNotMatch(html, /second officer|two officers|six digits/iu, address);
-      for (const [, link] of html.matchAll(/(?:<a [^>]*?href|data-load)="([^"#]+)/gu)) {
-        const url = new URL(link.replaceAll(/&(?:amp|#38);/gu, "&"), response.url());
-        if (url.origin === new URL(response.url()).origin && url.pathname !== "/sign-in") found.add(url.pathname + url.search);
+      const base = loader ?? response.url();
+      for (const [, kind, link] of html.matchAll(/(<a [^>]*?href|data-load)="([^"#]+)/gu)) {
+        const url = new URL(link.replaceAll(/&(?:amp|#38);/gu, "&"), base);
+        const next = url.pathname + url.search;
+        if (url.origin === new URL(response.url()).origin && url.pathname !== "/sign-in" && !found.has(next)) {
+          found.set(next, kind === "data-load" ? base : undefined);
+        }
       }
     }
-    return [...found];
+    return [...found.keys()];
   }
 }
 

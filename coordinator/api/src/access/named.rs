@@ -54,6 +54,7 @@ const HARMLESS: &[&str] = &[
     "keep_order",
     "key_from_emphasis",
     "language",
+    "for_test",
     "partial",
     "penalty",
     "title",

@@ -61,6 +61,7 @@ impl Handler for UploadSharedBank {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         service.require_level(TESTS_LEVEL, "sharing a bank")?;
         let file = ImportPaper {
+            for_test: false,
             title: self.title,
             partial: self.partial,
             version_of: None,
@@ -172,11 +173,13 @@ fn own(state: &State, owner: ExaminerId) -> Vec<BankRow> {
         .collect()
 }
 
-/// Returns the sources of the board's draws. One PC's sole officer can use them, as her class tests did before 0.8.0.
+/// Returns the board's banks, which one PC's sole officer can use for her tests too.
 fn of_the_board(state: &State) -> Vec<BankRow> {
-    let draws = state
-        .paper_draws()
-        .filter(|(number, _)| state.side_of_draw(*number) == Side::Board);
+    let draws = state.paper_draws().filter(|(_, draw)| {
+        draw.sources
+            .iter()
+            .all(|paper| state.side_of_paper(*paper) == Side::Board)
+    });
     let banks: BTreeSet<_> = draws.map(|(_, draw)| &draw.sources).collect();
     let each = banks.into_iter().rev().filter_map(|papers| {
         let first = state.paper(*papers.first()?)?;

@@ -57,15 +57,15 @@ struct Proposed {
 }
 
 impl Proposed {
-    /// Preselects the only shared bank, if there is just one.
-    fn first_test(people: String, banks: &[BankRow]) -> Self {
+    /// Preselects the bank that the URL names, or else the only shared bank.
+    fn first_test(people: String, named_bank: String, banks: &[BankRow]) -> Self {
         let shared: Vec<_> = banks.iter().filter(|bank| bank.shared.is_some()).collect();
         Self {
             title: String::new(),
             people,
             bank: match shared[..] {
-                [only] => only.papers.join(","),
-                _ => String::new(),
+                [only] if named_bank.is_empty() => only.papers.join(","),
+                _ => named_bank,
             },
             minutes: USUAL_MINUTES.into(),
             grace_minutes: USUAL_GRACE_MINUTES.into(),
@@ -134,7 +134,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         proposes_test: !named.is_empty() || exams.first().map_or(districts.len() == 1, ExamRow::has_slips),
         proposed: again
             .and_then(Proposed::post_test)
-            .unwrap_or_else(|| Proposed::first_test(named, &banks)),
+            .unwrap_or_else(|| Proposed::first_test(named, cx.form.text("bank"), &banks)),
         districts,
         earlier,
         sources,

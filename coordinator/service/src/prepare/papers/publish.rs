@@ -113,7 +113,13 @@ pub(crate) fn opened(service: &Service, paper: PaperRef) -> Result<Paper, Servic
 
 impl Handler for ImportPaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        import(&service, &caller, self, Side::Board).await
+        let owner = service
+            .centre
+            .read(|state| crate::lookup::test_owner(state, &caller));
+        let side = owner
+            .filter(|_| self.for_test)
+            .map_or(Side::Board, Side::Examiner);
+        import(&service, &caller, self, side).await
     }
 }
 

@@ -64,7 +64,9 @@ impl Questions {
 
 /// Seals the form's file as the test's paper.
 pub(super) async fn seal_paper(cx: &Context, upload: Upload) -> Result<ClassQuestions, ServiceError> {
-    let imported = cx.call(upload.request(&cx.form)?).await?;
+    let mut request = upload.request(&cx.form)?;
+    request.for_test = true;
+    let imported = cx.call(request).await?;
     Ok(ClassQuestions::Papers(vec![imported.row.paper]))
 }
 

@@ -135,6 +135,9 @@ fn new_tests(own: &Target, named: &Target) -> Vec<Value> {
         (&list, json!({ "same_as": named.test.name })),
         (&earlier, json!({ "same_as": own.test.name })),
     ];
-    let body = |(people, questions): (&Value, Value)| json!({ "title": "Next", "district": "mumbai", "people": people, "questions": questions, "opens": later() });
-    all.map(body).into()
+    let body = |(place, (people, questions)): (usize, (&Value, Value))| {
+        let title = format!("Next {place}");
+        json!({ "title": title, "district": "mumbai", "people": people, "questions": questions, "opens": later() })
+    };
+    all.into_iter().enumerate().map(body).collect()
 }

@@ -136,7 +136,7 @@ pub(crate) struct CreateOptions {
     pub(super) file: Vec<PathBuf>,
     #[command(flatten)]
     pub(super) flags: PaperFlags,
-    /// The papers of a bank, as `paper banks` shows them
+    /// The papers of a bank, from the last column of `paper banks`, e.g. 1v1
     #[arg(long, value_name = "PAPER", value_delimiter = ',', group = "questions")]
     pub(super) bank: Vec<String>,
     /// Draw a paper for each batch, as in `paper draw` [default: all questions]
@@ -166,7 +166,7 @@ pub(crate) struct CreateOptions {
     /// Show candidates their rank and percentile
     #[arg(long)]
     pub(super) rank: bool,
-    /// The short name; giving it again completes an interrupted command [default: from the title]
+    /// The short name, which for an examiner begins with test-; giving it again completes an interrupted command [default: from the title]
     #[arg(long)]
     pub(super) name: Option<String>,
     /// Only check the list and the times, and show the batches

@@ -101,10 +101,16 @@ impl Sheets {
             )
         });
         let Some(last) = signed.last() else {
-            return Err(ServiceError::conflict(format!(
-                "exam {name} has no result until {} have closed it",
-                service.centre.read(State::approvers)
-            )));
+            return Err(ServiceError::conflict(service.centre.read(|state| {
+                if state.is_examiners_exam(Some(exam)) {
+                    format!("test {name} has no marks until it is closed")
+                } else {
+                    format!(
+                        "exam {name} has no result until {} have closed it",
+                        state.approvers()
+                    )
+                }
+            })));
         };
         service.result_caches.sheets.get(last.root, || {
             let editions = signed.iter().map(|one| Proof::verify(&one.proof));

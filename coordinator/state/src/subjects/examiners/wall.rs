@@ -48,7 +48,7 @@ enum Thing<'a> {
     Paper(PaperRef),
     /// A paper that gets a new version.
     Versions(PaperId),
-    /// A paper that questions are drawn from.
+    /// A paper that is only read, as in a draw. It may be a shared bank.
     Source(PaperRef),
     Blob(Hash),
     Person(CandidateId),
@@ -254,7 +254,8 @@ fn things_of(command: &Command) -> Vec<Thing<'_>> {
             [Blob(*blob)].into_iter().chain(paper.map(Versions)).collect()
         }
         Command::Release { paper, .. } => vec![Paper(*paper)],
-        Command::SetCheck(check) => vec![Paper(check.paper)],
+        // The leader notes a check value for every paper, and sets no gate until it has.
+        Command::SetCheck(check) => vec![Thing::Source(check.paper)],
         Command::SetGate { gate, .. } => vec![Sitting(gate.sitting)],
         Command::AssignMarks { sitting, marker, .. } => vec![Sitting(*sitting), Account(marker)],
         Command::WithdrawMarks { sitting, .. }

@@ -37,6 +37,9 @@ async fn ask_to_share(board: &Board, file: &str, replaces: Option<u32>) -> Strin
 async fn share(board: &Board, file: &str, replaces: Option<u32>) -> String {
     let paper = ask_to_share(board, file, replaces).await;
     board.approve().await;
+    // Until each paper has its check value, the leader sets no sitting's gate, not even the board's.
+    let is_checked = |state: &state::State| state.unchecked_papers().is_empty().then_some(());
+    board.cluster.until(is_checked).await;
     paper
 }
 

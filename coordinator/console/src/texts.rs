@@ -11,6 +11,10 @@ static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| parse(include
 static ALONE: LazyLock<HashMap<String, String>> =
     LazyLock::new(|| parse(include_str!("../texts/alone.toml")));
 
+/// The texts that override some of `ALONE` and `TEXTS` for an examiner.
+static EXAMINER: LazyLock<HashMap<String, String>> =
+    LazyLock::new(|| parse(include_str!("../texts/examiner.toml")));
+
 /// Whom a request's texts are worded for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Reader {
@@ -104,8 +108,10 @@ impl Text {
 
 impl fmt::Display for Text {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let replaced = ALONE.get(self.key).filter(|_| is_alone());
-        let pattern = replaced
+        let pattern = EXAMINER
+            .get(self.key)
+            .filter(|_| is_examiner())
+            .or_else(|| ALONE.get(self.key).filter(|_| is_alone()))
             .or_else(|| TEXTS.get(self.key))
             .map_or(self.key, String::as_str);
         // Substitute in one pass, so that braces inside a value are not taken for placeholders.
@@ -177,6 +183,16 @@ mod tests {
         assert!(left.is_empty(), "give these a text in alone.toml: {left:#?}");
         let unused: Vec<_> = ALONE.keys().filter(|key| !TEXTS.contains_key(*key)).collect();
         assert!(unused.is_empty(), "{unused:?}");
+    }
+
+    #[test]
+    fn only_an_examiner_reads_her_texts_and_each_replaces_one_that_exists() {
+        for (key, pattern) in EXAMINER.iter() {
+            assert!(TEXTS.contains_key(key) && agrees(pattern), "{key}");
+        }
+        let read = |reader| READER.sync_scope(Cell::new(reader), || t("slips.go_to_exam").to_string());
+        assert_eq!(read(Reader::Examiner), "Go to the test");
+        assert_eq!(read(Reader::Alone), "Go to the exam");
     }
 
     #[test]

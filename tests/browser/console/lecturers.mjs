@@ -21,7 +21,7 @@ async function plans(device, { name, subject, student }) {
   await lecturer.press("Check names and paper");
   await lecturer.follow(CREATE);
   const [slip] = await slipsOf(lecturer);
-  await lecturer.follow("Go to the exam");
+  await lecturer.follow("Go to the test");
   return { lecturer, slip, subject, student };
 }
 

@@ -53,7 +53,7 @@ async function creates(examiner) {
 
 /** The second batch is planned for the end of the first, and the story does not wait for that. Returns both sittings. */
 async function startsSecondBatch(examiner) {
-  await examiner.follow("Go to the exam");
+  await examiner.follow("Go to the test");
   await examiner.follow("Start now: Batch B");
   const links = await examiner.page.locator("#step-day a[href^='/sittings/']").evaluateAll((all) => all.map(({ href }) => href));
   return links.map((link) => Number(link.split("/").at(-1)));

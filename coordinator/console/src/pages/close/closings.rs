@@ -50,6 +50,8 @@ struct ClosingPreviewPage<'a> {
     absentees: Option<u64>,
     /// The candidates who have begun and not handed in.
     open: ops_api::NamedCandidates,
+    /// The names and numbers of the first of them, if this is a class test.
+    open_names: Vec<String>,
     lacks_old_disk: bool,
     /// Whether the preview names an exam server that has not delivered.
     lacks_answers: bool,
@@ -126,6 +128,7 @@ pub(crate) async fn preview(cx: Context) -> PageResult {
         found.open.clone(),
         exam.has_slips() && class_test::lacks_old_disk(&found),
     );
+    let open_names = class_test::names(&cx, &exam, &open).await;
     let lacks_answers = found.outstanding.iter().any(|site| site.written_off.is_none());
     let shown = approval_steps::show(&cx, &exam.name, found).await?;
     Reply::fragment(&ClosingPreviewPage {
@@ -135,6 +138,7 @@ pub(crate) async fn preview(cx: Context) -> PageResult {
         differences,
         absentees,
         open,
+        open_names,
         lacks_old_disk,
         lacks_answers,
     })

@@ -3,14 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster::clock::Confidence;
+use jiff::{Timestamp, tz::Offset};
 use ops_api::close::endings::{TestWait, WaitKind};
 use papers::plural;
 use protocol::{
     exam::ExamId,
     ids::{NodeId, SittingId},
+    india,
     time::Instant,
 };
-use state::{State, Terms, time_in_india};
+use state::{State, Terms};
 
 use super::automatic;
 use crate::{
@@ -80,7 +82,7 @@ impl Waits {
             for sitting in state.unclosed_sittings(exam) {
                 let held = state.all_terms(sitting).filter(Terms::takes_place);
                 if let Some(opens) = held.map(|terms| terms.opens()).find(|opens| now < *opens) {
-                    let text = format!("“{}” opens on {}.", sitting.title, time_in_india(opens));
+                    let text = format!("“{}” opens on {}.", sitting.title, moment(opens));
                     found.add_obstacle(WaitKind::Batch, &text);
                 } else {
                     opened.insert(sitting.id);
@@ -91,7 +93,11 @@ impl Waits {
         });
         for sitting in verdicts::all_still_sat(service, &opened).filter(|one| opened.contains(&one.id)) {
             let Running { begun, until, .. } = Running::of(service, &sitting);
-            let over = format!("“{}” is over by {}", sitting.title, time_in_india(until));
+            let over = format!(
+                "“{}” is over by {} at the latest (with any extra time)",
+                sitting.title,
+                moment(until)
+            );
             if begun == 0 {
                 let text = format!("{over}. Until then its absentees can begin.");
                 found.all.push(wait(WaitKind::Batch, &text));
@@ -123,7 +129,7 @@ impl Waits {
                     WaitKind::ExamServer,
                     format!(
                         "may hold answers, and has not been connected since {}",
-                        time_in_india(one.last_heard)
+                        moment(one.last_heard)
                     ),
                 ),
                 None => (
@@ -136,6 +142,15 @@ impl Waits {
             }
         }
     }
+}
+
+/// Formats a time in India as the console's pages do, such as `4 Jan 2027, 13:20`.
+fn moment(at: Instant) -> String {
+    let Ok(shifted) = Timestamp::from_millisecond(at.plus_ms(india::OFFSET_MS).0) else {
+        return at.to_string();
+    };
+    let local = Offset::UTC.to_datetime(shifted);
+    local.strftime("%-d %b %Y, %H:%M").to_string()
 }
 
 /// Builds a wait whose text is a whole sentence, also if `text` is an error's message.

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use ops_api::{
-    OutstandingNode,
+    NamedCandidates, OutstandingNode,
     close::{
         closings::ClosingPreview,
         endings::{CloseTest, GetEnding, TestClosing},
@@ -12,6 +12,7 @@ use ops_api::{
     prepare::{
         class_tests::EndEarly,
         exams::{ExamRow, ExamStep},
+        slips::ListSlips,
     },
     publish::results::GetResultProgress,
 };
@@ -47,6 +48,20 @@ pub(super) fn absentees(exam: &ExamRow, found: &ClosingPreview) -> u64 {
     open.map(|row| row.candidates as u64)
         .sum::<u64>()
         .saturating_sub(found.attempts)
+}
+
+/// Returns the name and number of each candidate that `group` lists, if the caller may read the test's slips.
+pub(super) async fn names(cx: &Context, exam: &ExamRow, group: &NamedCandidates) -> Vec<String> {
+    if !exam.has_slips() || group.first.is_empty() {
+        return Vec::new();
+    }
+    let exam = exam.name.clone();
+    let slips = cx.call_if_allowed(ListSlips { exam }).await.unwrap_or_default();
+    slips
+        .iter()
+        .filter(|slip| group.first.contains(&slip.number))
+        .map(|slip| format!("{} ({})", slip.name, slip.number))
+        .collect()
 }
 
 fn awaited(found: &ClosingPreview) -> impl Iterator<Item = &OutstandingNode> {
@@ -88,7 +103,12 @@ pub(crate) async fn end_early(cx: Context) -> PageResult {
     if is_alone() {
         let body = TestClosing {
             without_missing: cx.form.has("without_missing"),
-            differences: cx.form.get("differences")?,
+            // An examiner is not shown the differences, so she does not confirm them.
+            differences: if cx.is_examiner() {
+                None
+            } else {
+                cx.form.get("differences")?
+            },
             code: None,
         };
         cx.call(CloseTest { exam, body }).await?;

@@ -212,5 +212,5 @@ function sumUnits(form) {
     questions += Number(value);
     marks += Number(value) * Number(dataset.marks);
   }
-  form.querySelector(".units output")?.replaceChildren(`${questions} · ${Number(marks.toFixed(2))}`);
+  form.querySelector(".units output")?.replaceChildren(questions > 0 ? `${questions} · ${Number(marks.toFixed(2))}` : "");
 }

@@ -15,7 +15,7 @@ pub use self::{
         BatchStart, COLUMNS_MAX, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan, CreatedClassTest,
         KeptName, ListedName, NameDoubt, NewClassTest, PlannedBatch, USUAL_GRACE_MINUTES, USUAL_MINUTES,
     },
-    short_names::short_names,
+    short_names::{post_test_title, short_names},
 };
 use crate::{Decided, operation::operations};
 

@@ -74,7 +74,7 @@ impl NamesFile {
         let (mut sheets, others) = names::read(bytes, &options.columns).map_err(input_errors)?;
         let footer = sheets
             .iter_mut()
-            .flat_map(|sheet| take_footer(&mut sheet.rows))
+            .flat_map(|sheet| take_footer(&mut sheet.rows, &sheet.further))
             .collect();
         let count: usize = sheets.iter().map(|sheet| sheet.rows.len()).sum();
         if count == 0 {
@@ -129,7 +129,7 @@ impl NamesFile {
         list.skipped.retain(|header| !self.skipped.contains(header));
         self.skipped.extend(list.skipped);
         self.batch_columns.extend(list.batch_columns);
-        self.doubted.extend(doubted(&list.rows));
+        self.doubted.extend(doubted(&list.rows, &list.further));
         let sheet = list
             .sheet
             .map(|name| format!("Sheet \"{name}\": "))
@@ -172,10 +172,13 @@ impl NamesFile {
     }
 }
 
-fn has_roll(cells: &names::Cells) -> bool {
-    cells
-        .iter()
-        .any(|(column, cell)| *column == "roll" && !cell.is_empty())
+/// Whether a row has a roll number or an ID.
+fn has_number((line, cells): &(u64, names::Cells), further: &BTreeMap<u64, names::Further>) -> bool {
+    let id = further.get(line).and_then(|own| own.id.as_ref());
+    id.is_some_and(|(_, cell)| !cell.is_empty())
+        || cells
+            .iter()
+            .any(|(column, cell)| *column == "roll" && !cell.is_empty())
 }
 
 fn name(cells: &names::Cells) -> String {
@@ -185,11 +188,11 @@ fn name(cells: &names::Cells) -> String {
     parts.map(|(_, cell)| cell.as_str()).collect::<Vec<_>>().join(" ")
 }
 
-/// Returns the names that may really be headings. If most rows have a roll number, these are the rows without one.
+/// Returns the names that may really be headings. If most rows have a roll number or an ID, these are the other rows.
 /// Otherwise they are words such as `Girls`, and single lines between blank lines unless those are the majority.
-fn doubted(rows: &[(u64, names::Cells)]) -> Vec<String> {
-    if rows.iter().filter(|(_, cells)| has_roll(cells)).count() * 2 > rows.len() {
-        return without_roll(rows);
+fn doubted(rows: &[(u64, names::Cells)], further: &BTreeMap<u64, names::Further>) -> Vec<String> {
+    if rows.iter().filter(|row| has_number(row, further)).count() * 2 > rows.len() {
+        return without_number(rows, further);
     }
     let blocks = rows.chunk_by(|one, next| next.0 == one.0 + 1);
     let alone: Vec<u64> = blocks
@@ -203,9 +206,9 @@ fn doubted(rows: &[(u64, names::Cells)]) -> Vec<String> {
     headings.map(|(_, cells)| name(cells)).collect()
 }
 
-/// Returns the names in the rows without a roll number, or nothing if at least half of the rows lack one.
-fn without_roll(rows: &[(u64, names::Cells)]) -> Vec<String> {
-    let lacking = rows.iter().filter(|(_, cells)| !has_roll(cells));
+/// Returns the names in the rows with neither a roll number nor an ID, or nothing if those are half or more.
+fn without_number(rows: &[(u64, names::Cells)], further: &BTreeMap<u64, names::Further>) -> Vec<String> {
+    let lacking = rows.iter().filter(|row| !has_number(row, further));
     let names: Vec<String> = lacking.map(|(_, cells)| name(cells)).collect();
     if names.len() * 2 < rows.len() {
         names
@@ -214,15 +217,15 @@ fn without_roll(rows: &[(u64, names::Cells)]) -> Vec<String> {
     }
 }
 
-/// Removes the last rows if a blank line sets them apart and they alone lack a roll number. Returns their names.
-fn take_footer(rows: &mut Vec<(u64, names::Cells)>) -> Vec<String> {
-    let names = without_roll(rows);
+/// Removes the last rows if a blank line sets them apart and they alone have no roll number or ID. Returns their names.
+fn take_footer(rows: &mut Vec<(u64, names::Cells)>, further: &BTreeMap<u64, names::Further>) -> Vec<String> {
+    let names = without_number(rows, further);
     let (above, below) = rows.split_at(rows.len() - names.len());
     let is_apart = above
         .last()
         .zip(below.first())
         .is_some_and(|(last, next)| next.0 > last.0 + 1);
-    if !is_apart || below.iter().any(|(_, cells)| has_roll(cells)) {
+    if !is_apart || below.iter().any(|row| has_number(row, further)) {
         return Vec::new();
     }
     rows.truncate(rows.len() - names.len());
@@ -309,6 +312,11 @@ mod tests {
                 (2, "Class Teacher", ""),
             ),
             ("1 Asha\n2 Ravi\n\nClass Teacher", (2, "Class Teacher", "")),
+            (
+                "शालार्थ आयडी,Name,Batch\nS1,Asha,A\nS2,Ravi,B\n\n,गटशिक्षणाधिकारी",
+                (2, "गटशिक्षणाधिकारी", ""),
+            ),
+            ("शालार्थ आयडी,Name\nS1,Asha\nS2,Ravi\n,Uma", (3, "", "Uma")),
             ("1 Asha\n2 Ravi\nUma", (3, "", "Uma")),
             ("1 Asha\nUma\n\n2 Ravi", (3, "", "Uma")),
             ("Asha\nRavi\n\nUma", (3, "", "Uma")),

@@ -10,7 +10,7 @@ use ops_api::{
     machines::districts::ListDistricts,
     prepare::{
         board::GetBoard,
-        class_tests::{USUAL_GRACE_MINUTES, USUAL_MINUTES, short_names},
+        class_tests::{USUAL_GRACE_MINUTES, USUAL_MINUTES, post_test_title, short_names},
         exams::{CreateExam, ExamRow, ExamStep, ListExams, NewExam},
         shared_banks::{BankRow, ListBanks},
         slips::SLIPS_MAX,
@@ -76,7 +76,7 @@ impl Proposed {
         let first = earlier.sittings.first()?;
         let minutes = i64::from(first.duration_ms) / MINUTE_MS;
         Some(Self {
-            title: t("new_exam.post_test").with("title", &earlier.title).into(),
+            title: post_test_title(&earlier.title),
             people: earlier.name.clone(),
             bank: format!("{SAME_AS}{}", earlier.name),
             minutes,

@@ -49,6 +49,10 @@ impl Slips<'_> {
         self.sittings.iter().find(|row| is_for(slip, row))
     }
 
+    fn extra_time_of(&self, slip: &Slip) -> Option<Text> {
+        extra_time(self.sitting_of(slip)?.duration_ms, slip.extra_permille)
+    }
+
     /// Returns the sittings of the batches that can still accept a candidate. There are none if the class is not
     /// divided into batches.
     fn open_batches(&self) -> Vec<&SittingRow> {
@@ -193,6 +197,12 @@ pub(crate) async fn replace_hall_code(cx: Context) -> PageResult {
     })
     .await?;
     Ok(Reply::done("", t("tests.hall_code_is_replaced")))
+}
+
+/// Says how many minutes a share of extra time adds to an attempt, if there is a share.
+pub(super) fn extra_time(duration_ms: u32, permille: u16) -> Option<Text> {
+    let minutes = u64::from(duration_ms) * u64::from(permille) / 60_000_000;
+    (permille > 0).then(|| t("slips.extra_time").with("minutes", minutes))
 }
 
 fn is_for(slip: &Slip, row: &SittingRow) -> bool {

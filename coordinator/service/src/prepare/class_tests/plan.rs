@@ -6,7 +6,7 @@ use ops_api::{
     prepare::{
         class_tests::{
             CheckClassTest, ClassPeople, ClassQuestions, ClassTestPlan, NameDoubt, NewClassTest,
-            USUAL_GRACE_MINUTES, USUAL_MINUTES,
+            USUAL_GRACE_MINUTES, USUAL_MINUTES, post_test_title,
         },
         slips::SLIPS_MAX,
     },
@@ -182,7 +182,7 @@ impl<'a> Planner<'a> {
             }
             (Some(exam), _) => (
                 Questions::same_as(state, self.caller, exam)?,
-                format!("{}, post-test", exam.settings.title),
+                post_test_title(&exam.settings.title),
             ),
             (None, Some(ClassQuestions::Papers(names))) => {
                 Questions::from_papers(state, self.caller, names, asked.draw.clone())?

@@ -16,7 +16,7 @@ use super::{
     questions::{self, Questions},
 };
 use crate::{
-    pages::prepare::{draws::Units, papers::Findings},
+    pages::prepare::{draws::Units, papers::Findings, slips::extra_time},
     prelude::*,
 };
 
@@ -28,6 +28,8 @@ static UPLOADING: Mutex<()> = Mutex::const_new(());
 struct Checked {
     plan: ClassTestPlan,
     file: ClassFile,
+    /// The names of those to whom the list gives extra time, and how much it is.
+    extra_times: Vec<(String, Text)>,
     errors: Vec<InputError>,
     paper: Findings,
     /// The table for drawing questions. It is not offered where a second officer would have to approve the draw, nor for
@@ -57,6 +59,7 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
         let is_earlier = matches!(body.questions, Some(ClassQuestions::SameAs(_)));
         let units = (super::decides_alone(&cx) && !is_earlier).then_some(units);
         return Reply::fragment(&Checked {
+            extra_times: extra_times(&body.people, plan.duration_ms),
             plan,
             file,
             errors,
@@ -87,6 +90,20 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
         format!("/exams/{}/slips", plan.name),
         done.with("title", plan.title),
     ))
+}
+
+fn extra_times(people: &ClassPeople, duration_ms: u32) -> Vec<(String, Text)> {
+    let ClassPeople::List(names) = people else {
+        return Vec::new();
+    };
+    let times = names.iter().filter_map(|one| {
+        let time = match one.extra_minutes {
+            Some(minutes) => (minutes > 0).then(|| t("slips.extra_time").with("minutes", minutes)),
+            None => extra_time(duration_ms, one.person.extra_permille?),
+        };
+        one.person.name.clone().zip(time)
+    });
+    times.collect()
 }
 
 fn request(

@@ -90,7 +90,7 @@ fn queries(operation: &str) -> &'static [&'static str] {
 fn bodies(operation: &str, own: &Target, named: &Target) -> Vec<Value> {
     let person = named.test.people[0];
     vec![match operation {
-        "CheckClassTest" | "CreateClassTest" => return new_tests(own, named),
+        "CheckClassTest" | "CreateClassTest" => return new_tests(operation, own, named),
         "AddLatecomers" => json!([{ "person": { "name": "Late Comer" } }]),
         "AdmitException" | "PreviewException" => {
             json!({ "admit": { "details": [{ "candidate": person, "name": "Other Name" }] }, "reason": "Misspelt" })
@@ -127,7 +127,7 @@ fn bodies(operation: &str, own: &Target, named: &Target) -> Vec<Value> {
 }
 
 /// Each new test takes one thing from `named`: its spare paper, its questions or its people.
-fn new_tests(own: &Target, named: &Target) -> Vec<Value> {
+fn new_tests(operation: &str, own: &Target, named: &Target) -> Vec<Value> {
     let list = json!({ "list": [{ "person": { "name": "New Person" } }] });
     let earlier = json!({ "earlier": named.test.name });
     let all = [
@@ -136,7 +136,7 @@ fn new_tests(own: &Target, named: &Target) -> Vec<Value> {
         (&earlier, json!({ "same_as": own.test.name })),
     ];
     let body = |(place, (people, questions)): (usize, (&Value, Value))| {
-        let title = format!("Next {place}");
+        let title = format!("{operation} {place}");
         json!({ "title": title, "district": "mumbai", "people": people, "questions": questions, "opens": later() })
     };
     all.into_iter().enumerate().map(body).collect()

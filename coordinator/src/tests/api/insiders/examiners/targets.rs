@@ -1,7 +1,8 @@
 //! Tests at each stage of their life, for requests to name.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, panic::AssertUnwindSafe};
 
+use futures::FutureExt as _;
 use ops_api::{Method, Spec};
 use protocol::{
     epoch::Epoch,
@@ -54,7 +55,8 @@ pub(super) struct Target {
 pub(super) struct Targets {
     owner: &'static str,
     title: &'static str,
-    shared: BTreeMap<Stage, Target>,
+    /// A stage that could not be reached is `None`, and is not tried again.
+    shared: BTreeMap<Stage, Option<Target>>,
 }
 
 /// Returns a time that is one to two days ahead, and stays the same all day.
@@ -112,15 +114,21 @@ impl Targets {
         }
     }
 
-    pub(super) async fn get(&mut self, board: &Board, spec: Spec, stage: Stage) -> Target {
-        if spec.method != Method::Get && !spec.name.starts_with("Preview") {
-            return board.target(self.owner, self.title, stage).await;
+    /// Returns `None` if the set-up panics, so that the caller can go on with the other operations.
+    pub(super) async fn get(&mut self, board: &Board, spec: Spec, stage: Stage) -> Option<Target> {
+        let is_shared = spec.method == Method::Get || spec.name.starts_with("Preview");
+        if let Some(known) = self
+            .shared
+            .get(&stage)
+            .filter(|known| is_shared || known.is_none())
+        {
+            return known.clone();
         }
-        if let Some(shared) = self.shared.get(&stage) {
-            return shared.clone();
+        let set_up = AssertUnwindSafe(Box::pin(board.target(self.owner, self.title, stage)));
+        let target = set_up.catch_unwind().await.ok();
+        if is_shared || target.is_none() {
+            self.shared.insert(stage, target.clone());
         }
-        let target = board.target(self.owner, self.title, stage).await;
-        self.shared.insert(stage, target.clone());
         target
     }
 }

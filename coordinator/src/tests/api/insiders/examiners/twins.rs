@@ -1,6 +1,8 @@
 //! An examiner learns nothing of the board's sealed papers, and changes nothing of the board's, even if she has the same
 //! questions.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
 use super::{
@@ -20,7 +22,14 @@ const OF_THE_MACHINE: [&str; 5] = [
 ];
 
 /// The fields that are random, or keyed by the time.
-const NOISE: [&str; 5] = ["access_code", "bytes", "minutes", "script", "ticket"];
+const NOISE: [&str; 6] = [
+    "access_code",
+    "bytes",
+    "minutes",
+    "script",
+    "source_item",
+    "ticket",
+];
 
 /// Removes what is random, and the times: large numbers, and each word that has a digit.
 fn comparable(value: Value) -> Value {
@@ -42,19 +51,26 @@ fn comparable(value: Value) -> Value {
     }
 }
 
-/// Lets Esha call every operation of the examiners' list about her own tests, and returns the replies.
-async fn all_her_acts(board: &Board) -> Vec<(&'static str, Value)> {
-    let (mut replies, mut targets) = (Vec::new(), Targets::new(ESHA, "Fractions"));
+/// Lets Esha call every operation of the examiners' list about her own tests. Returns the replies, and the faults.
+async fn all_her_acts(board: &Board) -> (BTreeMap<(&'static str, usize), Value>, Vec<String>) {
+    let (mut replies, mut faults) = (BTreeMap::new(), Vec::new());
+    let mut targets = Targets::new(ESHA, "Fractions");
     for (spec, stage) in for_examiners() {
-        let hers = targets.get(board, spec, stage).await;
-        for request in requests(spec, &hers, &hers) {
-            let reply = request.send(board, ESHA).await.expect(spec.name);
-            if !OF_THE_MACHINE.contains(&spec.name) {
-                replies.push((spec.name, comparable(reply)));
+        let Some(hers) = targets.get(board, spec, stage).await else {
+            faults.push(format!("{}: no test reached {stage:?}", spec.name));
+            continue;
+        };
+        for (place, request) in requests(spec, &hers, &hers).into_iter().enumerate() {
+            match request.send(board, ESHA).await {
+                Ok(_) if OF_THE_MACHINE.contains(&spec.name) => {}
+                Ok(reply) => {
+                    replies.insert((spec.name, place), comparable(reply));
+                }
+                Err(why) => faults.push(format!("{request:?} fails: {why}")),
             }
         }
     }
-    replies
+    (replies, faults)
 }
 
 /// The exam `tet` is closed on this paper. The board also has it as the bank `2v1`, and as the sealed paper `3v1`.
@@ -97,15 +113,22 @@ async fn a_board_that_has_her_questions_answers_her_alike_and_keeps_its_draws_ke
         Box::pin(board_with(PAPER)).await,
     ];
     let before = of_the_board(&twins[0]).await;
-    let (one, other) = tokio::join!(
+    let ((one, mut faults), (other, further)) = tokio::join!(
         Box::pin(all_her_acts(&twins[0])),
         Box::pin(all_her_acts(&twins[1]))
     );
-    assert_eq!(one.len(), other.len());
-    for (one, other) in one.iter().zip(&other) {
-        assert_eq!(one, other);
+    faults.extend(further);
+    for (request, one) in &one {
+        // A request that has no reply is among the faults already.
+        if let Some(other) = other.get(request).filter(|other| *other != one) {
+            faults.push(format!("{request:?} differs:\n{one}\n{other}"));
+        }
     }
-    assert_eq!(of_the_board(&twins[0]).await, before);
+    let after = of_the_board(&twins[0]).await;
+    if after != before {
+        faults.push(format!("the board has changed:\n{before}\n{after}"));
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n\n"));
     for board in twins {
         board.stop().await;
     }

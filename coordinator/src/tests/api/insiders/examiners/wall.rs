@@ -42,11 +42,10 @@ fn deeds(board: &Board) -> usize {
     })
 }
 
-#[track_caller]
-fn assert_shows_nothing(what: &str, reply: &str) {
-    for secret in SECRETS {
-        assert!(!reply.contains(secret), "{what} shows `{secret}`: {reply}");
-    }
+/// Returns a fault if the reply has one of the secrets.
+fn leak(what: &str, reply: &str) -> Option<String> {
+    let secret = SECRETS.into_iter().find(|secret| reply.contains(secret))?;
+    Some(format!("{what} shows `{secret}`: {reply}"))
 }
 
 /// Returns a reply without the name and the numbers that an error repeats.
@@ -55,16 +54,23 @@ fn anonymous(reply: &Reply, target: &Target) -> String {
     text.replace(|sign: char| sign.is_ascii_digit(), "")
 }
 
-/// Sends Farid's request about `target`, and then the same about something that does not exist.
-async fn intrude(board: &Board, target: &Target, request: impl Fn(&Target) -> Request) {
+/// Sends Farid's request about `target`, and then the same about something that does not exist. Returns the faults.
+async fn intrude(board: &Board, target: &Target, request: impl Fn(&Target) -> Request) -> Vec<String> {
     let (nothing, before) = (Target::nothing(), deeds(board));
     let (real, unreal) = (request(target), request(&nothing));
     let (reply, usual) = (real.send(board, FARID).await, unreal.send(board, FARID).await);
-    assert_shows_nothing(&real.path, &format!("{reply:?}"));
-    assert_eq!(anonymous(&reply, target), anonymous(&usual, &nothing), "{real:?}");
-    if real.spec.method != Method::Get {
-        assert!(reply.is_err() && deeds(board) == before, "{real:?}: {reply:?}");
+    let mut faults = Vec::from_iter(leak(&real.path, &format!("{reply:?}")));
+    if anonymous(&reply, target) != anonymous(&usual, &nothing) {
+        faults.push(format!(
+            "{real:?} gets {reply:?}, but a missing thing gets {usual:?}"
+        ));
     }
+    if real.spec.method != Method::Get && (reply.is_ok() || deeds(board) != before) {
+        faults.push(format!(
+            "{real:?} is not refused, or changes something: {reply:?}"
+        ));
+    }
+    faults
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -102,25 +108,34 @@ async fn what_succeeds_for_the_owner_finds_nothing_for_another_examiner_or_in_an
     let exam = exam_of(&board).await;
     board.add_uncalled_portal().await;
     let (mut all_hers, mut all_his) = (Targets::new(ESHA, TITLE), Targets::new(FARID, "Own"));
+    let mut faults = Vec::new();
     for (spec, stage) in for_examiners() {
-        let hers = all_hers.get(&board, spec, stage).await;
+        let Some(hers) = all_hers.get(&board, spec, stage).await else {
+            faults.push(format!("{}: no test of Esha's reached {stage:?}", spec.name));
+            continue;
+        };
         for (place, own) in requests(spec, &hers, &hers).into_iter().enumerate() {
             let build = |path: &Target, body: &Target| requests(spec, path, body).swap_remove(place);
             // A body that names something is also sent about a test that is Farid's own.
             let mut his = None;
             if build(&hers, &exam).body != own.body {
-                his = Some(all_his.get(&board, spec, stage).await);
-            }
-            for target in [&hers, &exam] {
-                intrude(&board, target, |named| build(named, named)).await;
-                if let Some(his) = &his {
-                    intrude(&board, target, |named| build(his, named)).await;
+                his = all_his.get(&board, spec, stage).await;
+                if his.is_none() {
+                    faults.push(format!("{}: no test of Farid's reached {stage:?}", spec.name));
                 }
             }
-            let reply = own.send(&board, ESHA).await;
-            assert!(reply.is_ok(), "{own:?}: {reply:?}");
+            for target in [&hers, &exam] {
+                faults.extend(intrude(&board, target, |named| build(named, named)).await);
+                if let Some(his) = &his {
+                    faults.extend(intrude(&board, target, |named| build(his, named)).await);
+                }
+            }
+            if let Err(why) = own.send(&board, ESHA).await {
+                faults.push(format!("{own:?} fails for its owner: {why}"));
+            }
         }
     }
+    assert!(faults.is_empty(), "{}", faults.join("\n\n"));
     board.stop().await;
 }
 
@@ -161,9 +176,13 @@ async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() 
             .header("Pariksha-Console", "form")
             .header("Cookie", format!("__Host-pariksha={}", board.tokens[who]));
         let response = request.send().await.unwrap();
-        assert!(!response.status().is_server_error(), "{path}: {response:?}");
-        String::from_utf8_lossy(&response.bytes().await.unwrap()).into_owned()
+        let status = response.status();
+        (
+            status,
+            String::from_utf8_lossy(&response.bytes().await.unwrap()).into_owned(),
+        )
     };
+    let mut faults = Vec::new();
     for (method, path) in console_routes() {
         let is_reading = method == reqwest::Method::GET;
         // These change only Farid's own account.
@@ -172,14 +191,21 @@ async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() 
         }
         for target in &targets {
             let before = deeds(&board);
-            assert_shows_nothing(path, &visit(FARID, method.clone(), path, target).await);
-            assert!(is_reading || deeds(&board) == before, "{path}");
+            let (status, page) = visit(FARID, method.clone(), path, target).await;
+            let what = format!("{method} {path} about {}", target.test.name);
+            faults.extend(leak(&what, &page));
+            if status.is_server_error() || (!is_reading && deeds(&board) != before) {
+                faults.push(format!("{what} breaks, or changes something: {status}"));
+            }
         }
     }
     for (path, shown) in [("/exams/{exam}", TITLE), ("/exams/{exam}/slips", "Gita Gore")] {
-        let page = visit(ESHA, reqwest::Method::GET, path, &targets[1]).await;
-        assert!(page.contains(shown), "{path}: {page}");
+        let (status, page) = visit(ESHA, reqwest::Method::GET, path, &targets[1]).await;
+        if status.is_server_error() || !page.contains(shown) {
+            faults.push(format!("{path} lacks `{shown}` for its owner: {status} {page}"));
+        }
     }
+    assert!(faults.is_empty(), "{}", faults.join("\n\n"));
     drop(http);
     board.stop().await;
 }

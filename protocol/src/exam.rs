@@ -4,7 +4,12 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    choices::Choices, hall::Seat, hash::Hash, ids::SittingId, needs::Needs, roster::Candidate,
+    choices::Choices,
+    hall::{Hall, Seat},
+    hash::Hash,
+    ids::SittingId,
+    needs::Needs,
+    roster::Candidate,
     sitting::Sitting,
 };
 
@@ -100,6 +105,22 @@ impl ExamId {
         first.copy_from_slice(&Hash::blake3(name.as_bytes()).as_bytes()[..8]);
         Self(u64::from_be_bytes(first))
     }
+
+    /// Returns the stand-in hall from which the codes of an examiner's test are derived, and under which their
+    /// replacements are counted. Nobody is seated in it. Its name depends on the site's secret key, so that nobody can
+    /// search for a test whose [`crate::hall::HallId`] is that of a real hall.
+    pub fn test_hall(self, district_key: &Hash) -> Hall {
+        let mut name = [0; 8];
+        blake3::Hasher::new_derive_key("pariksha 2027-01 test hall v1")
+            .update(district_key.as_bytes())
+            .update(&self.0.to_be_bytes())
+            .finalize_xof()
+            .fill(&mut name);
+        Hall {
+            centre: "test".into(),
+            name: hex::encode(name),
+        }
+    }
 }
 
 impl Entrant {
@@ -171,6 +192,14 @@ pub fn default_sitting(sittings: impl IntoIterator<Item = (SittingId, bool)>) ->
 mod tests {
     use super::*;
     use crate::ids::DistrictId;
+
+    #[test]
+    fn a_test_has_a_hall_of_its_own_under_each_key() {
+        let id = |key, test| ExamId(test).test_hall(&Hash([key; 32])).id();
+        for other in [id(2, 1), id(1, 2), Hall::default().id()] {
+            assert_ne!(other, id(1, 1));
+        }
+    }
 
     #[test]
     fn an_exams_sitting_admits_no_batch() {

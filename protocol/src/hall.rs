@@ -24,7 +24,7 @@ pub use self::{
     placement::corrected,
     time_parts::TimeParts,
 };
-use crate::{exam::ExamId, hash::Hash, ids::CandidateId, india, time::Instant};
+use crate::{hash::Hash, ids::CandidateId, india, time::Instant};
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -106,22 +106,6 @@ impl Day {
 }
 
 impl Hall {
-    /// Returns the stand-in hall from which the codes of an examiner's test are derived, and under which their
-    /// replacements are counted. Nobody is seated in it. Its name depends on the site's secret key, so that nobody can
-    /// search for a test whose [`HallId`] is that of a real hall.
-    pub fn of_test(district_key: &Hash, test: ExamId) -> Self {
-        let mut name = [0; 8];
-        blake3::Hasher::new_derive_key("pariksha 2027-01 test hall v1")
-            .update(district_key.as_bytes())
-            .update(&test.0.to_be_bytes())
-            .finalize_xof()
-            .fill(&mut name);
-        Self {
-            centre: "test".into(),
-            name: hex::encode(name),
-        }
-    }
-
     /// Derives the hall's id from its names, so it is the same on every machine. Ids are stored in logs, so never
     /// change the derivation.
     pub fn id(&self) -> HallId {
@@ -195,14 +179,6 @@ mod tests {
             code(1, "ab", "c", 20_801),
         ] {
             assert_ne!(other, printed);
-        }
-    }
-
-    #[test]
-    fn a_test_has_an_id_of_its_own_under_each_key() {
-        let id = |key, test| Hall::of_test(&Hash([key; 32]), ExamId(test)).id();
-        for other in [id(2, 1), id(1, 2), Hall::default().id()] {
-            assert_ne!(other, id(1, 1));
         }
     }
 }

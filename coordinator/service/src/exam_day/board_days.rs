@@ -8,7 +8,7 @@ use protocol::{
 };
 use state::State;
 
-use super::halls::sheets::format_day;
+use super::days::format_day;
 use crate::{Service, machines::heartbeats, prepare::venues::names::some_of, query::district_name};
 
 /// The first node version that is sent examiners' tests.

@@ -248,9 +248,7 @@ pub(super) fn district_key(catalogue: &Catalogue) -> Result<Hash, Error> {
 
 /// Returns the hall from which the codes of `scope` are derived, and under which their replacements are counted.
 fn coded_hall(key: &Hash, scope: Scope) -> HallId {
-    scope
-        .test
-        .map_or(scope.hall, |test| Hall::of_test(key, test).id())
+    scope.test.map_or(scope.hall, |test| test.test_hall(key).id())
 }
 
 fn mac(key: &Hash, claims: &str, session: &Session) -> blake3::Hash {

@@ -8,9 +8,10 @@ use protocol::{
 };
 use state::{Command, SubjectCommand, hall_codes::HallCodeCommand};
 
-use super::sheets::{self, parse_day};
+use super::sheets;
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
+    exam_day::days::parse_day,
     machines::{districts, heartbeats},
     query::working_roster,
 };

@@ -3,7 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::{Timestamp, civil::Date, tz::Offset};
 use ops_api::{
     Permission,
     exam_day::halls::{HallExam, HallSheet, HallSheets, MakeHallSheets},
@@ -20,6 +19,7 @@ use state::{Command, Entrant, Group, State, Terms};
 
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, blocking,
+    exam_day::days::{format_day, parse_day},
     machines::{districts, heartbeats},
     query::{CANDIDATES_AT_ONCE, district_name, full_title, working_roster},
 };
@@ -29,7 +29,6 @@ const SERVED_SINCE: &str = "0.4.0";
 /// The maximum number of days for which one hall gets sheets in one request. A sitting may stay open for months.
 pub(super) const DAYS_MAX: usize = 7;
 const SHEETS_MAX: usize = 20_000;
-const DAY_SECONDS: i64 = 86_400;
 
 /// The candidates of each hall, in ascending order. A candidate has one entry for each exam that seats them in the
 /// hall, and one if the roster does.
@@ -287,20 +286,4 @@ async fn too_old(service: &Service, nodes: &[NodeEntry]) -> Option<String> {
 fn distinct<'a>(names: impl Iterator<Item = &'a String>) -> String {
     let names: BTreeSet<_> = names.map(String::as_str).collect();
     Vec::from_iter(names).join(", ")
-}
-
-pub(crate) fn parse_day(text: &str) -> Result<Day, ServiceError> {
-    let midnight = text
-        .parse::<Date>()
-        .and_then(|date| Offset::UTC.to_timestamp(date.into()));
-    midnight.map(|at| Day(at.as_second() / DAY_SECONDS)).map_err(|_| {
-        ServiceError::bad_request(format!("`{text}` is not a day; write for example 2027-01-31"))
-    })
-}
-
-pub(crate) fn format_day(day: Day) -> String {
-    Timestamp::from_second(day.0.saturating_mul(DAY_SECONDS))
-        .unwrap_or(Timestamp::MAX)
-        .strftime("%Y-%m-%d")
-        .to_string()
 }

@@ -1,5 +1,5 @@
 //! Makes the invigilator's sheets of an examiner's test, and replaces their codes. The codes are those of
-//! [`Hall::of_test`], so they open no hall of the board and no other test.
+//! [`ExamId::test_hall`], so they open no hall of the board and no other test.
 
 use std::collections::BTreeMap;
 
@@ -7,19 +7,22 @@ use ops_api::{
     Permission,
     exam_day::halls::{HallExam, HallSheet, HallSheets, MakeTestSheets, ReplaceTestCode},
 };
-use protocol::{
-    exam::ExamId,
-    hall::{Day, Hall},
-    hash::Hash,
-    ids::DistrictId,
-};
+use protocol::{exam::ExamId, hall::Day, hash::Hash, ids::DistrictId};
 use state::{Command, State, SubjectCommand, hall_codes::HallCodeCommand};
 
 use super::{
     codes::cut_off,
-    sheets::{DAYS_MAX, addresses, format_day, parse_day, telephone_key},
+    sheets::{DAYS_MAX, addresses, telephone_key},
 };
-use crate::{Caller, Handler, Service, ServiceError, exam_day::board_days, lookup, query::district_name};
+use crate::{
+    Caller, Handler, Service, ServiceError,
+    exam_day::{
+        board_days,
+        days::{format_day, parse_day},
+    },
+    lookup,
+    query::district_name,
+};
 
 /// A test, with what its codes are derived from.
 struct TestHall {
@@ -49,7 +52,7 @@ impl Handler for ReplaceTestCode {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (test, now) = (TestHall::find(&service, &caller, &self.exam)?, service.now());
         let day = self.day.as_deref().map_or(Ok(Day::of(now)), parse_day)?;
-        let (district, hall) = (test.district, Hall::of_test(&test.key, test.exam));
+        let (district, hall) = (test.district, test.exam.test_hall(&test.key));
         let id = hall.id();
         let generation = service.centre.read(|state| {
             if !test.batches(state, day).contains_key(&day) {
@@ -137,7 +140,7 @@ impl TestHall {
     }
 
     fn sheets(&self, state: &State, first: Day) -> Vec<HallSheet> {
-        let id = Hall::of_test(&self.key, self.exam).id();
+        let id = self.exam.test_hall(&self.key).id();
         let sheet = |(day, exams): (Day, Vec<HallExam>)| HallSheet {
             district: district_name(state, self.district),
             centre: String::new(),

@@ -23,7 +23,7 @@ fn midnight() -> Instant {
 }
 
 fn test_hall(name: &str) -> Hall {
-    Hall::of_test(&KEY, ExamId::of(name))
+    ExamId::of(name).test_hall(&KEY)
 }
 
 impl School {

@@ -20,7 +20,7 @@ async fn a_test_has_its_own_code_which_its_examiner_can_replace() {
     let date = sheet["day"].as_str().unwrap();
     let noon: jiff::Timestamp = format!("{date}T12:00+05:30").parse().unwrap();
     let day = Day::of(Instant(noon.as_millisecond()));
-    let hall = Hall::of_test(&key, test.id()).id();
+    let hall = test.id().test_hall(&key).id();
     assert_eq!(sheet["code"], hall.code(&key, day));
     assert_eq!(sheet["candidates"], 2);
 

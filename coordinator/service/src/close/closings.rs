@@ -4,6 +4,7 @@
 //! Known gap: a closing's preview does not say that nobody sat a whole shift. The preview of a resit's closing counts
 //! no certificates; only the next publication's preview does.
 
+mod arrivals;
 mod cancellations;
 pub(crate) mod conditions;
 pub(crate) mod differences;

@@ -1,7 +1,6 @@
-//! Handles exceptions, by which two officers change a closed exam, and lists the stored records that do not count
-//! without one.
+//! Handles exceptions, by which two officers change a closed exam.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use exams::{
     Patch,
@@ -10,36 +9,26 @@ use exams::{
 };
 use ops_api::{
     close::closings::{
-        self as api, Admit, AdmitException, Arrivals, AttemptArrival, DistrictArrival, ExceptionPreview,
-        ListArrivals, NewDetails, PreviewException, SheetChange,
+        self as api, Admit, AdmitException, ExceptionPreview, NewDetails, PreviewException, SheetChange,
     },
     prepare::namesakes::OtherExam,
 };
 use papers::plural;
-use protocol::{
-    exam::ExamId,
-    hash::Hash,
-    ids::{CandidateId, LogId},
-    record::Event,
-};
+use protocol::{exam::ExamId, hash::Hash, ids::CandidateId};
 use results::{Table, listed::sheets::is_routine};
 use state::{
     State,
     closings::{ClosingCommand, NewException},
-    irregularities::is_material,
 };
 
 use super::{act, further, included};
 use crate::{
     Caller, Handler, Service, ServiceError,
     access::approvals,
-    blocking,
-    close::sheets::{SheetError, Sheets},
-    lookup,
+    blocking, lookup,
     machines::{districts, logs::reconciliation},
     prepare::namesakes::other_exams,
     publish::results::sheet_effects,
-    query::district_name,
 };
 
 /// The maximum number of routinely changed sheets that a preview lists. Unusual changes are always listed.
@@ -54,95 +43,6 @@ enum Attention {
 }
 
 type ChangedSheet = (Attention, CandidateId, Vec<String>);
-
-impl Handler for ListArrivals {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let (exam, sheets) = (lookup::exam(&service, &self.exam)?.id(), service.sheets());
-        let merged = service.report_version(sheets.bases(exam, None).into_keys()).1;
-        let found = async { Ok(sheets.blocking(move |sheets| arrivals(sheets, exam)).await?) };
-        let found = service
-            .caches
-            .arrivals
-            .get(exam, (service.feed_version().0, merged), found)
-            .await?;
-        Ok(Arrivals::clone(&found))
-    }
-}
-
-fn arrivals(sheets: &Sheets, exam: ExamId) -> Result<Arrivals, SheetError> {
-    let (mut logs, mut attempts) = (
-        BTreeMap::<LogId, (BTreeSet<CandidateId>, u64)>::new(),
-        BTreeMap::new(),
-    );
-    let district = |log: &LogId| {
-        sheets.centre.read(|state| {
-            state
-                .node(log.node)
-                .map(|row| district_name(state, row.district))
-                .unwrap_or_default()
-        })
-    };
-    for (sitting, basis) in sheets.bases(exam, None) {
-        sheets.visit_later(sitting, &basis, |log, sequence, record| {
-            if !is_material(record) || basis.admits(log, sequence, record) {
-                return;
-            }
-            let candidate = record.attempt.candidate;
-            if record.when.at <= basis.closing().at {
-                let (candidates, answers) = logs.entry(*log).or_default();
-                candidates.insert(candidate);
-                *answers += u64::from(matches!(record.event, Event::Answered { .. }));
-                return;
-            }
-            let row = attempts
-                .entry((candidate, sitting))
-                .or_insert_with(|| AttemptArrival {
-                    candidate,
-                    sitting,
-                    district: district(log),
-                    ..AttemptArrival::default()
-                });
-            row.last = row.last.max(record.when.at.0);
-            row.is_reopened |= matches!(record.event, Event::Reopened { .. });
-            row.answers += u64::from(matches!(record.event, Event::Answered { late: false, .. }));
-            row.late_answers += u64::from(matches!(record.event, Event::Answered { late: true, .. }));
-        })?;
-    }
-    let mut districts = BTreeMap::<String, (BTreeSet<CandidateId>, u64)>::new();
-    for (log, (candidates, answers)) in logs {
-        let sum = districts.entry(district(&log)).or_default();
-        sum.0.extend(candidates);
-        sum.1 += answers;
-    }
-    let row = |(district, (candidates, answers)): (String, (BTreeSet<_>, u64))| DistrictArrival {
-        district,
-        candidates: candidates.len() as u64,
-        answers,
-    };
-    Ok(Arrivals {
-        districts: districts.into_iter().map(row).collect(),
-        attempts: attempts.into_values().collect(),
-        late: with_late_answers(sheets, exam),
-    })
-}
-
-/// Returns the candidates whose sheets have late answers that do not count.
-fn with_late_answers(sheets: &Sheets, exam: ExamId) -> Vec<CandidateId> {
-    let leaves_out = |id: &CandidateId| {
-        let sheet = sheets
-            .centre
-            .read(|state| state.sheet(exam, *id))
-            .and_then(|stored| stored.sheet().ok());
-        sheet.is_some_and(|sheet| {
-            sheet
-                .attempts
-                .iter()
-                .any(|one| one.late_items > 0 && !one.counts_late)
-        })
-    };
-    let holders = sheets.centre.read(|state| state.sheet_holders(exam));
-    holders.into_iter().filter(leaves_out).collect()
-}
 
 impl Handler for PreviewException {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {

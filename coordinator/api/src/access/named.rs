@@ -50,11 +50,11 @@ const HARMLESS: &[&str] = &[
     // How a file is read or written.
     "columns",
     "extended",
+    "for_test",
     "format",
     "keep_order",
     "key_from_emphasis",
     "language",
-    "for_test",
     "partial",
     "penalty",
     "title",

@@ -41,7 +41,7 @@ operations! {
         /// In a Word file, take each question's bold or coloured option as its key.
         key_from_emphasis: Option<bool>,
         /// Makes the paper of one PC's sole officer a test's, and not the board's. An examiner's is always her own.
-        for_test: bool,
+        for_test: Option<bool>,
     } with Upload => PaperImported;
 
     /// Exports a released paper as a file that can be imported again. It is `{pariksha_paper: 1, paper, key}`. `key` is

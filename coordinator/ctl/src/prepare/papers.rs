@@ -173,7 +173,7 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
     let language = input.language(&flags).to_owned();
     let (format, body) = paper_file::joined(Some(id), input.bytes.into(), &flags.decisions());
     let work = client.call(ImportPaper {
-        for_test: false,
+        for_test: None,
         title: Some(title),
         partial,
         version_of,

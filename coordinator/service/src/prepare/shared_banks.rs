@@ -61,7 +61,7 @@ impl Handler for UploadSharedBank {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         service.require_level(TESTS_LEVEL, "sharing a bank")?;
         let file = ImportPaper {
-            for_test: false,
+            for_test: None,
             title: self.title,
             partial: self.partial,
             version_of: None,

@@ -170,7 +170,7 @@ async fn upload(
     let language = input.language(flags).to_owned();
     let (format, body) = paper_file::joined(input.format.id(), input.bytes.into(), &flags.decisions());
     let work = client.call(ImportPaper {
-        for_test: true,
+        for_test: Some(true),
         title: Some(title.to_owned()),
         partial: false,
         version_of: None,

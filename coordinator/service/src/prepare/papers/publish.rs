@@ -117,7 +117,7 @@ impl Handler for ImportPaper {
             .centre
             .read(|state| crate::lookup::test_owner(state, &caller));
         let side = owner
-            .filter(|_| self.for_test)
+            .filter(|_| self.for_test == Some(true))
             .map_or(Side::Board, Side::Examiner);
         import(&service, &caller, self, side).await
     }

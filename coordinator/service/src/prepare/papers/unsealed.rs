@@ -106,7 +106,7 @@ impl Handler for ComparePaper {
         let paper = paper_ref(&self.paper)?;
         verdicts::require_not_secret_draw(&service, paper)?;
         let import = ImportPaper {
-            for_test: false,
+            for_test: None,
             // The file is not published, so any title will do.
             title: Some("compared".to_owned()),
             partial: self.partial,

@@ -65,7 +65,7 @@ impl Questions {
 /// Seals the form's file as the test's paper.
 pub(super) async fn seal_paper(cx: &Context, upload: Upload) -> Result<ClassQuestions, ServiceError> {
     let mut request = upload.request(&cx.form)?;
-    request.for_test = true;
+    request.for_test = Some(true);
     let imported = cx.call(request).await?;
     Ok(ClassQuestions::Papers(vec![imported.row.paper]))
 }

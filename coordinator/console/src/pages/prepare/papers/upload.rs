@@ -135,7 +135,7 @@ impl Upload {
     pub(crate) fn request(self, form: &Form) -> Result<ImportPaper, ServiceError> {
         let (format, body) = paper_file::joined(self.format.id(), self.bytes, &self.decisions);
         Ok(ImportPaper {
-            for_test: false,
+            for_test: None,
             title: Some(form.text("title")),
             partial: form.has("partial"),
             version_of: None,

@@ -14,7 +14,7 @@ use crate::{
         exam_day::{amendments, cases, halls, readiness, today, troubled_venues},
         examiners,
         machines::{invitations, members, one_pc},
-        mark::{exam_marking, marks, stored_scores},
+        mark::{exam_marking, marks, stored_scores, student_essays},
         prepare::{
             applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
             new_exam, papers, shared_banks, sittings, slips, venues,
@@ -281,6 +281,7 @@ fn the_result() -> Vec<Route> {
         Get "/exams/{exam}/result/conversion", publish::results::SummariseExam => results::shifts::conversion_file;
         Get "/exams/{exam}/ranking", publish::results::ListExamResults => results::list::ranking;
         Get "/exams/{exam}/ranking/{candidate}", publish::results::ExplainResult => results::list::explain;
+        Get "/exams/{exam}/ranking/{candidate}/essays", publish::results::ExplainResult => student_essays::fragment;
         Get "/exams/{exam}/screening", close::screening::ScreenExam => crate::pages::close::screening::page;
         Post "/exams/{exam}/screening", close::screening::OpenCasesForLeads => crate::pages::close::screening::open_cases;
         Get "/exams/{exam}/screening/leads", close::screening::ScreenExam => crate::pages::close::screening::leads;

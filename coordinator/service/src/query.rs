@@ -102,6 +102,7 @@ pub(crate) fn papers(state: &State, is_wanted: impl Fn(protocol::ids::PaperRef) 
             .filter(|_| !state.is_released(paper))
             .map(|row| row.at.0),
         withdrawn: state.withdrawal(paper).is_some(),
+        is_test_over: is_test_over(state, paper),
         is_in_bank: state.is_in_bank(paper),
         draw: state.draw_of(paper),
     };
@@ -110,6 +111,16 @@ pub(crate) fn papers(state: &State, is_wanted: impl Fn(protocol::ids::PaperRef) 
         .filter(|(paper, _)| is_wanted(*paper))
         .map(row)
         .collect()
+}
+
+/// Unlike [`State::ended_early`], this is also true for a paper that was replaced, because ending a test withdraws both.
+fn is_test_over(state: &State, paper: protocol::ids::PaperRef) -> bool {
+    state.withdrawal(paper).is_some_and(|withdrawal| {
+        let mut all = state.sittings_on(paper).flat_map(|one| state.all_terms(one));
+        all.any(|terms| {
+            terms.opens() <= withdrawal.at && terms.exam.and_then(|exam| state.slips_since(exam)).is_some()
+        })
+    })
 }
 
 pub(crate) fn logs(state: &State) -> Vec<LogRow> {

@@ -147,7 +147,7 @@ export function forgetPhotos() {
 /** @param {Seat} seat */
 export const particulars = (seat) => h("dl.particulars", {},
   fact(t("number"), seat.candidate),
-  seat.roll && fact(t("roll"), rollOf(seat)),
+  seat.roll && fact(t(hall.is_test ? "roll.test" : "roll"), rollOf(seat)),
   seat.seat && fact(t("seat"), seat.seat),
   seat.medium && fact(t("medium"), languageName(seat.medium)),
   seat.electives.length > 0 && fact(t("subjects"), seat.electives.join(", ")),

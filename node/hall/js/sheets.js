@@ -38,7 +38,7 @@ function sheet(id, name, columns, cells) {
       h("p", {}, [hall.hall, exam.title, day(exam.opens), clock(exam.opens)].join(" · ")),
       h("p", {}, totals(seats)),
       entries && h("table", {},
-        h("thead", {}, h("tr", {}, ["seat", "roll", "name", ...columns].map((key) => h("th", { scope: "col" }, t(key))))),
+        h("thead", {}, h("tr", {}, ["seat", hall.is_test ? "roll.test" : "roll", "name", ...columns].map((key) => h("th", { scope: "col" }, t(key))))),
         h("tbody", {}, seats.flatMap((seat) => cells(seat, entries?.get(seat.candidate) ?? [])
           .map((row) => h("tr", {}, [seat.seat, rollOf(seat), ...row].map((cell) => h("td", {}, cell))))))),
       h("p.signed", {}, `${t("signature")}: ${session.name}, ${day(hall.now)}, ${clock(hall.now)}`),

@@ -33,6 +33,19 @@ async function drawsByBlueprint(teacher) {
   await teacher.sees("Where its questions came from");
 }
 
+/** The file comes again, as after mending it. Only used questions can fill the paper. */
+async function givesFileAgain(teacher) {
+  await teacher.go("Exams", "New exam…");
+  await teacher.fill({ Title: "Data 3", "Or type": "Lata More", "File of": path("bank.xlsx"), Start: inIndia(Date.now() + 3_600_000) });
+  await teacher.press("Check names and paper");
+  await teacher.fill({ "Stacks, worth 1": await teacher.page.getByLabel("Stacks, worth 1").getAttribute("max") });
+  await teacher.press(CREATE);
+  await teacher.sees("There are too few questions");
+  await teacher.fill({ "Allow used questions": true });
+  await teacher.follow(CREATE);
+  assert.equal((await slipsOf(teacher)).length, 1);
+}
+
 export async function drawsFromBank(device) {
   const teacher = await signsIn(device);
   const slips = await plans(teacher, { Title: "Data 1", "Or type": "Asha Patil\nRavi Kale\nSana Shaikh", "File of": path("bank.xlsx"), Batches: "2" });
@@ -59,4 +72,5 @@ export async function drawsFromBank(device) {
   await holdBoth();
   assert.equal(seen.size, 10, "no question stood in two of the five papers");
   await drawsByBlueprint(teacher);
+  await givesFileAgain(teacher);
 }

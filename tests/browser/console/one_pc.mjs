@@ -70,6 +70,25 @@ async function suggestsAnotherComputer({ page }, state) {
   await today.close();
 }
 
+/** The test's page has stood open since before the sign-in. The other pages open in a second tab. */
+async function namesWhoSits(teacher) {
+  const other = await teacher.page.context().newPage();
+  const sitting = await teacher.page.locator("#step-day a[href^='/sittings/']").getAttribute("href");
+  for (const [page, address] of [[teacher.page], [other, "/today"], [other, sitting]]) {
+    if (address) await page.goto(address);
+    await page.getByRole("list", { name: "Still sitting: 1" }).getByText(NAMES[0]).waitFor();
+    await page.getByRole("list", { name: "Not begun: 2" }).getByText(NAMES[2]).waitFor();
+    assert.doesNotMatch(await page.locator("#page").innerText(), /Telephone codes|Progress by district|out of date/u);
+  }
+  await other.close();
+}
+
+async function hasNoWordsOfTheBoard({ page }) {
+  for (const address of ["/papers", "/papers/1v1", "/candidates?q=Patil"]) {
+    assert.doesNotMatch(await (await page.request.get(address)).text(), /withdrawn|admit card/iu, address);
+  }
+}
+
 async function firstStart(device) {
   const teacher = await makesAccount(device);
   await suggestsAnotherComputer(teacher, "attached");
@@ -99,6 +118,7 @@ async function firstStart(device) {
   assert.equal([...results.values()].filter(({ status }) => status === "absent").length, 59);
   console.log(`from \`pariksha serve\` to the workbook: 1 command and ${actions.length} actions: ${actions.join("; ")}`);
   assert.ok(actions.length <= ACTIONS_MAX);
+  await hasNoWordsOfTheBoard(teacher);
   await preparesAnother(teacher);
 }
 
@@ -138,8 +158,10 @@ async function leavesOneOpen(teacher, device) {
   await checkAndSettle(teacher);
   await teacher.follow(CREATE);
   const [slip] = await slipsOf(teacher);
+  await teacher.follow("Go to the exam");
   const person = await sitsDown(device, slip);
   await answers(person);
+  await namesWhoSits(teacher);
   await eventually(async () => {
     await teacher.page.goto("/exams/rivers/closing");
     await teacher.page.locator("[data-load]").waitFor({ state: "detached" });

@@ -87,6 +87,7 @@ async function handInBehindCutLine(examiner, handIns) {
   await local("wan", "cut", "pune");
   for (const handIn of handIns) await handIn();
   await examiner.sees("pune-1", "#waiting");
+  await examiner.sees("these names may be out of date", "#who-sits");
   await examiner.look("test-waiting");
   assert.equal(await examiner.page.locator("#next.good").count(), 0);
   await local("wan", "heal", "pune");

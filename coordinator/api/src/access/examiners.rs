@@ -60,6 +60,7 @@ pub const OPERATIONS: &[&str] = &[
     crate::exam_day::halls::MakeTestSheets::SPEC.name,
     crate::exam_day::halls::ReplaceTestCode::SPEC.name,
     class_tests::StartNow::SPEC.name,
+    class_tests::GetTestAttendance::SPEC.name,
     class_tests::ReplacePaper::SPEC.name,
     class_tests::EndEarly::SPEC.name,
     class_tests::PlanMakeUp::SPEC.name,
@@ -99,6 +100,8 @@ pub const OPERATIONS: &[&str] = &[
     crate::publish::results::ExplainResult::SPEC.name,
     crate::publish::results::ExportExamResults::SPEC.name,
     crate::publish::results::SummariseExam::SPEC.name,
+    crate::publish::reports::GetReport::SPEC.name,
+    crate::publish::reports::ListReportChoices::SPEC.name,
 ];
 
 /// The maximum number of tests in one reply of [`ListTests`].

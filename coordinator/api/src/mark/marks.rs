@@ -2,7 +2,7 @@
 
 pub(crate) mod bodies;
 
-use protocol::ids::{ItemNo, SittingId};
+use protocol::ids::{CandidateId, ItemNo, SittingId};
 
 use crate::{
     Download, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, ScriptToMark, SetTolerance,
@@ -48,6 +48,9 @@ operations! {
         ticket: Option<String>,
         /// Returns the last 200 answers that this person has marked, the newest first.
         marked: bool,
+        /// Returns this candidate's answer, marked or not. Only in a class test, and only for its examiners and for
+        /// officers. The list is empty if the answer is blank, or if somebody else's mark decides it.
+        candidate: Option<CandidateId>,
     } => Vec<ScriptToMark>;
 
     /// Records the mark for one answer.

@@ -72,6 +72,9 @@ pub struct CandidateRow {
     pub name: String,
     /// The roll number; may be empty.
     pub roll: String,
+    /// Whether the candidate has a slip for class tests, and no admit card.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_slip: bool,
     /// The name of the candidate's district.
     pub district: String,
     /// The candidate's batch; empty for none.

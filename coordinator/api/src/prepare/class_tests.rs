@@ -2,6 +2,7 @@
 //! requests several ordinary acts at once, and returns their outcomes. Where two officers decide, each act waits for
 //! the second officer.
 
+mod attendance;
 mod new_test;
 mod short_names;
 
@@ -11,6 +12,7 @@ use protocol::ids::{CandidateId, SittingId};
 use serde::{Deserialize, Serialize};
 
 pub use self::{
+    attendance::{AwaitedCandidate, BatchAttendance},
     new_test::{
         BatchStart, COLUMNS_MAX, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan, CreatedClassTest,
         KeptName, ListedName, NameDoubt, NewClassTest, PlannedBatch, USUAL_GRACE_MINUTES, USUAL_MINUTES,
@@ -39,6 +41,11 @@ operations! {
     /// opens in five minutes.
     Post "/api/v1/sittings/{sitting}/start-now", Officers,
     StartNow { sitting: SittingId } => Decided;
+
+    /// Names who has not begun and who still sits, for each batch of a class test that has opened and is neither
+    /// cancelled nor closed. It reads no answer, so it can be polled. The audit log gets one entry in 15 minutes.
+    Get "/api/v1/exams/{exam}/attendance", Records [Shows("who has not handed in")],
+    GetTestAttendance { exam: String } => Vec<BatchAttendance>;
 
     /// Gives another paper to each of the exam's sittings that nobody has begun. A sitting that has already opened
     /// starts late by the time that it lost.

@@ -131,6 +131,10 @@ operations! {
 /// One sealed version of a paper.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "these are independent fields of a released JSON object"
+)]
 pub struct PaperRow {
     /// The paper's version, such as `1v1`.
     pub paper: String,
@@ -149,6 +153,9 @@ pub struct PaperRow {
     /// Whether it was withdrawn: nobody may sit it any more.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub withdrawn: bool,
+    /// Whether it was withdrawn after its class test had opened, which is how such a test is ended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_test_over: bool,
     /// Whether the paper is part of a question bank: it was withdrawn so that other papers could be drawn from it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_in_bank: bool,

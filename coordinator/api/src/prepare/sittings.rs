@@ -154,6 +154,9 @@ pub struct SittingRow {
     /// Whether its exam is hidden from the console's lists.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_hidden: bool,
+    /// Whether its exam is a class test, whose candidates have slips.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_slips: bool,
     /// Whether it is cancelled in all its districts.
     #[serde(default)]
     pub cancelled: bool,

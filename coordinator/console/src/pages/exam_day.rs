@@ -6,5 +6,6 @@ pub(crate) mod halls;
 pub(crate) mod problems;
 pub(crate) mod readiness;
 pub(crate) mod sitting_summary;
+pub(crate) mod test_attendance;
 pub(crate) mod today;
 pub(crate) mod troubled_venues;

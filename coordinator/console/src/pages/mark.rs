@@ -3,3 +3,4 @@
 pub(crate) mod exam_marking;
 pub(crate) mod marks;
 pub(crate) mod stored_scores;
+pub(crate) mod student_essays;

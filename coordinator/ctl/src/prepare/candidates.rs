@@ -207,7 +207,9 @@ fn list(found: &CandidatesFound) -> String {
         cells.push(state.to_owned());
         cells
     };
-    let mut header = vec!["number", "name", "admit card", "district", "batch", "state"];
+    let has_slips = found.candidates.iter().any(|row| row.has_slip);
+    let roll = if has_slips { "roll" } else { "admit card" };
+    let mut header = vec!["number", "name", roll, "district", "batch", "state"];
     header.retain(|name| has_batches || *name != "batch");
     let table = table(&header, found.candidates.iter().map(cells));
     match found.total.saturating_sub(found.candidates.len() as u64) {

@@ -16,18 +16,25 @@ use ops_api::{
     exam_day::halls::{MakeTestSheets, ReplaceTestCode},
     prepare::{
         class_tests::{
-            AddLatecomers, HideExam, Listing, NewMakeUp, OtherPaper, PlanMakeUp, ReplacePaper, StartNow,
+            AddLatecomers, GetTestAttendance, HideExam, Listing, NewMakeUp, OtherPaper, PlanMakeUp,
+            ReplacePaper, StartNow,
         },
         slips::{ListSlips, RenewSlip},
     },
-    publish::class_marks::{ListMarkedSheets, ShowMarks, Showing},
+    publish::class_marks::{GetShownMarks, ListMarkedSheets, ShowMarks, Showing},
 };
 use protocol::choices::Electives;
 
 pub(crate) use self::arguments::TestCommand;
 use self::arguments::{MakeUpOptions, Settings};
 use super::release::summary;
-use crate::{client::Client, exam_day::halls, failure::Failure, output::Output, times};
+use crate::{
+    client::Client,
+    exam_day::halls,
+    failure::Failure,
+    output::{Output, printable},
+    times,
+};
 
 pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
@@ -79,21 +86,13 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
             output.note(&client.call(GetEnding { exam: test }).await?.next);
             Ok(())
         }
-        TestCommand::Marks { test } => {
-            let all = client
-                .call(ListMarkedSheets {
-                    exam: test,
-                    publication: None,
-                })
-                .await?;
-            let results: Vec<_> = all.into_iter().map(|sheet| sheet.result).collect();
-            output.show(&results, |results| view::marks(results))
-        }
+        TestCommand::Marks { test } => marks(test, client, output).await,
         TestCommand::ShowMarks { test, with_answers } => {
             let body = Showing {
                 marks_only: !with_answers,
                 ..Showing::default()
             };
+            warn_of_keys(&test, client, output).await;
             let waiting = client.call(ShowMarks { exam: test, body }).await?;
             output.show(&waiting, |waiting| {
                 waiting
@@ -130,7 +129,38 @@ async fn show(exam: String, client: &Client, output: &Output) -> Result<(), Fail
             "{exam} has no examiner; see it with: parikshactl exam show {exam}"
         ))
     })?;
-    output.show(&view::Shown { test, ending }, view::one)
+    let attendance = client.call(GetTestAttendance { exam }).await?;
+    output.show(
+        &view::Shown {
+            test,
+            ending,
+            attendance,
+        },
+        view::one,
+    )
+}
+
+async fn marks(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
+    let request = ListMarkedSheets {
+        exam: exam.clone(),
+        publication: None,
+    };
+    let all = client.call(request).await?;
+    let results: Vec<_> = all.into_iter().map(|sheet| sheet.result).collect();
+    output.show(&results, |results| view::marks(results))?;
+    warn_of_keys(&exam, client, output).await;
+    Ok(())
+}
+
+/// Warns of each key that may be wrong. A failure is ignored, because the command's own request reports it.
+async fn warn_of_keys(exam: &str, client: &Client, output: &Output) {
+    let shown = client.call(GetShownMarks { exam: exam.to_owned() }).await;
+    for one in shown.unwrap_or_default().doubtful_keys {
+        output.warn(&printable(&format!(
+            "the key of question {} in paper {} may be wrong ({}): {}",
+            one.item, one.paper, one.question, one.doubt.why
+        )));
+    }
 }
 
 async fn add(exam: String, list: &Path, client: &Client, output: &Output) -> Result<(), Failure> {

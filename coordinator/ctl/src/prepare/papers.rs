@@ -219,6 +219,7 @@ fn papers(rows: &[PaperRow]) -> String {
                 row.key_version.to_string(),
                 match (row.withdrawn, row.released) {
                     _ if row.is_in_bank => "never: in a bank",
+                    _ if row.is_test_over => "its test is over",
                     (true, _) => "withdrawn",
                     (false, true) => "yes",
                     (false, false) => "no",

@@ -233,6 +233,7 @@ pub(crate) fn row(state: &State, one: &Entrant<'_>) -> CandidateRow {
         number: one.id,
         name: one.name.to_owned(),
         roll: one.roll.to_owned(),
+        has_slip: matches!(one.group, Group::Exam(exam, _) if state.slips_since(exam).is_some()),
         district: crate::prepare::exams::district_name(state, Some(one.district)),
         batch: batch.to_owned(),
         removed,

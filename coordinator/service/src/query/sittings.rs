@@ -136,6 +136,7 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>], label: String) -> 
             .find_map(|terms| state.ended_early(terms))
             .map(|at| at.0),
         is_hidden: sitting.exam().is_some_and(|exam| state.is_hidden(exam)),
+        has_slips: sitting.exam().and_then(|exam| state.slips_since(exam)).is_some(),
         is_unused: !terms.iter().any(Terms::is_selected) && !state.has_answers(sitting.id),
         cancelled: terms.iter().all(Terms::is_cancelled),
         is_closed: state.is_closed(sitting.id),

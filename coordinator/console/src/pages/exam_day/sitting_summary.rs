@@ -152,6 +152,7 @@ pub(crate) fn release(paper: &PaperRow, requests: &[PendingRequest], now: i64) -
         .find(|request| request.paper.as_ref() == Some(&paper.paper));
     let (mark, title, note) = match (paper.release_at, request) {
         _ if paper.is_in_bank => ("ok", t("summary.in_bank"), t("summary.drawn_from")),
+        _ if paper.is_test_over => ("ok", t("summary.used"), t("summary.test_is_over")),
         _ if paper.withdrawn => ("look", t("summary.withdrawn"), t("summary.nobody_can_begin_it")),
         _ if paper.released => ("ok", t("summary.released"), t("summary.paper_is_open")),
         (Some(at), _) => (

@@ -15,6 +15,7 @@ use super::{
     cases,
     problems::{self, ProblemView},
     sitting_summary::Summary,
+    test_attendance,
 };
 use crate::prelude::*;
 
@@ -43,6 +44,8 @@ struct Today<'a> {
     cases: Vec<cases::Line>,
     /// HTML with notes on this PC's network address, such as an offer to reprint slips after it changed.
     address_notes: String,
+    /// HTML with the names of those who have not handed in a running class test. Only one PC shows it.
+    attendance: String,
 }
 
 /// An irregularity that nobody has marked as seen.
@@ -107,6 +110,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             .count()
             .max(SITTINGS_MIN),
     );
+    let named: &[_] = if cx.installation().one_pc { &rows } else { &[] };
+    let attendance = test_attendance::html(&cx, named).await?;
     let districts = districts(overview, problems);
     let irregularities = irregularities(overview);
     let headline = &headline(overview, problems, irregularities.len());
@@ -114,14 +119,12 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         .into_iter()
         .map(|row| Summary::of(row, overview, &requests))
         .collect();
-    let (problems, more) = fold(
-        problems,
-        if cx.form.has("all") {
-            usize::MAX
-        } else {
-            PROBLEMS_SHOWN
-        },
-    );
+    let shown_max = if cx.form.has("all") {
+        usize::MAX
+    } else {
+        PROBLEMS_SHOWN
+    };
+    let (problems, more) = fold(problems, shown_max);
     Reply::page(
         headline.clone(),
         &Today {
@@ -137,6 +140,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             irregularities,
             cases: cases::Line::all(overview),
             address_notes,
+            attendance,
         },
     )
 }

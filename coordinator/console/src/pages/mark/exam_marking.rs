@@ -6,7 +6,13 @@ use ops_api::{SittingRow, prepare::exams::ExamRow, publish::results::GetResultPr
 use protocol::language::Language;
 
 use crate::{
-    pages::{mark::stored_scores, prepare::exams},
+    pages::{
+        mark::{
+            key_form::{self, QuestionWithKey},
+            stored_scores,
+        },
+        prepare::exams,
+    },
     prelude::*,
 };
 
@@ -16,7 +22,8 @@ struct ExamMarking<'a> {
     cx: &'a Context,
     exam: &'a ExamRow,
     sittings: &'a [SittingRow],
-    offers_marks: bool,
+    /// The number of candidates whose answers wait for marking. It is known only in a closed class test.
+    unmarked: Option<u64>,
 }
 
 #[derive(Template)]
@@ -35,6 +42,7 @@ struct ExamKey<'a> {
     exam: &'a ExamRow,
     sittings: &'a [SittingRow],
     chosen: Option<&'a SittingRow>,
+    keyed: Option<QuestionWithKey>,
 }
 
 /// Returns the exam's closed sittings whose answer sheets count.
@@ -61,24 +69,27 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let (cx, exam) = (&cx, &exams::named(&cx).await?);
     let sittings = &counted(exam, cx.now());
     let title = format!("{}: {}", t("common.marking"), exam.title);
-    // Only a class test offers to show the marks to its candidates here. A board's exam has more steps, and its result
-    // takes too long to compute for this page.
-    let offers_marks = exam.has_slips() && !sittings.is_empty() && is_marked(cx, exam).await;
+    // The result of a board's exam takes too long to compute for this page.
+    let unmarked = if exam.has_slips() && !sittings.is_empty() {
+        count_unmarked(cx, exam).await
+    } else {
+        None
+    };
     Reply::page(
         title,
         &ExamMarking {
             cx,
             exam,
             sittings,
-            offers_marks,
+            unmarked,
         },
     )
 }
 
-async fn is_marked(cx: &Context, exam: &ExamRow) -> bool {
+async fn count_unmarked(cx: &Context, exam: &ExamRow) -> Option<u64> {
     let exam = exam.name.clone();
     let progress = cx.call_if_allowed(GetResultProgress { exam }).await;
-    progress.is_some_and(|one| one.unmarked == 0)
+    progress.map(|one| one.unmarked)
 }
 
 pub(crate) async fn analysis(cx: Context) -> PageResult {
@@ -101,6 +112,10 @@ pub(crate) async fn key(cx: Context) -> PageResult {
     let (cx, exam) = (&cx, &exams::named(&cx).await?);
     let sittings = &counted(exam, cx.now());
     let chosen = chosen(&cx.form, sittings)?;
+    let keyed = match chosen {
+        Some(sitting) => key_form::question(cx, sitting.id).await,
+        None => None,
+    };
     let title = format!("{}: {}", t("scores.correct_key"), exam.title);
     Reply::page(
         title,
@@ -109,6 +124,7 @@ pub(crate) async fn key(cx: Context) -> PageResult {
             exam,
             sittings,
             chosen,
+            keyed,
         },
     )
 }

@@ -38,6 +38,15 @@ struct Script {
     answer: Option<ScriptToMark>,
     /// The ticket (id) of the answer that was marked just before.
     previous: Option<String>,
+    /// What is left to mark. It is counted only in a class test, because counting reads every answer.
+    left: Option<Left>,
+}
+
+struct Left {
+    /// How many answers to this question are not finished.
+    here: Text,
+    /// The other questions that have unmarked answers, each with their number.
+    elsewhere: Vec<(ItemNo, u32)>,
 }
 
 #[derive(Template)]
@@ -71,6 +80,24 @@ impl Pile {
             self.sitting, self.item, self.moderate, self.late
         )
     }
+}
+
+async fn left(cx: &Context, pile: &Pile) -> Result<Option<Left>, ServiceError> {
+    if !stored_scores::sitting(cx).await?.has_slips {
+        return Ok(None);
+    }
+    let status = GetMarkingStatus {
+        sitting: pile.sitting,
+        count_late: pile.late,
+    };
+    let rows = cx.call(status).await?;
+    let others = rows.iter().filter(|row| row.item != pile.item && row.new > 0);
+    Ok(rows.iter().find(|row| row.item == pile.item).map(|row| Left {
+        here: t("marks.count_left")
+            .count((row.new + row.once + row.differing).grouped())
+            .with("all", row.scripts.grouped()),
+        elsewhere: others.map(|other| (other.item, other.new)).collect(),
+    }))
 }
 
 fn segments(row: &MarkingRow) -> Vec<Segment> {
@@ -152,6 +179,7 @@ pub(crate) async fn script(cx: Context) -> PageResult {
             count_late: late,
             ticket: cx.form.get("again")?,
             marked,
+            candidate: None,
         })
         .await?;
     if marked {
@@ -161,6 +189,7 @@ pub(crate) async fn script(cx: Context) -> PageResult {
     if answer.is_none() && cx.form.has("again") {
         return Err(ServiceError::not_found(t("marks.this_mark_cannot_be")));
     }
+    let left = left(&cx, &pile).await?;
     Reply::page(
         t("marks.question_item").with("item", item),
         &Script {
@@ -168,6 +197,7 @@ pub(crate) async fn script(cx: Context) -> PageResult {
             question,
             answer,
             previous: cx.form.get("previous")?,
+            left,
         },
     )
 }
@@ -180,8 +210,14 @@ pub(crate) async fn mark(cx: Context) -> PageResult {
         max: form.text("max"),
         revision: form.get("revision")?,
     };
+    // A mark that is given on a student's page leads back to that page.
+    let next = if form.has("stay") {
+        String::new()
+    } else {
+        format!("{}&previous={}", pile.address(), body.ticket.percent_encoded())
+    };
     let saved = Reply::done(
-        format!("{}&previous={}", pile.address(), body.ticket.percent_encoded()),
+        next,
         t("marks.saved_marks_of_max")
             .with("marks", &body.marks)
             .with("max", &body.max),

@@ -66,6 +66,16 @@ struct NewCode {
     outdates_card: bool,
 }
 
+impl Find<'_> {
+    /// Returns whether the page speaks of roll numbers, and not of admit cards and applications.
+    fn is_for_class(&self) -> bool {
+        match &self.found {
+            Some(found) if !found.candidates.is_empty() => found.candidates.iter().any(|row| row.has_slip),
+            Some(_) | None => self.cx.installation().one_pc,
+        }
+    }
+}
+
 impl Candidate<'_> {
     fn is_frozen(&self, exam: &str) -> bool {
         self.exams.iter().any(|row| row.name == exam && has_closing(row))

@@ -23,7 +23,7 @@ use crate::{
     counts::Counts,
     pages::{
         access::approval_steps,
-        exam_day::{halls::Totals, problems, sitting_summary::Summary},
+        exam_day::{halls::Totals, problems, sitting_summary::Summary, test_attendance},
     },
     prelude::*,
 };
@@ -47,6 +47,8 @@ struct Sitting<'a> {
     districts: Vec<District<'a>>,
     chart: Option<Chart>,
     reserves: Vec<&'a SittingRow>,
+    /// HTML with the names of those who have not handed in a running class test.
+    attendance: String,
 }
 
 struct District<'a> {
@@ -141,16 +143,22 @@ pub(crate) fn chosen_districts(form: &Form) -> Result<Vec<String>, ServiceError>
 pub(crate) async fn page(cx: Context) -> PageResult {
     let sitting = cx.form.get("sitting")?;
     let progress = cx.call(GetProgress { sitting }).await?;
+    let attendance = test_attendance::html(&cx, &[&progress.detail.sitting]).await?;
     if let Some(exam) = &progress.detail.sitting.exam
         && crate::lookup::is_examiners(&cx, exam).await
     {
-        return batch::page(&cx, &progress.detail);
+        return batch::page(&cx, &progress.detail, attendance);
     }
     let overview = crate::lookup::overview_with(&cx, sitting).await?;
-    boards_page(&cx, &overview, &progress).await
+    boards_page(&cx, &overview, &progress, attendance).await
 }
 
-async fn boards_page(cx: &Context, overview: &Overview, progress: &Progress) -> PageResult {
+async fn boards_page(
+    cx: &Context,
+    overview: &Overview,
+    progress: &Progress,
+    attendance: String,
+) -> PageResult {
     let detail = &progress.detail;
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     let mut summary = Summary {
@@ -208,6 +216,7 @@ async fn boards_page(cx: &Context, overview: &Overview, progress: &Progress) -> 
             districts,
             chart,
             reserves,
+            attendance,
         },
     )
 }

@@ -23,7 +23,7 @@ pub(crate) enum TestCommand {
         #[arg(long, value_name = "COUNT")]
         skip: Option<u32>,
     },
-    /// Shows a test's batches, what happens next, and what that waits for
+    /// Shows a test's batches, who has not begun or still sits, and what happens next
     Show {
         /// Its short name, as `test list` shows it
         test: String,

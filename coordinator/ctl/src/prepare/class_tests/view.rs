@@ -5,7 +5,11 @@ use std::fmt::Write;
 use ops_api::{
     access::examiners::{TestList, TestRow},
     close::endings::Ending,
-    prepare::{class_tests::ClassTestPlan, exams::ExamStep, slips::Slip},
+    prepare::{
+        class_tests::{BatchAttendance, ClassTestPlan},
+        exams::ExamStep,
+        slips::Slip,
+    },
     publish::results::ExamResult,
 };
 use papers::plural::counted;
@@ -22,6 +26,7 @@ pub(super) struct Shown {
     #[serde(flatten)]
     pub(super) test: TestRow,
     pub(super) ending: Ending,
+    pub(super) attendance: Vec<BatchAttendance>,
 }
 
 pub(super) fn list(list: &TestList) -> String {
@@ -53,7 +58,8 @@ pub(super) fn list(list: &TestList) -> String {
     format!("{rows}\n{} of {}", list.tests.len(), list.total)
 }
 
-pub(super) fn one(Shown { test, ending }: &Shown) -> String {
+pub(super) fn one(shown: &Shown) -> String {
+    let (test, ending) = (&shown.test, &shown.ending);
     let rows = test.batches.iter().map(|batch| {
         vec![
             batch.sitting.to_string(),
@@ -91,7 +97,55 @@ pub(super) fn one(Shown { test, ending }: &Shown) -> String {
         // Writing to a string cannot fail.
         let _ = write!(text, "\n  {}", printable(&wait.text));
     }
+    for batch in &shown.attendance {
+        let _ = write!(text, "\n\n{}", attendance(batch));
+    }
     text
+}
+
+fn attendance(batch: &BatchAttendance) -> String {
+    let mut lines = vec![format!(
+        "{}: {} of {} handed in",
+        printable(&batch.title),
+        batch.counts.handed_in,
+        batch.counts.expected
+    )];
+    let waiting = batch.not_begun.iter().map(|one| {
+        (
+            one,
+            if one.has_signed_in {
+                "signed in, not begun"
+            } else {
+                "not begun"
+            },
+        )
+    });
+    let sitting = batch.still_sitting.iter().map(|one| (one, "still sitting"));
+    let rows: Vec<_> = waiting
+        .chain(sitting)
+        .map(|(one, state)| {
+            vec![
+                one.number.to_string(),
+                one.roll.clone(),
+                one.name.clone(),
+                state.to_owned(),
+            ]
+        })
+        .collect();
+    if !rows.is_empty() {
+        if batch.is_stale {
+            lines.push(
+                "the line to the exam server is cut or slow, so these names may be out of date".to_owned(),
+            );
+            lines.extend(
+                batch
+                    .known_until
+                    .map(|at| format!("they were right at {}", times::shown(at))),
+            );
+        }
+        lines.push(table(&["number", "roll", "name", "state"], rows));
+    }
+    lines.join("\n")
 }
 
 pub(super) fn plan(plan: &ClassTestPlan) -> String {

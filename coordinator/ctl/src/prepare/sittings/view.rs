@@ -75,7 +75,11 @@ pub(super) fn detail(detail: &SittingDetail) -> String {
         row.resit_of
             .map(|original| format!("a resit of sitting {original} for {}", some_of(&detail.named))),
     );
-    lines.extend(row.withdrawn.then(|| format!("paper {} is withdrawn", row.paper)));
+    if row.ended_at.is_some() {
+        lines.push("the test is over".to_owned());
+    } else if row.withdrawn {
+        lines.push(format!("paper {} is withdrawn", row.paper));
+    }
     lines.push(districts(detail.districts.iter().chain(&detail.venues)));
     lines.extend(
         detail

@@ -172,7 +172,7 @@ async fn resolve(
         let mut named = new.exception.scope.candidates().into_iter().flatten();
         match named.find(|id| state.registered(exam, **id).is_none()) {
             Some(id) => Err(ServiceError::not_found(format!(
-                "the exam has no candidate {id}; give the number on the admit card"
+                "the exam has no candidate {id}; give the number on the admit card or slip"
             ))),
             None => Ok(new),
         }

@@ -78,7 +78,7 @@ fn order_for(
         .and_then(protocol::sitting::Sitting::exam);
     let who = state.entrant(exam, number).ok_or_else(|| {
         ServiceError::not_found(format!(
-            "there is no candidate {number}; give the number on the admit card"
+            "there is no candidate {number}; give the number on the admit card or slip"
         ))
     })?;
     let refused = |why: &str| {

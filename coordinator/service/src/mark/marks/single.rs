@@ -5,11 +5,11 @@
 
 use import::{digits, spreadsheet};
 use ops_api::{
-    ScriptToMark,
+    Permission, ScriptToMark,
     mark::marks::{GetScript, GiveMark, ImportMarks},
 };
 use papers::Marks;
-use protocol::ids::CandidateId;
+use protocol::ids::{CandidateId, SittingId};
 use rand::seq::SliceRandom;
 use state::GivenMark;
 
@@ -26,8 +26,11 @@ const MARKED_LISTED_MAX: usize = 200;
 const READ_AT_ONCE: usize = 50;
 
 impl Handler for GetScript {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (sitting, item) = (known_sitting(&service, self.sitting)?, self.item);
+        if self.candidate.is_some() {
+            check_by_name(&service, &caller, sitting)?;
+        }
         // Wait until the exam is over. A mark for an unfinished response would be lost as soon as the response changed.
         verdicts::require_exam_over(&service, [sitting].into()).await?;
         let scripts = by_hand(&service, sitting).await?;
@@ -44,8 +47,22 @@ impl Handler for GetScript {
     }
 }
 
+/// Refuses to find a script by its candidate, except in a class test for a caller who may read its answers by name.
+fn check_by_name(service: &Service, caller: &Caller, sitting: SittingId) -> Result<(), ServiceError> {
+    let has_slips = service
+        .centre
+        .read(|state| state.slips_since(state.sitting(sitting)?.exam()?))
+        .is_some();
+    if has_slips && (caller.examiner().is_some() || caller.has(Permission::Records)) {
+        return Ok(());
+    }
+    Err(ServiceError::forbidden(
+        "this marking is anonymous; ask for the next answer, without a candidate",
+    ))
+}
+
 /// Returns the script to mark, or the marker's most recently marked scripts if `request.marked` is set. `wanted` is the
-/// script id and candidate from a ticket. Without it, a new script is picked at random.
+/// script id and candidate from a ticket. Without it or `request.candidate`, a new script is picked at random.
 fn find(
     service: &Service,
     request: &GetScript,
@@ -68,10 +85,9 @@ fn find(
         .take(MARKED_LISTED_MAX)
         .map(|(_, id)| *id)
         .collect();
-    let mut candidates = wanted.map_or_else(
-        || service.centre.read(|state| state.candidates_of([sitting])),
-        |(_, candidate)| vec![*candidate],
-    );
+    let only = wanted.map(|(_, candidate)| *candidate).or(request.candidate);
+    let everybody = || service.centre.read(|state| state.candidates_of([sitting]));
+    let mut candidates = only.map_or_else(everybody, |candidate| vec![candidate]);
     // Shuffle, so that markers who work at the same time rarely get the same script.
     candidates.shuffle(&mut rand::rng());
     let all = candidates
@@ -89,7 +105,7 @@ fn find(
                 if request.marked {
                     latest.contains(&script.id)
                 } else {
-                    is_new
+                    is_new || only.is_some()
                 },
                 |(wanted, _)| *wanted == id,
             );

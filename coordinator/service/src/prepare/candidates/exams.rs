@@ -156,6 +156,15 @@ fn status(
         ExamStatus::HandedIn
     } else if attempt.started.is_some() {
         ExamStatus::Open
+    } else if state.ended_early(terms).is_some() {
+        // Ending a class test withdraws its paper. Whoever had not begun is absent, unless their answers may yet arrive.
+        let awaited = state
+            .original_of(terms.original)
+            .map(|one| state.shortfalls(one, |_| true));
+        if awaited.is_ok_and(|sites| sites.iter().any(|site| site.candidates.contains(id.0))) {
+            return ExamStatus::NotReceived;
+        }
+        ExamStatus::Absent
     } else if state.withdrawal(terms.planned.paper).is_some() {
         ExamStatus::Withdrawn
     } else if terms.closes() <= now {

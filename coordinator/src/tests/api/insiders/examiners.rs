@@ -1,8 +1,10 @@
 //! What examiners can do alone, and what they cannot. This file has the set-up: a [`Board`] with its two officers and
 //! its exam `tet`, and two examiners.
 
+mod attendance;
 mod banks;
 mod create;
+mod doubts;
 mod ending;
 mod halls;
 mod marks;

@@ -32,7 +32,10 @@ use super::{
 use crate::{
     naming::Named,
     pages::{
-        exam_day::sitting_summary::{self, Gate},
+        exam_day::{
+            sitting_summary::{self, Gate},
+            test_attendance,
+        },
         prepare::paper_planning::{LEAD_MINUTES, unused},
     },
     prelude::*,
@@ -60,6 +63,8 @@ struct Steps<'a> {
     questions: Vec<Question>,
     /// HTML with notes on this PC's network address, such as an offer to reprint slips after it changed.
     address_notes: String,
+    /// HTML with the names of those who have not handed in a running class test.
+    attendance: String,
     /// `None` for an exam of the board.
     test: Option<TestRow>,
     /// `None` unless the page [follows the ending](Self::follows_ending).
@@ -70,6 +75,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let name = || cx.form.text("exam");
     let detail = &cx.call(GetExam { exam: name() }).await?;
     let exam = &detail.exam;
+    let sittings: Vec<&SittingRow> = exam.sittings.iter().collect();
     let mut steps = Steps {
         cx: &cx,
         detail,
@@ -84,6 +90,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         progress: None,
         shown: None,
         address_notes: crate::pages::prepare::address_notes::html(&cx, Some(&exam.name)).await?,
+        attendance: test_attendance::html(&cx, &sittings).await?,
         questions: Vec::new(),
         test: crate::lookup::test(&cx, &exam.name).await,
         ending: None,
@@ -92,6 +99,9 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         let ending = cx.call(GetEnding { exam: name() }).await?;
         steps.next = Next::of_ending(exam, &ending, cx.now());
         steps.ending = Some(ending);
+        if exam.can(ExamAction::Results) {
+            steps.shown = cx.call_if_allowed(GetShownMarks { exam: name() }).await;
+        }
     } else {
         steps.load_all_steps().await?;
     }
@@ -136,8 +146,8 @@ impl Steps<'_> {
         self.cx.is_examiner() || self.test.as_ref().is_some_and(|test| test.owner.is_some())
     }
 
-    /// Returns whether the page is live, and takes its next step from the test's ending. It then reads none of the
-    /// board's lists, and computes no result.
+    /// Returns whether the page takes its next step from the test's ending. It then reads none of the board's lists,
+    /// and computes no result.
     fn follows_ending(&self) -> bool {
         let closes_itself = self.test.as_ref().is_some_and(|test| test.options.closes_itself);
         self.is_examiners() || (closes_itself && self.is_short())
@@ -249,7 +259,7 @@ impl Steps<'_> {
         self.exam.joined_sittings()
     }
 
-    /// Returns whether the page shows only the four steps of a class test.
+    /// Returns whether the page shows only the four steps of a class test. Such a page is live.
     fn is_short(&self) -> bool {
         self.is_examiners() || (self.exam.has_slips() && !self.cx.form.has("all"))
     }

@@ -37,6 +37,8 @@ struct Checked {
     units: Option<Units>,
     /// Whether the questions come from a bank that is sealed already.
     has_bank: bool,
+    /// Whether the form allows used questions.
+    reuses: bool,
 }
 
 impl Checked {
@@ -66,6 +68,7 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
             paper,
             units,
             has_bank,
+            reuses: cx.form.has("reuse"),
         });
     }
     body.draw = units.blueprint(&cx.form)?.map(|typed| ClassDraw {

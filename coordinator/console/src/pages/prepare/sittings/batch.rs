@@ -15,6 +15,8 @@ struct Batch<'a> {
     detail: &'a SittingDetail,
     row: &'a SittingRow,
     counts: SittingCounts,
+    /// HTML with the names of those who have not handed in a running class test.
+    attendance: String,
     /// Always empty, because a test has no reserve papers. The shared fields of a notice ask for it.
     reserves: Vec<&'a SittingRow>,
 }
@@ -32,13 +34,14 @@ impl Batch<'_> {
     }
 }
 
-pub(super) fn page(cx: &Context, detail: &SittingDetail) -> PageResult {
+pub(super) fn page(cx: &Context, detail: &SittingDetail, attendance: String) -> PageResult {
     let batch = Batch {
         cx,
         detail,
         row: &detail.sitting,
         // A test is held in one district.
         counts: detail.districts.first().map(|one| one.counts).unwrap_or_default(),
+        attendance,
         reserves: Vec::new(),
     };
     Reply::page(&detail.sitting.label, &batch)

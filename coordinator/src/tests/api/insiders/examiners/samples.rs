@@ -61,7 +61,8 @@ fn stage(operation: &str) -> Stage {
         | "PreviewChange" | "PreviewDraw" | "ReadBank" | "RegisterAgain" | "RegisterNames" | "RenewSlip"
         | "ReplacePaper" | "SetColleagues" | "SetTestOptions" | "StartNow" => Stage::Planned,
         "ListDraws" | "TracePaper" => Stage::Drawn,
-        "EndEarly" | "MakeTestSheets" | "ReplaceTestCode" => Stage::Open,
+        "GetReport" | "ListReportChoices" => Stage::Closed,
+        "EndEarly" | "GetTestAttendance" | "MakeTestSheets" | "ReplaceTestCode" => Stage::Open,
         "CloseExam" | "CloseTest" | "GetProgress" | "GetSitting" | "PreviewClosing" => Stage::Sat,
         "AdmitException" | "AnalyseItems" | "CheckClassTest" | "CorrectKey" | "CreateClassTest" | "GetEnding"
         | "GetResultProgress" | "ListArrivals" | "ListEditions" | "ListRules" | "PlanMakeUp" | "PreviewException"
@@ -79,7 +80,9 @@ fn queries(operation: &str) -> &'static [&'static str] {
     match operation {
         "CountBank" => &["?sources={spare}"],
         "FindTest" => &["?exam={exam}", "?sitting={sitting}", "?paper={paper}"],
-        "GetScript" | "GiveMark" => &["?marker=WHO"],
+        "GetReport" => &["", "?exams={exam}&groups=person"],
+        "GetScript" => &["?marker=WHO", "?marker=WHO&candidate={candidate}"],
+        "GiveMark" => &["?marker=WHO"],
         "ImportPaper" => &["?title=Mended&version_of={spare_number}"],
         "ListTests" => &["", "?exam={exam}"],
         _ => &[""],

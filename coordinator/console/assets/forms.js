@@ -8,6 +8,7 @@
 //   data-attachment             a link to a file of the server. It has no `download` attribute, because Chromium cancels such a download
 //                               where somebody has gone past its warning about the certificate, as on one PC.
 //   data-marks="MARKS"          a count of questions with these marks. The form's `.units output` shows the sums.
+//   data-fills="NAME"           a button that writes its value into the field NAME.
 //   data-keep                   a secret that is shown only once. Nothing takes it off the page.
 //   data-print                  a button that prints. With "now", the page is printed as soon as the button arrives.
 //   data-load="ADDRESS"         a part of the page that loads later.
@@ -50,6 +51,7 @@ export function enhanceForms() {
   });
   document.addEventListener("click", ({ target }) => {
     if (target instanceof Element && target.matches("[data-print]")) print();
+    if (target instanceof HTMLButtonElement && target.dataset.fills) fill(target.form?.elements.namedItem(target.dataset.fills), target.value);
     // Otherwise choosing the mended file under the same name would count as no change.
     if (target instanceof HTMLInputElement && target.type === "file") target.value = "";
   });
@@ -62,6 +64,18 @@ export function enhanceForms() {
     const isLeaving = await submit(form, event.submitter).catch(async () => showError(form, [await failure(form)]));
     if (!isLeaving) form.removeAttribute("aria-busy");
   });
+}
+
+/**
+ * Changes a field as typing would, so that a preview of the old value goes away.
+ * @param {unknown} field
+ * @param {string} value
+ */
+function fill(field, value) {
+  if (!(field instanceof HTMLInputElement)) return;
+  field.value = value;
+  field.dispatchEvent(new Event("input", { bubbles: true }));
+  field.focus();
 }
 
 /** @param {Element} place */

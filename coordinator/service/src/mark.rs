@@ -4,6 +4,7 @@
 //! `scoring` computes one sitting's scores, and `stored_scores` exports and analyses them. An exam's result does not
 //! use stored scores: [`crate::publish`] computes it from the answer sheets.
 
+pub(crate) mod doubts;
 pub(crate) mod keys;
 pub(crate) mod marks;
 pub(crate) mod review;

@@ -69,7 +69,8 @@ async function mark([first, second]) {
   }
   await first.go("Exams", ESSAY, /^Marking$/u, "Question analysis");
   await first.follow("Correct…", "tr[data-state=look]:has-text('capital of Maharashtra')");
-  await first.fill({ "Right answer": "B" });
+  await first.sees("Which city is the capital of Maharashtra?", "#question");
+  await first.press(/^B$/u, "#question");
   await first.press("Show who gains and loses");
   await first.follow("Ask a second officer");
   await second.approve("key");

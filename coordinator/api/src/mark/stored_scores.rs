@@ -57,7 +57,13 @@ operations! {
     /// Returns the item analysis of a scored or closed sitting. A closed sitting of an exam is analysed from its answer
     /// sheets.
     Get "/api/v1/sittings/{sitting}/analysis", Results,
-    AnalyseItems { sitting: SittingId, key_version: Option<u16>, count_late: Option<bool> } => AnalysisRow;
+    AnalyseItems {
+        sitting: SittingId,
+        key_version: Option<u16>,
+        count_late: Option<bool>,
+        /// The number of a question to return whole, in `question`.
+        item: Option<u16>,
+    } => AnalysisRow;
 
     /// Exports the merit list across sittings, with their reserves and resits. A resit's result replaces the
     /// candidate's first. Refused if a candidate was scored in two unrelated sittings.

@@ -2,10 +2,15 @@
 //! marks to the class. Showing them with the answers is a publication on the portals. A test can also show marks
 //! only, which publishes nothing.
 
+mod mark_list;
+
 use serde::{Deserialize, Serialize};
 
+pub use self::mark_list::{ListedMarks, MarkList};
 use super::results::Explanation;
-use crate::{Decided, KeyPreview, access::accounts::Secret, operation::operations};
+use crate::{
+    Decided, KeyPreview, access::accounts::Secret, mark::doubts::DoubtfulKey, operation::operations,
+};
 
 /// The maximum number of sheets in one [`ListMarkedSheets`]. A class test can exceed it only if applicants were
 /// imported into it.
@@ -17,9 +22,19 @@ operations! {
     Get "/api/v1/exams/{exam}/marked-sheets", Records [Shows("marked sheets")],
     ListMarkedSheets { exam: String, publication: Option<u32> } => Vec<Explanation>;
 
+    /// Returns a class test's marks by person, question and topic, with each person's ID, batch and further columns.
+    /// Refused for more than 2,000 candidates.
+    Get "/api/v1/exams/{exam}/mark-list", Records [Shows("marks of a class test")],
+    GetMarkList { exam: String, publication: Option<u32> } => MarkList;
+
     /// Reports which marks the class sees, and what to know before showing the current marks.
     Get "/api/v1/exams/{exam}/shown-marks", Records,
     GetShownMarks { exam: String } => ShownMarks;
+
+    /// Returns the explanations that a closed test's candidates read once its answers are shown, and those that they
+    /// do not because the key has changed. A question that is in several of its papers is listed once.
+    Get "/api/v1/exams/{exam}/explanations", Records,
+    ListExplanations { exam: String } => Vec<QuestionExplanation>;
 
     /// Shows the current marks on the portals. It publishes them as an interim result or, after a final result, as a
     /// revised result. If a second officer must approve, it returns the request: call it again after the approval.
@@ -59,6 +74,9 @@ pub struct ShownMarks {
     pub repeated_in: Vec<String>,
     /// The papers that lack a key correction which was made to another version with the same questions.
     pub older_keys: Vec<String>,
+    /// The questions whose key may be wrong. They do not keep the marks from being shown.
+    #[serde(default)]
+    pub doubtful_keys: Vec<DoubtfulKey>,
 }
 
 /// The ways in which a test can show its marks. It can always show marks only.
@@ -71,6 +89,22 @@ pub struct ShownTest {
     pub takes_objections: bool,
     /// The portals that do not get the marks by themselves, in English. Each says what to do.
     pub warnings: Vec<String>,
+}
+
+/// The text that a test's file labels as the explanation of a question.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct QuestionExplanation {
+    /// The paper, such as `1v1`.
+    pub paper: String,
+    /// The question's number in that paper.
+    pub item: u16,
+    /// The beginning of the question.
+    pub question: String,
+    /// The explanation as plain text, by language.
+    pub text: std::collections::BTreeMap<String, String>,
+    /// Whether the question's key was corrected, or the question cancelled. No candidate then sees the explanation.
+    pub is_outdated: bool,
 }
 
 /// How the marks are shown.

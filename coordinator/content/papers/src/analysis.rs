@@ -13,6 +13,7 @@
 //!
 //! Sums are exact. Quotients are rounded to four decimal places at the end, with halves rounded away from zero.
 
+mod evidence;
 mod item;
 mod labels;
 mod order;
@@ -29,6 +30,7 @@ use rust_decimal::{Decimal, RoundingStrategy};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub use evidence::KeyEvidence;
 pub use labels::LABELS_MAX;
 pub use order::ItemOrder;
 pub use tally::Tally;
@@ -37,6 +39,7 @@ use crate::{
     answer_key::{AnswerKey, ItemKey, Wording},
     scoring::ItemScore,
 };
+use evidence::CRITICAL_Z;
 use item::Sums;
 
 /// The size of the best-scoring (upper) and of the weakest (lower) group, as a percentage of the candidates.
@@ -155,10 +158,10 @@ impl ItemReport {
     /// is wrong.
     ///
     /// By chance alone, a correlation among n candidates has the variance 1 ÷ (n − 1). This is a one-sided test at 5 %.
+    /// It is one of two rules: [`KeyEvidence`] also finds another answer that has a clear majority.
     pub fn is_doubtful(&self) -> bool {
-        const CRITICAL_Z: f64 = -1.645;
         let correlation = self.item_rest.as_ref().and_then(|text| text.parse::<f64>().ok());
-        correlation.is_some_and(|own| own * f64::from(self.candidates.saturating_sub(1)).sqrt() < CRITICAL_Z)
+        correlation.is_some_and(|own| own * f64::from(self.candidates.saturating_sub(1)).sqrt() < -CRITICAL_Z)
     }
 }
 
@@ -242,6 +245,11 @@ impl Analysis {
     /// Returns the number of candidates added so far.
     pub fn candidates(&self) -> u32 {
         self.candidates
+    }
+
+    /// Returns what the answers to `item` say about its key. It can contain the texts of essays that were marked zero.
+    pub fn key_evidence(&self, item: ItemNo) -> Option<KeyEvidence> {
+        self.items.get(&item).map(Sums::key_evidence)
     }
 
     /// Returns the statistics of each item.

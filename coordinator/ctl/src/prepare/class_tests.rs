@@ -2,6 +2,7 @@
 
 mod arguments;
 mod create;
+mod marks;
 mod view;
 
 use std::path::Path;
@@ -21,20 +22,14 @@ use ops_api::{
         },
         slips::{ListSlips, RenewSlip},
     },
-    publish::class_marks::{GetShownMarks, ListMarkedSheets, ShowMarks, Showing},
+    publish::class_marks::{ListExplanations, Showing},
 };
 use protocol::choices::Electives;
 
 pub(crate) use self::arguments::TestCommand;
 use self::arguments::{MakeUpOptions, Settings};
 use super::release::summary;
-use crate::{
-    client::Client,
-    exam_day::halls,
-    failure::Failure,
-    output::{Output, printable},
-    times,
-};
+use crate::{client::Client, exam_day::halls, failure::Failure, output::Output, times};
 
 pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
@@ -78,27 +73,16 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
                 without_missing,
                 ..TestClosing::default()
             };
-            let work = client.call(CloseTest {
-                exam: test.clone(),
-                body,
-            });
-            output.show(&output.spin("closing the test", work).await?, summary)?;
-            output.note(&client.call(GetEnding { exam: test }).await?.next);
-            Ok(())
+            close(test, body, client, output).await
         }
-        TestCommand::Marks { test } => marks(test, client, output).await,
+        TestCommand::Marks(options) => marks::run(options, client, output).await,
+        TestCommand::Explanations { test } => explanations(test, client, output).await,
         TestCommand::ShowMarks { test, with_answers } => {
             let body = Showing {
                 marks_only: !with_answers,
                 ..Showing::default()
             };
-            warn_of_keys(&test, client, output).await;
-            let waiting = client.call(ShowMarks { exam: test, body }).await?;
-            output.show(&waiting, |waiting| {
-                waiting
-                    .as_ref()
-                    .map_or_else(|| "candidates see their marks on the portal".into(), summary)
-            })
+            marks::show(test, body, client, output).await
         }
         TestCommand::MakeUp(options) => make_up(options, client, output).await,
         TestCommand::Set { test, settings } => set(test, settings, client, output).await,
@@ -140,27 +124,19 @@ async fn show(exam: String, client: &Client, output: &Output) -> Result<(), Fail
     )
 }
 
-async fn marks(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
-    let request = ListMarkedSheets {
+async fn close(exam: String, body: TestClosing, client: &Client, output: &Output) -> Result<(), Failure> {
+    let work = client.call(CloseTest {
         exam: exam.clone(),
-        publication: None,
-    };
-    let all = client.call(request).await?;
-    let results: Vec<_> = all.into_iter().map(|sheet| sheet.result).collect();
-    output.show(&results, |results| view::marks(results))?;
-    warn_of_keys(&exam, client, output).await;
+        body,
+    });
+    output.show(&output.spin("closing the test", work).await?, summary)?;
+    output.note(&client.call(GetEnding { exam }).await?.next);
     Ok(())
 }
 
-/// Warns of each key that may be wrong. A failure is ignored, because the command's own request reports it.
-async fn warn_of_keys(exam: &str, client: &Client, output: &Output) {
-    let shown = client.call(GetShownMarks { exam: exam.to_owned() }).await;
-    for one in shown.unwrap_or_default().doubtful_keys {
-        output.warn(&printable(&format!(
-            "the key of question {} in paper {} may be wrong ({}): {}",
-            one.item, one.paper, one.question, one.doubt.why
-        )));
-    }
+async fn explanations(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
+    let all = client.call(ListExplanations { exam }).await?;
+    output.show(&all, |all| view::explanations(all))
 }
 
 async fn add(exam: String, list: &Path, client: &Client, output: &Output) -> Result<(), Failure> {

@@ -27,10 +27,20 @@ use protocol::paper::{Item, Paper};
 
 use self::decisions::{Decision, Verdict};
 pub(crate) use self::{
+    carry::{KeyedCopy, Translation},
     index::Index,
     uses::{in_common, repeats, sharing},
 };
 use crate::{Service, ServiceError, prepare::pools::Pool};
+
+/// Returns each question's fingerprint in the first of its paper's languages.
+pub(crate) fn first_prints(service: &Service, paper: protocol::ids::PaperRef) -> BTreeMap<protocol::ids::ItemNo, u64> {
+    let mut all = BTreeMap::new();
+    for print in index::of_paper(service, paper).iter() {
+        all.entry(print.item).or_insert(print.hash);
+    }
+    all
+}
 
 /// The past of some questions, by their fingerprints.
 pub(crate) struct History {

@@ -9,9 +9,11 @@ pub(crate) mod class_marks;
 mod difference;
 mod differing_keys;
 mod explain;
+mod explanations;
 pub(crate) mod handler;
 pub(crate) mod inputs;
 mod lists;
+mod mark_list;
 mod marks_only;
 mod named;
 mod order_list;
@@ -19,10 +21,12 @@ mod orders;
 mod progress;
 mod publications;
 mod recent;
+mod report;
 mod rules;
 mod scale;
 pub(crate) mod sheets;
 mod stored;
+mod topics;
 mod trials;
 mod undelivered;
 mod view;
@@ -40,5 +44,5 @@ pub(crate) use self::{
     rules::{check_scale, preview as preview_rules},
     sheets::ResultCaches,
     stored::{asked_at, format_of},
-    trials::{analysis, key_effects, sheet_effects, with_status},
+    trials::{analysis, findings, key_effects, sheet_effects, with_status},
 };

@@ -6,7 +6,10 @@ use papers::analysis::ItemReport;
 use protocol::ids::{CandidateId, ItemNo, SittingId};
 use serde::{Deserialize, Serialize};
 
-use crate::ScoreWarning;
+use crate::{
+    ScoreWarning,
+    mark::doubts::{KeyDoubt, KeyedQuestion, TypedAnswer},
+};
 
 /// One set of scores of a sitting.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,6 +86,16 @@ pub struct AnalysisRow {
     /// read the answer key). Only accounts and named tokens get this field, once the paper is released.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub questions: BTreeMap<u16, (String, Option<String>)>,
+    /// The questions whose key may be wrong, by item number.
+    #[serde(default)]
+    pub doubts: BTreeMap<u16, KeyDoubt>,
+    /// The most frequent typed answers that the key rejects, by item number, and counted like `doubts`. Essays are never
+    /// listed. Only those who get the correct answers in `questions` get this field.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub typed_answers: BTreeMap<u16, Vec<TypedAnswer>>,
+    /// The question that the request's `item` names. Only those who get `questions` get this field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<KeyedQuestion>,
     /// The warnings about the analysed scores.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,

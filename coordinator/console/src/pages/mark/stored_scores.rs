@@ -5,12 +5,14 @@
 use std::collections::BTreeMap;
 
 use export::workbook::{Converter, Layout};
-use import::spreadsheet;
 use ops_api::{
     AnalysisRow, Decide, Download, Reconciliation, ReviewRow, ScoreRequest, ScoreSetRow, SittingRow, Upload,
-    mark::stored_scores::{
-        AnalyseItems, DecideReview, ExportMeritList, ExportTable, ListReviews, ListScoreSets, Reconcile,
-        ScoreSitting,
+    mark::{
+        doubts::{KeyDoubt, TypedAnswer},
+        stored_scores::{
+            AnalyseItems, DecideReview, ExportMeritList, ExportTable, ListReviews, ListScoreSets, Reconcile,
+            ScoreSitting,
+        },
     },
     prepare::{
         exams::ListExams,
@@ -21,6 +23,7 @@ use ops_api::{
 use papers::analysis::ItemReport;
 use protocol::{ids::SittingId, language::Language};
 
+use super::key_form::{self, QuestionWithKey};
 use crate::{
     chart::{self, Chart},
     prelude::*,
@@ -36,6 +39,7 @@ struct Steps<'a> {
     sitting: SittingRow,
     /// The other sittings of a merit list, as a query string.
     with: String,
+    keyed: Option<QuestionWithKey>,
 }
 
 #[derive(Template)]
@@ -94,6 +98,18 @@ impl Analysis<'_> {
     fn question(&self, item: &ItemReport) -> Option<&(String, Option<String>)> {
         self.report.questions.get(&item.item.0)
     }
+
+    fn doubt(&self, item: &ItemReport) -> Option<&KeyDoubt> {
+        self.report.doubts.get(&item.item.0)
+    }
+
+    fn favours_weak(&self, item: &ItemReport) -> bool {
+        self.doubt(item).is_some_and(|doubt| doubt.favours_weak)
+    }
+
+    fn typed_answers(&self, item: &ItemReport) -> Option<&[TypedAnswer]> {
+        self.report.typed_answers.get(&item.item.0).map(Vec::as_slice)
+    }
 }
 
 /// Returns the name of the sitting's exam, if the sitting is not closed yet.
@@ -146,12 +162,14 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         .iter()
         .map(|id| format!("with={}", id.percent_encoded()))
         .collect();
+    let keyed = key_form::question(&cx, sitting.id).await;
     Reply::page(
         sitting.label.clone(),
         &Steps {
             cx: &cx,
             sitting,
             with: with.join("&"),
+            keyed,
         },
     )
 }
@@ -205,11 +223,12 @@ async fn analysis(cx: &Context, sitting: SittingId) -> PageResult {
         sitting,
         key_version: None,
         count_late: None,
+        item: None,
     };
     let mut report = cx.call(request).await?;
     report.items.sort_by_key(|item| {
         (
-            !item.is_doubtful(),
+            !report.doubts.contains_key(&item.item.0),
             item.item_rest.as_deref().map_or(0, hundredths).min(0),
         )
     });
@@ -375,27 +394,7 @@ pub(crate) async fn correct_key(cx: Context) -> PageResult {
     let (form, SittingRow { id, paper, exam, .. }) = (&cx.form, sitting(&cx).await?);
     let body = match form.text("how").as_str() {
         "file" => Upload(form.file()?.1),
-        how => {
-            let (column, value) = match how {
-                "spread" => ("dropped", how.to_owned()),
-                "attempted" => ("bonus", how.to_owned()),
-                column => (
-                    column,
-                    form.get::<Option<String>>("answer")?
-                        .unwrap_or_else(|| "yes".into()),
-                ),
-            };
-            let (item, column) = ("item".to_owned(), column.to_owned());
-            let table = if form.has("mediums") {
-                spreadsheet::rows([
-                    [item, column, "mediums".into()],
-                    [form.text("item"), value, form.text("mediums")],
-                ])
-            } else {
-                spreadsheet::rows([[item, column], [form.text("item"), value]])
-            };
-            table.map_err(ServiceError::fault)?.into()
-        }
+        _ => key_form::file(form)?.into(),
     };
     if !form.has("confirmed") {
         let preview = cx

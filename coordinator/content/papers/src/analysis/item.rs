@@ -8,7 +8,7 @@ use protocol::{
 };
 use rust_decimal::Decimal;
 
-use super::{DistrictReport, ItemReport, Tally, labels::Given, places, tally::steps};
+use super::{DistrictReport, ItemReport, Tally, evidence::KeyEvidence, labels::Given, places, tally::steps};
 use crate::scoring::{ItemScore, Verdict};
 
 #[derive(Debug)]
@@ -21,6 +21,7 @@ pub(super) struct Sums {
     lower: Mean,
     rest: Moments,
     pub(super) given: Given,
+    evidence: KeyEvidence,
     districts: BTreeMap<DistrictId, Tried>,
 }
 
@@ -60,6 +61,7 @@ impl Sums {
             lower: Mean::default(),
             rest: Moments::default(),
             given: Given::default(),
+            evidence: KeyEvidence::default(),
             districts: BTreeMap::new(),
         }
     }
@@ -79,7 +81,16 @@ impl Sums {
         }
         if let Some(response) = response {
             self.given.add(response, tally.candidates, tally.total());
+            self.evidence.count(score.verdict, response, tally.candidates);
         }
+    }
+
+    pub(super) fn key_evidence(&self) -> KeyEvidence {
+        let mut evidence = self.evidence.clone();
+        if let Some(correlation) = self.rest.correlation().and_then(|text| text.parse::<f64>().ok()) {
+            evidence.add_correlation(correlation, self.all.mean.candidates);
+        }
+        evidence
     }
 
     fn add_decided(&mut self, district: DistrictId, score: &ItemScore, tally: &Tally) {

@@ -11,7 +11,7 @@ use crate::{
     client::Client,
     failure::Failure,
     files::NewFile,
-    output::{Output, table},
+    output::{Output, printable, table},
     table_file,
 };
 
@@ -29,6 +29,7 @@ pub(super) async fn analyse(
         sitting,
         key_version,
         count_late: None,
+        item: None,
     };
     let report = output.spin("analysing", client.call(request)).await?;
     match out {
@@ -56,6 +57,24 @@ fn save(report: &AnalysisRow, out: &Path, output: &Output) -> Result<(), Failure
 
 fn text(report: &AnalysisRow) -> String {
     let items = table(&HEADER, report.items.iter().map(|item| row(item, GIVEN_SHOWN)));
+    let mut lines = vec![items];
+    for (item, doubt) in &report.doubts {
+        lines.push(printable(&format!(
+            "item {item} has a doubtful key: {}",
+            doubt.why
+        )));
+    }
+    for (item, answers) in &report.typed_answers {
+        let each: Vec<_> = answers
+            .iter()
+            .map(|one| format!("{} × “{}”", one.candidates, one.answer))
+            .collect();
+        lines.push(printable(&format!(
+            "item {item} has wrong typed answers: {}",
+            each.join(", ")
+        )));
+    }
+    let items = lines.join("\n");
     format!(
         "sitting {}, answer key version {}, {}: {} candidates; --json or --out has the districts and every response\n{items}",
         report.sitting, report.key_version, report.policy, report.candidates

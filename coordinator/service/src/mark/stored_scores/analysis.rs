@@ -2,7 +2,7 @@
 //! and lower groups, and the second accumulates the statistics. A closed exam is analysed from its answer sheets
 //! instead.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use cluster::raft::LoadedSitting;
 use ops_api::{AnalysisRow, mark::stored_scores::AnalyseItems};
@@ -25,7 +25,10 @@ use super::set::{SetQuery, chosen};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::{known_sitting, unknown_sitting},
-    mark::scoring::{score_pages, scorer},
+    mark::{
+        doubts::{self, Batch, Finding},
+        scoring::{score_pages, scorer},
+    },
     prepare::papers::{answer_key, publish},
     publish::results,
     query::policy_name,
@@ -83,7 +86,8 @@ impl Handler for AnalyseItems {
             .analysis
             .get(set, service.report_version([sitting]), sums)
             .await?;
-        let row = blocking::run(move || report(&service, &caller, set, &key, &sums)).await??;
+        let item = self.item.map(ItemNo);
+        let row = blocking::run(move || report(&service, &caller, (set, item), &key, &sums)).await??;
         Ok(AnalysisRow { warnings, ..row })
     }
 }
@@ -130,7 +134,7 @@ fn summed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<Sums, 
 fn report(
     service: &Service,
     caller: &Caller,
-    set: ScoreSetKey,
+    (set, asked): (ScoreSetKey, Option<ItemNo>),
     key: &AnswerKey,
     (analysis, distribution): &Sums,
 ) -> Result<AnalysisRow, ServiceError> {
@@ -151,6 +155,25 @@ fn report(
         let name = |(id, row): (DistrictId, &state::DistrictRow)| (id.0, row.name.clone());
         state.districts().map(name).collect()
     });
+    let own = Batch {
+        sitting: set.sitting,
+        paper: &paper,
+        key,
+        analysis,
+    };
+    let (mut doubted, mut typed_answers) = (BTreeMap::new(), BTreeMap::new());
+    for finding in findings(service, set, own)?.iter() {
+        let Some(ItemNo(no)) = finding.item_in(set.sitting) else {
+            continue;
+        };
+        if let Some(doubt) = finding.doubt(finding.rival.as_deref().filter(|_| shows_key)) {
+            doubted.insert(no, doubt);
+        }
+        let typed = finding.typed_answers();
+        if shows_key && !typed.is_empty() {
+            typed_answers.insert(no, typed);
+        }
+    }
     Ok(AnalysisRow {
         sitting: set.sitting,
         key_version: set.key_version.0,
@@ -164,8 +187,28 @@ fn report(
         },
         totals: distribution.clone(),
         questions: questions.collect(),
+        doubts: doubted,
+        typed_answers,
+        question: asked
+            .filter(|_| shows_text)
+            .and_then(|no| doubts::question::describe(&paper, key, no)),
         warnings: Vec::new(),
     })
+}
+
+/// Judges the keys of the sitting `own`. The newest key of a closed class test is judged by all the test's batches.
+fn findings(service: &Service, set: ScoreSetKey, own: Batch<'_>) -> Result<Arc<Vec<Finding>>, ServiceError> {
+    let test = service.centre.read(|state| {
+        let sitting = state.sitting(set.sitting).filter(|one| state.is_closed(one.id))?;
+        let is_newest = state.paper(sitting.paper)?.key_version == set.key_version;
+        sitting
+            .exam()
+            .filter(|exam| is_newest && state.slips_since(*exam).is_some())
+    });
+    let together = test.map(|exam| results::findings(service, exam)).transpose()?;
+    // The test's findings leave out a cancelled sitting.
+    let together = together.filter(|all| all.iter().any(|one| one.item_in(set.sitting).is_some()));
+    Ok(together.unwrap_or_else(|| Arc::new(doubts::find(&[own]))))
 }
 
 fn total(row: &ScoreRow) -> Result<Decimal, ServiceError> {

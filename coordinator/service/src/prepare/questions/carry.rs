@@ -1,5 +1,5 @@
 //! Carries a corrected key to another copy of its question. The copy may list its options in another order, so they are
-//! matched by their words. Where that is not certain, the key is not carried.
+//! matched by their words. Where that is not certain, the key is not carried. Responses are carried in the same way.
 
 use papers::{
     ItemKey, Key, Marks,
@@ -8,6 +8,7 @@ use papers::{
 use protocol::{
     ids::OptionId,
     paper::{Item, KindOf, Paper},
+    response::Response,
 };
 
 use super::fingerprints::{self, OptionPrints};
@@ -20,6 +21,44 @@ pub(super) struct Correction {
 
 /// A question's lists of options. The first two are the sides of a pair, and those of its parts follow.
 struct Options(Vec<Vec<OptionPrints>>);
+
+/// One paper's copy of a question, with its key.
+pub(crate) type KeyedCopy<'a> = (&'a Paper, &'a Item, &'a ItemKey);
+
+/// Rewrites the responses to one copy of a question for the options of another.
+pub(crate) struct Translation {
+    from: Options,
+    to: Options,
+}
+
+impl Translation {
+    /// Returns `None` unless the keys of both copies accept the same answers.
+    pub(crate) fn between(from: KeyedCopy<'_>, (paper, item, key): KeyedCopy<'_>) -> Option<Self> {
+        let source = Correction::new(from.0, from.1, from.2);
+        let carried = source.carry_to(paper, item, key)?;
+        accept_the_same(&carried, key).then(|| Self {
+            from: source.options,
+            to: Options::new(paper, item),
+        })
+    }
+
+    /// Returns `None` for a response with parts, and if an option has no certain counterpart.
+    pub(crate) fn response(&self, response: &Response) -> Option<Response> {
+        let first = |id: &OptionId| counterpart(*id, &self.from.0[0], &self.to.0[0]);
+        let second = |id: &OptionId| counterpart(*id, &self.from.0[1], &self.to.0[1]);
+        Some(match response {
+            Response::Choice(id) => Response::Choice(first(id)?),
+            Response::Choices(ids) => Response::Choices(ids.iter().map(first).collect::<Option<_>>()?),
+            Response::Order(ids) => Response::Order(ids.iter().map(first).collect::<Option<_>>()?),
+            Response::Pairs(pairs) => {
+                let pairs = pairs.iter().map(|(row, column)| first(row).zip(second(column)));
+                Response::Pairs(pairs.collect::<Option<_>>()?)
+            }
+            Response::Number(_) | Response::Text(_) => response.clone(),
+            Response::Parts(_) => return None,
+        })
+    }
+}
 
 impl Correction {
     pub(super) fn new(paper: &Paper, item: &Item, key: &ItemKey) -> Self {

@@ -17,12 +17,13 @@ use protocol::{exam::ExamId, sitting::Sitting, time::Instant};
 use results::Status;
 use state::{Act, State, SubjectCommand, examiners::ExaminerId, shown_marks::ShownMarksCommand};
 
-use super::{handler::on_exam, marks_only, publications::publish, stored, view::View};
+use super::{handler::on_exam, marks_only, publications::publish, stored, trials, view::View};
 use crate::{
     Caller, Handler, Service, ServiceError,
     access::approvals,
     exam_day::deliveries,
     lookup,
+    mark::doubts::Finding,
     prepare::{papers::versions, questions},
     publish::portal_versions,
     query,
@@ -34,10 +35,10 @@ const NO_PORTAL: &str =
     "there is no portal on which candidates could see their marks; invite one under Machines";
 
 /// What the candidates were shown last.
-struct LastShown {
-    at: Instant,
+pub(super) struct LastShown {
+    pub(super) at: Instant,
     /// Whether it has the present marks.
-    is_current: bool,
+    pub(super) is_current: bool,
 }
 
 impl Handler for GetShownMarks {
@@ -74,6 +75,10 @@ impl Handler for GetShownMarks {
                 older_keys: versions::older_keys(service, exam)?
                     .keys()
                     .map(ToString::to_string)
+                    .collect(),
+                doubtful_keys: trials::findings(service, exam)?
+                    .iter()
+                    .filter_map(Finding::doubtful_key)
                     .collect(),
             })
         })
@@ -167,7 +172,7 @@ async fn decide_marks_only(
             let why = blockers.join(". Also, ");
             return Err(ServiceError::conflict(format!("no marks were shown: {why}")));
         }
-        marks_only::pack(&marks_only::marks_in(&view)).map(Some)
+        marks_only::packed(service, &view).map(Some)
     });
     let Some(packed) = packed.await? else {
         return Ok(None);
@@ -231,14 +236,14 @@ fn live_publication(service: &Service, exam: ExamId) -> Option<(u32, Instant)> {
 }
 
 /// Chooses between the live publication and the marks only as the portal does: the later one is shown.
-fn last_shown(service: &Service, view: &View) -> Result<Option<LastShown>, ServiceError> {
+pub(super) fn last_shown(service: &Service, view: &View) -> Result<Option<LastShown>, ServiceError> {
     let exam = view.sheets.exam;
     let live = live_publication(service, exam);
     let marks = service.centre.read(|state| state.marks_only(exam).cloned());
     if let Some(marks) = marks.filter(|marks| live.is_none_or(|(_, at)| at < marks.at)) {
         return Ok(Some(LastShown {
             at: marks.at,
-            is_current: marks_only::unpack(&marks)? == marks_only::marks_in(view),
+            is_current: marks_only::is_current(service, view, &marks)?,
         }));
     }
     let published = published_as(service, view)?;

@@ -17,7 +17,7 @@ use serde::Deserialize;
 use state::{State, closings::StoredSheet};
 
 use super::recent::Recent;
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, mark::doubts::Finding};
 
 /// The number of sheets that are copied while holding the state's lock.
 const READ_AT_ONCE: usize = 256;
@@ -44,6 +44,8 @@ pub(crate) struct ResultCaches {
     /// Screenings for copying, keyed by the sheets' root hash, the inputs that score them, and the accepted number of
     /// false positives.
     pub(crate) screenings: Recent<(Hash, Inputs, Option<u32>), Screened, 2>,
+    /// What a class test's answers say about its keys, keyed by the exam and the state's version.
+    pub(super) findings: Recent<(ExamId, u64), Vec<Finding>, 8>,
 }
 
 pub(crate) struct Sheets {
@@ -72,6 +74,7 @@ impl ResultCaches {
         self.scales.evict_idle();
         self.unadmitted.evict_idle();
         self.screenings.evict_idle();
+        self.findings.evict_idle();
     }
 }
 
@@ -92,6 +95,22 @@ impl Sheets {
         exam: ExamId,
         editions: Option<usize>,
     ) -> Result<Arc<Self>, ServiceError> {
+        let (root, read) = Self::reader(service, exam, editions)?;
+        service.result_caches.sheets.get(root, read)
+    }
+
+    /// Like [`Self::load`] for all editions, but evicts nothing from the cache.
+    pub(super) fn load_uncached(service: &Service, exam: ExamId) -> Result<Arc<Self>, ServiceError> {
+        let (_, read) = Self::reader(service, exam, None)?;
+        read().map(Arc::new)
+    }
+
+    /// Returns the root of the last of the editions, and a function that reads their sheets.
+    fn reader(
+        service: &Service,
+        exam: ExamId,
+        editions: Option<usize>,
+    ) -> Result<(Hash, impl FnOnce() -> Result<Self, ServiceError>), ServiceError> {
         let (name, signed) = service.centre.read(|state| {
             let signed = state.editions(exam).filter_map(|row| row.signature().cloned());
             let signed: Vec<_> = signed.take(editions.unwrap_or(usize::MAX)).collect();
@@ -100,7 +119,7 @@ impl Sheets {
                 signed,
             )
         });
-        let Some(last) = signed.last() else {
+        let Some(root) = signed.last().map(|last| last.root) else {
             return Err(ServiceError::conflict(service.centre.read(|state| {
                 if state.is_examiners_exam(Some(exam)) {
                     format!("test {name} has no marks until it is closed")
@@ -112,13 +131,13 @@ impl Sheets {
                 }
             })));
         };
-        service.result_caches.sheets.get(last.root, || {
+        Ok((root, move || {
             let editions = signed.iter().map(|one| Proof::verify(&one.proof));
             let editions = editions
                 .collect::<Result<Vec<_>, _>>()
                 .map_err(ServiceError::fault)?;
             Self::read(service, exam, editions)
-        })
+        }))
     }
 
     fn read(service: &Service, exam: ExamId, editions: Vec<Proof>) -> Result<Self, ServiceError> {

@@ -3,7 +3,8 @@
 
 use std::{
     cmp::Ordering,
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, btree_map::Entry},
+    sync::Arc,
 };
 
 use ops_api::{CHANGES_NAMED_MAX, KeyEffect, MarksChange, publish::results::ResultDifference};
@@ -13,12 +14,17 @@ use papers::{
 };
 use protocol::{
     exam::ExamId,
-    ids::{CandidateId, SittingId},
+    ids::{CandidateId, PaperRef, SittingId},
+    paper::Paper,
 };
 use results::{Status, Table};
 
 use super::{difference, inputs, sheets::Sheets, view::View};
-use crate::{Service, ServiceError};
+use crate::{
+    Service, ServiceError, lookup,
+    mark::doubts::{self, Batch, Finding},
+    prepare::papers::publish,
+};
 
 /// Computes one sitting's item analysis with `key`, and a histogram from whole marks to the number of candidates.
 /// Blocks the thread.
@@ -32,6 +38,45 @@ pub(crate) fn analysis(
     let inputs = inputs::current(service, &sheets, Some(key))?;
     results::analysis::analyse(&sheets.table, &inputs, (sitting, &key.common), order)
         .map_err(ServiceError::fault)
+}
+
+/// Judges the newest keys of a class test by the answers of all its closed batches and make-ups, and of no other exam.
+/// A result's inputs have no sealed key, so neither has this. Blocks the thread.
+pub(crate) fn findings(service: &Service, exam: ExamId) -> Result<Arc<Vec<Finding>>, ServiceError> {
+    let version = service.centre.version();
+    service.result_caches.findings.get((exam, version), || {
+        let sheets = Sheets::load(service, exam, None)?;
+        let inputs = inputs::current(service, &sheets, None)?;
+        let (mut opened, mut analysed) = (BTreeMap::<PaperRef, Paper>::new(), Vec::new());
+        for (&sitting, facts) in &inputs.decisions.sittings {
+            let secret = service
+                .centre
+                .read(|state| state.sitting(sitting).map(|one| one.order_secret));
+            let set = inputs.key(&facts.paper).filter(|_| facts.cancelled.is_empty());
+            let Some((set, secret)) = set.zip(secret) else {
+                continue;
+            };
+            let name = lookup::paper_ref(&facts.paper)?;
+            let paper = match opened.entry(name) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(free) => free.insert(publish::opened(service, name)?),
+            };
+            let order = ItemOrder::of(paper, secret);
+            let (sums, _) =
+                results::analysis::analyse(&sheets.table, &inputs, (sitting, &set.common), &order)
+                    .map_err(ServiceError::fault)?;
+            if sums.candidates() > 0 {
+                analysed.push((sitting, name, &set.common, sums));
+            }
+        }
+        let batches = analysed.iter().map(|(sitting, name, key, sums)| Batch {
+            sitting: *sitting,
+            paper: &opened[name],
+            key,
+            analysis: sums,
+        });
+        Ok(doubts::find(&batches.collect::<Vec<_>>()))
+    })
 }
 
 /// Reports whose normalised marks and status `key` would change, grouped by the sitting that counts for them. Through

@@ -21,5 +21,5 @@ export const slipsOf = ({ page }) => page.locator(".slip").evaluateAll((all) => 
 /** Downloads the workbook, and gives each row by its candidate number. */
 export async function resultsOf(officer) {
   const rows = workbook(await officer.download("Download the workbook"));
-  return new Map(rows.map((row) => [Number(row.number), row]));
+  return new Map(rows.filter((row) => "Candidate number" in row).map((row) => [Number(row["Candidate number"]), row]));
 }

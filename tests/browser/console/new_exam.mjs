@@ -104,7 +104,7 @@ async function theClassFinishesEarly([first, second], sitter) {
   await second.follow("Approve");
   await first.follow("See the results");
   const results = await resultsOf(first);
-  assert.deepEqual([results.size, results.get(sitter.candidate).total], [5, "3"]);
+  assert.deepEqual([results.size, results.get(sitter.candidate).Marks], [5, "3"]);
 }
 
 /** Its paper is a table with a column that must be explained. */

@@ -113,9 +113,9 @@ async function firstStart(device) {
   await teacher.sees("2 of 3");
   await teacher.look("class-results");
   const results = await resultsOf(teacher);
-  const { name, roll, total } = results.get(slips[3].candidate);
+  const { Name: name, "Roll number": roll, Marks: total } = results.get(slips[3].candidate);
   assert.deepEqual([name, roll, total], [NAMES[3], "4", "2"]);
-  assert.equal([...results.values()].filter(({ status }) => status === "absent").length, 59);
+  assert.equal([...results.values()].filter((row) => row.Marks === "absent").length, 59);
   console.log(`from \`pariksha serve\` to the workbook: 1 command and ${actions.length} actions: ${actions.join("; ")}`);
   assert.ok(actions.length <= ACTIONS_MAX);
   await hasNoWordsOfTheBoard(teacher);

@@ -40,11 +40,12 @@ export function file(name, lines) {
   return path(name);
 }
 
-/** The rows of a workbook's sheet, by the names of its columns. */
+/** The rows of a workbook's sheet, by the names of its columns. A formula gives its stored result. */
 export function workbook(name, sheet = 1) {
   const part = (inner) => execFileSync("unzip", ["-p", name, `xl/${inner}.xml`], { encoding: "utf8" });
   let shared;
-  const xml = part(`worksheets/sheet${sheet}`).replaceAll(/t="s"><v>(\d+)/gu, (_, index) => `>${(shared ??= part("sharedStrings").split("<si>"))[Number(index) + 1]}`);
+  const xml = part(`worksheets/sheet${sheet}`).split("</sheetData>")[0].replaceAll(/<f>.*?<\/f>/gu, "")
+    .replaceAll(/t="s"><v>(\d+)/gu, (_, index) => `>${(shared ??= part("sharedStrings").split("<si>"))[Number(index) + 1]}`);
   const cells = (row) => Object.fromEntries(row.split('<c r="').slice(1).map((cell) => [cell[0], `<${cell}`.replaceAll(/<[^>]*>/gu, "")]));
   const [header, ...rows] = xml.split("<row ").slice(1).map(cells);
   return rows.map((row) => Object.fromEntries(Object.entries(row).map(([column, value]) => [header[column], value])));

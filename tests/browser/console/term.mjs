@@ -176,7 +176,12 @@ async function correctsBothKeys(teacher, lab, [, ravi]) {
 
 async function prints(teacher) {
   const { page } = teacher;
-  assert.deepEqual(workbook(await teacher.download("Download the workbook"), 3).at(-1), { "Roll number": "12", Name: "Vijay Kale", Total: "0.75", Q1: "-0.25", Q2: "1" });
+  const book = await teacher.download("Download the workbook");
+  const rows = workbook(book);
+  assert.deepEqual(rows.slice(0, 5).map((row) => [row.Name, row.Batch, row.Marks].join()),
+    ["Asha Patil,Batch A,2", "रवी जोशी,Batch A,2", "Sana Shaikh,Batch B,0.75", "Vijay Kale,Batch B,0.75", "Mean,,1.375"]);
+  assert.deepEqual(Object.values(rows.at(-1)), ["The candidates can see these marks."]);
+  assert.deepEqual(workbook(book, 2).at(-2), { "Roll number": "12", Name: "Vijay Kale", Total: "0.75", Q1: "-0.25", Q2: "1" });
   assert.match(readFileSync(await teacher.download("The paper with its key"), "utf8"), /Use no notes.*LIMIT.*Queue/su);
   await teacher.follow("Print all marked sheets…");
   assert.match(await page.locator(".marked-sheet").last().innerText(), /Roll number 12.*✗ Wrong.*✓ Right/su);
@@ -216,8 +221,9 @@ async function takesTermWorkbook(teacher) {
   await teacher.fill({ "Unit 1": true, "Unit 2": true });
   await looks(teacher, "class-term");
   const rows = workbook(await teacher.download("Download the workbook"));
-  assert.deepEqual(Object.keys(rows[0]), ["Roll number", "Name", "Unit 1 (of 2)", "Unit 2 (of 2)"]);
-  assert.deepEqual(rows.map((row) => Object.values(row).join()), ["9,Asha Patil,2,absent", "10,रवी जोशी,2,absent", "11,Sana Shaikh,0.75,absent", "12,Vijay Kale,0.75,1"]);
+  assert.deepEqual(Object.keys(rows[0]).slice(0, 5), ["Roll number", "Name", "Unit 1 (of 2)", "Unit 2 (of 2)", "Total"]);
+  assert.deepEqual(rows.map((row) => Object.values(row).slice(0, 5).join()),
+    ["9,Asha Patil,2,absent,50", "10,रवी जोशी,2,absent,50", "11,Sana Shaikh,0.75,absent,18.75", "12,Vijay Kale,0.75,1,43.75"]);
 }
 
 async function hidesOne(teacher) {

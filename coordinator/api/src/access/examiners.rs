@@ -94,8 +94,10 @@ pub const OPERATIONS: &[&str] = &[
     crate::publish::results::GetResultProgress::SPEC.name,
     // Marks.
     crate::publish::class_marks::GetShownMarks::SPEC.name,
+    crate::publish::class_marks::ListExplanations::SPEC.name,
     crate::publish::class_marks::ShowMarks::SPEC.name,
     crate::publish::class_marks::ListMarkedSheets::SPEC.name,
+    crate::publish::class_marks::GetMarkList::SPEC.name,
     crate::publish::results::ListExamResults::SPEC.name,
     crate::publish::results::ExplainResult::SPEC.name,
     crate::publish::results::ExportExamResults::SPEC.name,

@@ -458,6 +458,9 @@ pub struct Explanation {
     pub steps: Vec<String>,
     /// Each question that they had, by its number in the paper.
     pub questions: Vec<ExplainedQuestion>,
+    /// Their marks by topic. Empty unless the exam is a class test whose paper has topics.
+    #[serde(default)]
+    pub topics: Vec<super::reports::OwnTopic>,
 }
 
 /// One question of one attempt.
@@ -470,6 +473,12 @@ pub struct ExplainedQuestion {
     pub section: String,
     /// The beginning of the question, in the candidate's medium if the paper has it.
     pub question: String,
+    /// The whole question with its line breaks. Absent if `question` has all of it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub whole_question: Option<String>,
+    /// Whether people mark the answer.
+    #[serde(default)]
+    pub is_essay: bool,
     /// What they answered, in the question's words; empty for nothing.
     pub answer: String,
     /// The candidate's response as it is stored. There are several if devices disagree and nobody has decided.
@@ -483,4 +492,19 @@ pub struct ExplainedQuestion {
     /// The corrections of the question's key since the exam was closed, and the manual decisions on this answer, in
     /// English.
     pub notes: Vec<String>,
+}
+
+impl ExplainedQuestion {
+    /// Returns the question without shortening it.
+    pub fn full_question(&self) -> &str {
+        self.whole_question.as_deref().unwrap_or(&self.question)
+    }
+
+    /// Returns the answer. A typed text keeps its line breaks.
+    pub fn full_answer(&self) -> &str {
+        match self.response.as_slice() {
+            [protocol::response::Response::Text(whole)] => whole,
+            _ => &self.answer,
+        }
+    }
 }

@@ -1,6 +1,7 @@
 //! The marks of class tests (exams with sign-in slips): the list, showing the marks to the class, the printouts, and
 //! the workbook for a school term.
 
+use export::class_marks::TERM_TESTS_MAX;
 use import::exported_paper::ExportedPaper;
 use ops_api::{
     Download, SittingRow,
@@ -11,9 +12,10 @@ use ops_api::{
     },
     publish::{
         class_marks::{
-            GetShownMarks, ListMarkedSheets, PreviewSharedKey, ShareKey, ShowMarks, Showing, ShownMarks,
-            roll_order,
+            GetMarkList, GetShownMarks, ListMarkedSheets, PreviewSharedKey, ShareKey, ShowMarks, Showing,
+            ShownMarks, roll_order,
         },
+        reports::Matching,
         results::{ExamResult, Explanation, ListExamResults, RESULTS_PAGE, Status},
     },
 };
@@ -23,9 +25,6 @@ use crate::{
     pages::{access::approval_steps, prepare::exams},
     prelude::*,
 };
-
-/// The maximum number of tests that the form for a school term's workbook offers. Each becomes a column.
-const TERM_EXAMS_MAX: usize = 200;
 
 #[derive(Template)]
 #[template(path = "publish/class_marks/page.html")]
@@ -169,6 +168,16 @@ pub(crate) async fn share_key(cx: Context) -> PageResult {
     .await
 }
 
+/// Downloads the workbook of the test's present marks.
+pub(crate) async fn workbook(cx: &Context, exam: &str) -> PageResult {
+    let request = GetMarkList {
+        exam: exam.into(),
+        publication: None,
+    };
+    let (name, list) = (format!("{exam}-marks"), cx.call(request).await?);
+    blocking::run(move || Reply::workbook(&name, export::class_marks::workbook(&list))).await?
+}
+
 pub(crate) async fn sheets(cx: Context) -> PageResult {
     let exam = &exams::named(&cx).await?;
     let mut sheets = cx
@@ -216,7 +225,7 @@ async fn with_marks(cx: &Context) -> Result<Vec<ExamRow>, ServiceError> {
     let all = cx.call(ListExams { recent: false }).await?.into_iter();
     Ok(all
         .filter(|exam| covers(exam) && !exam.is_hidden)
-        .take(TERM_EXAMS_MAX)
+        .take(TERM_TESTS_MAX)
         .collect())
 }
 
@@ -230,24 +239,22 @@ pub(crate) async fn term(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn term_file(cx: Context) -> PageResult {
-    let (ticked, mut exams, mut columns) = (cx.form.all("test"), with_marks(&cx).await?, Vec::new());
+    let (ticked, mut exams, mut tests) = (cx.form.all("test"), with_marks(&cx).await?, Vec::new());
     exams.retain(|exam| ticked.contains(&exam.name));
-    exams.sort_by_key(|exam| exam.sittings.iter().map(|row| row.opens).min());
     for exam in exams {
-        let progress = cx
-            .call(ops_api::publish::results::GetResultProgress {
-                exam: exam.name.clone(),
-            })
-            .await?;
-        let title = if progress.unmarked > 0 {
-            t("class.not_fully_marked").with("title", exam.title).into()
-        } else {
-            exam.title
+        let request = GetMarkList {
+            exam: exam.name,
+            publication: None,
         };
-        columns.push((title, results_of(&cx, &exam.name).await?));
+        tests.push(cx.call(request).await?);
     }
-    if columns.is_empty() {
+    if tests.is_empty() {
         return Err(ServiceError::bad_request(t("class.tick_a_test")));
     }
-    blocking::run(move || Reply::workbook("marks", export::class_marks::term(&columns))).await?
+    let matching = if cx.form.has("by_name") {
+        Matching::AlsoByName
+    } else {
+        Matching::ByNumberOrId
+    };
+    blocking::run(move || Reply::workbook("marks", export::class_marks::term(&tests, matching))).await?
 }

@@ -178,6 +178,20 @@ fn a_list_that_broke_off_or_has_other_columns_is_refused() {
 }
 
 #[test]
+fn a_column_that_a_newer_main_server_adds_changes_no_page_and_is_text_in_a_workbook() {
+    let old = String::from_utf8(csv()).unwrap();
+    let lines = old.lines().zip([",venue,awarded,school\n", ",,,0042\n", ",,,\n"]);
+    let newer: String = lines.flat_map(|(line, more)| [line, more]).collect();
+    let printed = page(&published(), &summary(), newer.as_bytes(), PageOptions::default()).unwrap();
+    assert_eq!(String::from_utf8(printed).unwrap(), html(&published(), None));
+
+    let bytes = workbook(&published(), &summary(), newer.as_bytes()).unwrap();
+    let archive = Archive::open(&bytes, ArchiveLimits::default()).unwrap();
+    let list = String::from_utf8_lossy(archive.get("xl/worksheets/sheet1.xml").unwrap()).into_owned();
+    assert!(list.contains(">0042</t>") && list.contains("<v>30</v>"), "{list}");
+}
+
+#[test]
 fn a_page_tells_a_missed_minimum_but_not_the_marks_that_somebody_needs() {
     let row =
         b"9,Bala,,91,150,83,not-qualified,2,3,009,Pune,mr,yes,1v1,91,150,50,below the minimum in Maths\n";

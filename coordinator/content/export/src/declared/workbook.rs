@@ -1,7 +1,7 @@
 //! The list of results as an Excel workbook. Its first sheet is a plain table, so that selected rows can be imported
 //! again to list the candidates of a board order.
 
-use ops_api::publish::results::{Explanation, Summary};
+use ops_api::publish::{class_marks::ListedMarks, results::Summary};
 use rust_xlsxwriter::{Format, Worksheet, XlsxError};
 
 use super::{
@@ -21,7 +21,7 @@ pub fn workbook_with_questions(
     heading: &Heading,
     summary: &Summary,
     csv: &[u8],
-    marked: &[Explanation],
+    marked: &[ListedMarks],
 ) -> Result<Vec<u8>, Error> {
     let (columns, rows) = list::read(csv)?;
     let mut sheet = Sheet::new(columns.all())?;

@@ -10,6 +10,8 @@ pub(super) struct Rows<'t> {
     stream: CsvStream,
     /// The number of cells in the header line. `None` until that line has arrived.
     columns: Option<usize>,
+    /// For each of the table's columns, the index of its cell. `None` if the rows have exactly the table's columns.
+    places: Option<Vec<Option<usize>>>,
     count: u64,
 }
 
@@ -19,11 +21,13 @@ impl<'t> Rows<'t> {
             table,
             stream: CsvStream::default(),
             columns: None,
+            places: None,
             count: 0,
         }
     }
 
-    /// Consumes a chunk, and calls `give` with each data row that is now complete.
+    /// Consumes a chunk, and calls `give` with each data row that is now complete. The row has exactly the table's
+    /// columns.
     pub(super) fn take(
         &mut self,
         piece: &[u8],
@@ -33,16 +37,22 @@ impl<'t> Rows<'t> {
         let mut csv = csv::ReaderBuilder::new()
             .has_headers(false)
             .from_reader(whole.as_slice());
-        let mut row = csv::StringRecord::new();
+        let (mut row, mut known) = (csv::StringRecord::new(), csv::StringRecord::new());
         while csv.read_record(&mut row)? {
-            if self.columns.is_some() {
-                self.count += 1;
-                while row.len() < self.table.columns.len() {
-                    row.push_field("");
-                }
-                give(&row)?;
-            } else {
+            let Some(columns) = self.columns else {
                 self.check_header(&row)?;
+                continue;
+            };
+            if row.len() != columns {
+                return Err(Error::DamagedRow);
+            }
+            self.count += 1;
+            if let Some(places) = &self.places {
+                known.clear();
+                known.extend(places.iter().map(|place| place.map_or("", |place| &row[place])));
+                give(&known)?;
+            } else {
+                give(&row)?;
             }
         }
         Ok(())
@@ -66,12 +76,18 @@ impl<'t> Rows<'t> {
         Ok(())
     }
 
-    /// Checks the header against the table's columns. An older centre may lack the last columns, which then stay empty.
+    /// Finds the table's columns by name. A newer centre may send more, which are ignored. An older centre may lack the
+    /// last ones, which then stay empty. A header that is neither is refused.
     fn check_header(&mut self, row: &csv::StringRecord) -> Result<(), Error> {
-        let expected = self.table.columns.iter().map(|(name, _)| *name);
-        if !row.iter().eq(expected.take(row.len())) {
+        let expected = || self.table.columns.iter().map(|(name, _)| *name);
+        let places: Vec<_> = expected()
+            .map(|name| row.iter().position(|own| own == name))
+            .collect();
+        if places.contains(&None) && !row.iter().eq(expected().take(row.len())) {
             return Err(Error::UnknownColumns(self.table.name));
         }
+        let is_exact = row.iter().eq(expected());
+        self.places = (!is_exact).then_some(places);
         self.columns = Some(row.len());
         Ok(())
     }
@@ -139,6 +155,20 @@ mod tests {
         };
         Rows::new(&TABLE).take(b"a\n1\n", give).unwrap();
         assert_eq!(rows, [vec!["1", ""]]);
+    }
+
+    #[test]
+    fn columns_that_a_newer_centre_adds_are_ignored() {
+        for csv in ["a,b,c\n1,x,new\n", "c,b,a\nnew,x,1\n"] {
+            let mut rows = Vec::new();
+            let give = |row: &csv::StringRecord| {
+                rows.push(row.clone());
+                Ok(())
+            };
+            Rows::new(&TABLE).take(csv.as_bytes(), give).unwrap();
+            assert_eq!(rows, [vec!["1", "x"]]);
+            Rows::new(&TABLE).check(csv.as_bytes()).unwrap();
+        }
     }
 
     #[test]

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Subcommand, builder::BoolishValueParser};
+use export::class_marks::TERM_TESTS_MAX;
 use import::mapping::ColumnMapping;
 use protocol::ids::{CandidateId, SittingId};
 
@@ -77,10 +78,12 @@ pub(crate) enum TestCommand {
         #[arg(long)]
         without_missing: bool,
     },
-    /// Lists the marks of a closed test
+    /// Lists the marks of a closed test, or writes a workbook of one or several
     ///
-    /// For a workbook, use: parikshactl exam results TEST --out FILE.xlsx
-    Marks {
+    /// The workbook of several tests has a total, whose weights and best N you set in its second sheet.
+    Marks(MarksOptions),
+    /// Lists the explanations that a closed test's candidates read with the answers
+    Explanations {
         /// Its short name, as `test list` shows it
         test: String,
     },
@@ -172,6 +175,19 @@ pub(crate) struct CreateOptions {
     /// Only check the list and the times, and show the batches
     #[arg(long)]
     pub(super) dry_run: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct MarksOptions {
+    /// Their short names, as `test list` shows them
+    #[arg(value_name = "TEST", required = true, num_args = 1..=TERM_TESTS_MAX)]
+    pub(super) tests: Vec<String>,
+    /// Writes the workbook
+    #[arg(long, value_name = "FILE.xlsx")]
+    pub(super) out: Option<PathBuf>,
+    /// With several tests, also join people with the same name and roll number, and mark those rows
+    #[arg(long, requires = "out")]
+    pub(super) join_by_name: bool,
 }
 
 #[derive(Debug, clap::Args)]

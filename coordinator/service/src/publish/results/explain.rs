@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use ops_api::publish::{
     class_marks::{ListMarkedSheets, MARKED_SHEETS_MAX, roll_order},
+    reports::OwnTopic,
     results::{ExplainResult, ExplainedQuestion, Explanation},
 };
 use papers::{
@@ -13,7 +14,7 @@ use papers::{
 use protocol::paper::{Item, Paper};
 use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys, listed::day};
 
-use super::{handler::on_exam, view::View};
+use super::{handler::on_exam, topics, view::View};
 use crate::{Caller, Handler, Service, ServiceError, lookup, prepare::papers::publish};
 
 /// The papers that one request has decrypted, by name.
@@ -24,7 +25,13 @@ impl Handler for ExplainResult {
         on_exam(&service, &self.exam, move |service, exam| {
             let view = View::of(service, exam, self.publication)?;
             let place = view.sheets.place_of(self.candidate)?;
-            explain(service, &view, place, &mut Papers::new())
+            // The topics are computed for everybody at once, which would take too long in a board's exam.
+            let has_slips = service.centre.read(|state| state.slips_since(exam).is_some());
+            let mut own = Vec::new();
+            if has_slips && view.results.rows.len() <= MARKED_SHEETS_MAX {
+                own = topics::of_each_candidate(service, &view)?.swap_remove(place);
+            }
+            explain(service, &view, (place, own), &mut Papers::new())
         })
         .await
     }
@@ -35,12 +42,9 @@ impl Handler for ListMarkedSheets {
         lookup::class_test(&service, &self.exam)?;
         on_exam(&service, &self.exam, move |service, exam| {
             let (view, mut papers) = (View::of(service, exam, self.publication)?, Papers::new());
-            if view.results.rows.len() > MARKED_SHEETS_MAX {
-                return Err(ServiceError::conflict(format!(
-                    "the exam has more than {MARKED_SHEETS_MAX} candidates; take its list of results instead"
-                )));
-            }
-            let all = (0..view.results.rows.len()).map(|place| explain(service, &view, place, &mut papers));
+            require_class_size(&view)?;
+            let each = topics::of_each_candidate(service, &view)?.into_iter().enumerate();
+            let all = each.map(|(place, topics)| explain(service, &view, (place, topics), &mut papers));
             let mut all = all.collect::<Result<Vec<_>, _>>()?;
             all.sort_by_cached_key(|one| roll_order(&one.result.roll));
             Ok(all)
@@ -49,10 +53,20 @@ impl Handler for ListMarkedSheets {
     }
 }
 
+/// Refuses an exam that has too many candidates to send all their questions in one reply.
+pub(super) fn require_class_size(view: &View) -> Result<(), ServiceError> {
+    if view.results.rows.len() > MARKED_SHEETS_MAX {
+        return Err(ServiceError::conflict(format!(
+            "the exam has more than {MARKED_SHEETS_MAX} candidates; take its list of results instead"
+        )));
+    }
+    Ok(())
+}
+
 fn explain(
     service: &Service,
     view: &View,
-    place: usize,
+    (place, topics): (usize, Vec<OwnTopic>),
     papers: &mut Papers,
 ) -> Result<Explanation, ServiceError> {
     let (entry, row) = (&view.sheets.table.entries()[place], &view.results.rows[place]);
@@ -73,6 +87,7 @@ fn explain(
         ]
         .concat(),
         questions: questions.transpose()?.unwrap_or_default(),
+        topics,
     })
 }
 
@@ -101,10 +116,15 @@ fn questions(
         };
         let mut notes = corrections(&versions, (item, &entry.medium), &languages);
         notes.extend(decision(one));
+        let question = question_words(item, &languages);
+        let stem = languages.iter().find_map(|language| item.stem.get(language));
+        let stem = stem.or_else(|| item.stem.values().next());
         Some(ExplainedQuestion {
             item: one.item,
             section: item.section.clone(),
-            question: question_words(item, &languages),
+            whole_question: stem.filter(|stem| **stem != question).cloned(),
+            question,
+            is_essay: item.is_marked_by_hand,
             answer: one
                 .answers
                 .iter()

@@ -3,7 +3,7 @@
 use export::declared::{self, Heading, PageOptions, by_venue};
 use ops_api::{
     Download,
-    publish::class_marks::ListMarkedSheets,
+    publish::class_marks::GetMarkList,
     publish::results::{
         ExamResult, ExplainResult, Explanation, ExportExamResults, ListExamResults, RESULTS_PAGE, Status,
     },
@@ -83,10 +83,14 @@ pub(crate) async fn explain(cx: Context) -> PageResult {
 }
 
 /// Downloads the results as CSV, as a workbook, or as an HTML page to print. The page is a download too, because the
-/// console's Content Security Policy forbids its inline styles.
+/// console's Content Security Policy forbids its inline styles. A class test's present marks have their own workbook.
 pub(crate) async fn file(cx: Context) -> PageResult {
     let (chosen, format) = (Chosen::read(&cx).await?, cx.form.text("format"));
     let (exam, publication) = (chosen.exam.name.clone(), chosen.number());
+    let is_class_workbook = class_marks::covers(&chosen.exam) && !["csv", "page"].contains(&format.as_str());
+    if is_class_workbook && publication.is_none() {
+        return class_marks::workbook(&cx, &exam).await;
+    }
     let name = publication.map_or_else(
         || format!("{exam}-results"),
         |number| format!("{exam}-results-{number}"),
@@ -107,13 +111,9 @@ pub(crate) async fn file(cx: Context) -> PageResult {
     );
     let without_names = cx.form.get("without_names")?;
     let mut marked = Vec::new();
-    if class_marks::covers(&chosen.exam) {
-        marked = cx
-            .call(ListMarkedSheets {
-                exam: chosen.exam.name.clone(),
-                publication,
-            })
-            .await?;
+    if is_class_workbook {
+        let exam = chosen.exam.name.clone();
+        marked = cx.call(GetMarkList { exam, publication }).await?.people;
     }
     let heading = heading(chosen);
     blocking::run(move || {

@@ -68,7 +68,7 @@ fn stage(operation: &str) -> Stage {
         | "GetResultProgress" | "ListArrivals" | "ListEditions" | "ListRules" | "PlanMakeUp" | "PreviewException"
         | "PreviewKey" | "PreviewRules" | "SetRules"
         | "ExplainResult" | "ExportExamResults" | "GetShownMarks" | "ListExamResults" | "ListMarkedSheets"
-        | "ShowMarks" | "SummariseExam" => Stage::Closed,
+        | "GetMarkList" | "ListExplanations" | "ShowMarks" | "SummariseExam" => Stage::Closed,
         "GetMarkedQuestion" | "GetMarkingStatus" | "GetScript" | "GiveMark" => Stage::Essays,
         "DecideReview" | "ListReviews" => Stage::Disputed,
         "PreviewSharedKey" | "ShareKey" => Stage::MadeUp,

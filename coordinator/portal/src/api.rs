@@ -50,7 +50,7 @@ use protocol::{
     response::Response,
     time::Instant,
 };
-use results::{OutOf, Points, Status, summary::Counts};
+use results::{OutOf, Points, Status, report::OwnTopic, summary::Counts};
 use serde::{Deserialize, Serialize};
 
 pub use self::certificates::{CertificateCheck, CertificateQuery, CertificateStatus, MyCertificate};
@@ -275,6 +275,9 @@ pub struct MyMarks {
     pub needed: Option<Points>,
     /// The sections that the candidate had, in the paper's order.
     pub sections: Vec<MySection>,
+    /// The raw marks by topic. Only a test has them. Omitted if empty.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub topics: Vec<OwnTopic>,
     /// The rank, where 1 is the best. Null, like the next two fields, in a test that shows no ranks.
     pub rank: Option<u32>,
     /// The number of ranked candidates. Null if the publication file was written by 0.5.0 and has withheld results.
@@ -347,6 +350,9 @@ pub struct MyQuestion {
     pub marks: Points,
     /// The earlier key and marks, if either differs from the first live publication that had this attempt.
     pub change: Option<QuestionChange>,
+    /// The explanation as plain text, by language. Only a test has one. Omitted if empty.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub explanation: BTreeMap<String, String>,
 }
 
 /// A question's key and marks in an earlier publication.

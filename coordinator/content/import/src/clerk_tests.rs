@@ -3,6 +3,7 @@
 mod banks;
 mod class_lists;
 mod doubts;
+mod explanations;
 mod keys_and_marks;
 mod questions;
 mod real_shapes;

@@ -188,6 +188,10 @@ pub(crate) enum Problem {
     HiddenColumn,
     #[error("the column `{0}` was not read")]
     Needless(String),
+    #[error(
+        "the column `{0}` is taken for explanations, which only a test keeps, and shows with its answers"
+    )]
+    Explanations(String),
     #[error("a picture lies on {0}, where no question stands; lay it on its question's row, or delete it")]
     PictureBelow(String),
     #[error("the picture on {0} is only linked, not in the workbook; insert it as a file")]

@@ -24,6 +24,9 @@ const UNITS_MAX: usize = 100;
 /// The kinds of tag by which a question bank can be divided into units, in order of preference.
 const DIVIDING: [&str; 3] = ["unit", "topic", "section"];
 
+/// The kinds of tag that only reports use. Each repeats the value of a tag of the kind `level`, so draws ignore them.
+pub const REPORT_KINDS: [&str; 2] = ["outcome", "bloom"];
+
 /// A question's tags, each as its kind and its value, such as `unit` and `Unit 2`.
 pub type Tags = BTreeSet<(String, String)>;
 

@@ -1,11 +1,16 @@
-//! The marks file of a test: each candidate's marks, encrypted under their record key. It has nothing about any
-//! question, so a test's paper can be used again.
+//! The marks file of a test: each candidate's marks, encrypted under their record key. Until the answers are shown it
+//! has nothing about any question, so a test's paper can be used again. Afterwards it also has what the frozen format of
+//! a publication cannot carry.
 
-use std::io::Write;
+use std::{collections::BTreeMap, io::Write};
 
 use exams::tlog::BoardKey;
-use protocol::{ids::CandidateId, time::Instant};
-use results::{OutOf, Points, Status};
+use protocol::{
+    ids::{CandidateId, ItemNo},
+    paper::Text,
+    time::Instant,
+};
+use results::{OutOf, Points, Status, report::OwnTopic};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -16,6 +21,21 @@ use crate::{
 
 const HEAD: &str = "head";
 const TABLE: &str = "marks";
+const TOPICS: &str = "topics";
+
+/// The explanations of a paper's questions, each by language.
+pub type Explanations = BTreeMap<ItemNo, Text>;
+
+/// One candidate's marks by topic in each publication, by its number.
+pub type PublishedTopics = BTreeMap<u32, Vec<OwnTopic>>;
+
+/// What goes with a test's publications. It is empty for a test that has only ever shown marks only.
+#[derive(Debug, Default)]
+pub struct Published {
+    pub topics: BTreeMap<CandidateId, PublishedTopics>,
+    /// The keys are a publication's number and one of its papers, such as `1v1`.
+    pub explanations: BTreeMap<(u32, String), Explanations>,
+}
 
 /// The unencrypted part of a marks file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,6 +63,8 @@ pub struct OwnMarks {
     /// The lowest total that passes, if the test has a pass mark.
     pub needed: Option<Points>,
     pub sections: Vec<SectionMarks>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub topics: Vec<OwnTopic>,
     pub rank: Option<Rank>,
 }
 
@@ -69,6 +91,11 @@ pub struct MarksFile {
     pub head: Head,
     file: SignedFile,
     table: Table,
+    topics: Table,
+}
+
+fn explanations_section(publication: u32, paper: &str) -> String {
+    format!("explanations.{publication}.{paper}")
 }
 
 /// Writes the whole marks file. It leaves the ranks out unless `head` shows them.
@@ -77,6 +104,7 @@ pub fn write(
     (exam, revision): (&str, Revision),
     (centre, board): (&CentreKey, &BoardKey),
     (head, all): (&Head, Vec<OwnMarks>),
+    published: &Published,
 ) -> Result<(), Error> {
     let mut writer = Writer::new(out);
     writer.json(HEAD, head)?;
@@ -86,6 +114,14 @@ pub fn write(
         Ok((own.candidate.0, key.seal_json(TABLE, &own)?))
     };
     table::write(&mut writer, TABLE, all.into_iter().map(row))?;
+    let topics = published.topics.iter().map(|(candidate, own)| {
+        let sealed = centre.record_key(exam, *candidate).seal_json(TOPICS, own);
+        sealed.map(|sealed| (candidate.0, sealed))
+    });
+    table::write(&mut writer, TOPICS, topics)?;
+    for ((publication, paper), explanations) in &published.explanations {
+        writer.json(&explanations_section(*publication, paper), explanations)?;
+    }
     writer.finish(FileName::Exam(exam.into(), ExamFile::Marks), revision, board)
 }
 
@@ -95,6 +131,7 @@ impl MarksFile {
         Ok(Self {
             head: file.json(HEAD)?,
             table: Table::open(&file, TABLE)?,
+            topics: Table::open(&file, TOPICS)?,
             file,
         })
     }
@@ -109,5 +146,28 @@ impl MarksFile {
             Some(sealed) => key.open_json(TABLE, &sealed),
             None => Ok(None),
         }
+    }
+
+    /// Decrypts a candidate's marks by topic in a publication. They are empty if this file has none for it.
+    pub fn topics(
+        &self,
+        key: &RecordKey,
+        candidate: CandidateId,
+        publication: u32,
+    ) -> Result<Vec<OwnTopic>, Error> {
+        let Some(sealed) = self.topics.get(&self.file, candidate.0)? else {
+            return Ok(Vec::new());
+        };
+        let mut all: PublishedTopics = key.open_json(TOPICS, &sealed)?.unwrap_or_default();
+        Ok(all.remove(&publication).unwrap_or_default())
+    }
+
+    /// Reads the explanations that fit a publication's key for `paper`. They are empty if this file has none for it.
+    pub fn explanations(&self, publication: u32, paper: &str) -> Result<Explanations, Error> {
+        let name = explanations_section(publication, paper);
+        if self.file.section(&name).is_err() {
+            return Ok(Explanations::new());
+        }
+        self.file.json(&name)
     }
 }

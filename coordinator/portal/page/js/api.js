@@ -32,6 +32,7 @@
  * @typedef {"right" | "wrong" | "partial" | "omitted" | "review" | "dropped" | "bonus" | "unmarked"} Verdict
  * @typedef {{
  *   key: KeyView, answers: (ItemResponse | null)[], verdict: Verdict, marks: string, change: {key: KeyView, marks: string} | null,
+ *   explanation?: Record<string, string>,
  * }} MyQuestion
  * @typedef {{name: string, titles: Record<string, string>, marks: OutOf, missed: string | null}} MySection
  * @typedef {{publication: number, paper: string, order: Place[], questions: MyQuestion[], marks: OutOf | null, sections: MySection[]}} MySheet
@@ -41,7 +42,7 @@
  * @typedef {{number: number, name: string, mothers_name: string, application: string, roll: string, category: string, has_disability: boolean, medium: string}} Person
  * @typedef {{
  *   raw: OutOf, equated: OutOf | null, awarded: string | null, counted: OutOf, needed: string | null, sections: MySection[],
- *   rank: number | null, ranked: number | null, percentile: string | null,
+ *   rank: number | null, ranked: number | null, percentile: string | null, topics?: {name: string, marks: OutOf, questions: number}[],
  * }} MyMarks
  * @typedef {"stands" | "suspended" | "cancelled"} CertificateStatus
  * @typedef {{

@@ -116,6 +116,23 @@ function detailsOf(view, marks) {
   return [
     equated && h("p", {}, say("result.equatedWhy")),
     hasSections && [h("h3", {}, say("result.sections")), sectionMarks(view, sections, ({ name, titles }) => titles[language] ?? name)],
+    topicsOf(view, marks),
     marks.rank !== null && [facts(rankFacts(view, marks)), h("p", { class: "hint" }, say("result.percentileWhy"))],
+  ];
+}
+
+/**
+ * A test's marks by topic. They are neither ranked nor drawn as bars, because a few questions say little about one person.
+ * @param {View} view
+ * @param {MyMarks} marks
+ */
+function topicsOf({ say }, { topics = [], sections }) {
+  // A paper without other tags has its sections as topics, and those are shown already.
+  const isNews = topics.some((topic) => !sections.some(({ name }) => name === topic.name));
+  return isNews && [
+    h("h3", {}, say("result.topics")),
+    h("ul", { class: "by-section", "data-topics": true }, topics.map(({ name, marks, questions }) => h("li", {},
+      h("span", {}, h("bdi", {}, name), h("br"), h("small", { class: "hint" }, say("result.topicQuestions", { count: questions }))), outOf(marks)))),
+    h("p", { class: "hint" }, say("result.topicsWhy")),
   ];
 }

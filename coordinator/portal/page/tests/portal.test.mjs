@@ -8,7 +8,7 @@ import { QUESTION_GROUNDS, RESULT_GROUNDS, faultOf, groundsFor, isHeic, mediaTyp
 import { canObject, objectionTo } from "../js/objecting.js";
 import { hashOf, routeOf } from "../js/routes.js";
 import { saidBy } from "../js/sheet/answer_parts.js";
-import { FILTERS, pageOf, rowsOf } from "../js/sheet/rows.js";
+import { FILTERS, inPaperOrder, pageOf, rowsOf } from "../js/sheet/rows.js";
 
 const root = new URL("../", import.meta.url);
 const filesIn = (folder, ending) => readdirSync(new URL(folder, root), { recursive: true })
@@ -70,6 +70,7 @@ test("rows have the hall's numbers, and only objections to this paper", () => {
   };
   const rows = rowsOf(paper, sheet, [{ paper: "1v1", item: 2 }, { paper: "2v1", item: 4 }]);
   assert.deepEqual(rows.map(({ no, item }) => [no, item.no]), [[1, 2], [2, 1], [3, 4]]);
+  assert.deepEqual(inPaperOrder(rows).map(({ no, item }) => [no, item.no]), [[1, 1], [2, 2], [4, 4]]);
   const found = Object.fromEntries([...FILTERS].map(([name, isFound]) => [name, rows.filter(isFound).map(({ no }) => no)]));
   assert.deepEqual(found, { all: [1, 2, 3], wrong: [2], unanswered: [1], changed: [2], objected: [3] });
 });

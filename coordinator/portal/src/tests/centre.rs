@@ -366,6 +366,7 @@ impl Centre {
             marks: Some(serde_json::from_str(r#"{"total":"3","max":"6"}"#).unwrap()),
             needed: None,
             sections: Vec::new(),
+            topics: Vec::new(),
             rank: Some(marks::Rank {
                 place: 1,
                 among: 3,
@@ -379,7 +380,15 @@ impl Centre {
             .map(own)
             .collect();
         let (mut bytes, keys) = (Vec::new(), (&self.key, &self.board_key()));
-        marks::write(&mut bytes, (self.exam, self.revision), keys, (head, all)).unwrap();
+        let published = marks::Published::default();
+        marks::write(
+            &mut bytes,
+            (self.exam, self.revision),
+            keys,
+            (head, all),
+            &published,
+        )
+        .unwrap();
         let last = [codes, schedule, (format!("{}.marks.portal", self.exam), bytes)];
         let renamed = |(name, bytes): File| (name.replace(".portal", ".test.portal"), bytes);
         publications.into_iter().chain(last).map(renamed).collect()

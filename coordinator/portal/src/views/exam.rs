@@ -122,6 +122,10 @@ impl SignedIn<'_> {
         };
         let sections = key.sections.iter().filter_map(section).collect();
         let shows_rank = self.exam.marks.as_ref().is_none_or(|test| test.head.shows_rank);
+        let topics = match &self.exam.marks {
+            Some(test) => test.topics(&self.key, self.candidate, result.live.number())?,
+            None => Vec::new(),
+        };
         Ok(MyMarks {
             raw: declared.marks,
             equated: declared.equated,
@@ -129,6 +133,7 @@ impl SignedIn<'_> {
             counted: declared.total(),
             needed: declared.needed,
             sections,
+            topics,
             rank: shows_rank.then_some(declared.rank),
             ranked: result.live.file.ranked().filter(|_| shows_rank),
             percentile: shows_rank.then_some(declared.percentile),

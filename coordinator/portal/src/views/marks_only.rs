@@ -82,6 +82,7 @@ fn result_of(own: &OwnMarks, publication: Heading) -> MyResult {
         counted: marks,
         needed: own.needed,
         sections: own.sections.iter().map(section).collect(),
+        topics: own.topics.clone(),
         rank: rank.map(|rank| rank.place),
         ranked: rank.map(|rank| rank.among),
         percentile: rank.map(|rank| rank.percentile.clone()),

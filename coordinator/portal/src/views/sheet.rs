@@ -30,6 +30,12 @@ impl SignedIn<'_> {
                 }
             }
         }
+        if let Some(test) = &self.exam.marks {
+            let mut explanations = test.explanations(sheet.publication, &sheet.paper)?;
+            for one in &mut sheet.questions {
+                one.explanation = explanations.remove(&one.key.item).unwrap_or_default();
+            }
+        }
         let sitting = newest
             .record
             .sitting
@@ -70,8 +76,8 @@ impl SignedIn<'_> {
         Ok(outline.filter(|_| key.electives.includes(chosen, item)).cloned())
     }
 
-    /// Scores the candidate's sheet as an exam with one candidate. The caller fills in `order` and each question's
-    /// `change`.
+    /// Scores the candidate's sheet as an exam with one candidate. The caller fills in `order`, and each question's
+    /// `change` and `explanation`.
     fn scored(&self, declaration: &Declaration<'_>) -> Result<MySheet, Error> {
         let (Declaration { live, record }, contents) = (declaration, &self.snapshot.catalogue.contents);
         let (sitting, paper) = record.sitting.zip(declaration.paper()).ok_or(Refusal::NotFound)?;
@@ -120,6 +126,7 @@ impl SignedIn<'_> {
                     verdict: one.score.verdict,
                     marks: Points::of(one.score.marks),
                     change: None,
+                    explanation: BTreeMap::new(),
                 })
             });
         let sections = score.sections.iter().map(|one| MySection {

@@ -49,7 +49,7 @@ pub struct Draw {
 
 tables! {
     pub(crate) struct Banks {
-        /// The wrapped tags of each paper's questions, keyed by the hash of the sealed paper.
+        /// The wrapped tags of each paper's questions, and a test's explanations, keyed by the hash of the sealed paper.
         tags: PagedTable<Hash, Vec<u8>> = PagedTable::new(243_u8),
         /// The draws, keyed by their number, which starts at 1.
         draws: Table<Offset, Draw> = Table::new(244_u8),

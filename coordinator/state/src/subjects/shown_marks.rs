@@ -35,8 +35,8 @@ use crate::{
     },
 };
 
-/// The maximum size of one test's packed marks. Those of 2,000 people take less than half of it.
-const MARKS_BYTES_MAX: usize = 256 * 1024;
+/// The maximum size of one test's packed marks. Without their topics, those of 2,000 people take less than half of it.
+pub const MARKS_BYTES_MAX: usize = 256 * 1024;
 
 /// The commands that decide what the portals show of a test.
 #[numbered]

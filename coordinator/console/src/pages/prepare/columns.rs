@@ -57,6 +57,7 @@ impl<'a> ColumnsStep<'a> {
             ("fixed", t("columns.fixed")),
             ("only", t("columns.only")),
             ("tags", t("columns.tags")),
+            ("explanation", t("columns.explanation")),
         ];
         let options = ('a'..='z').take(columns.len()).map(|letter| {
             (
@@ -180,7 +181,7 @@ impl<'a> ColumnsStep<'a> {
     fn translatable(&self) -> String {
         let names = self.meanings.iter().map(|(name, _)| name.as_str());
         let names: Vec<_> = names
-            .filter(|name| name.len() == 1 || matches!(*name, "stem" | "passage" | "section"))
+            .filter(|name| name.len() == 1 || matches!(*name, "stem" | "passage" | "section" | "explanation"))
             .collect();
         names.join(" ")
     }

@@ -12,8 +12,8 @@ use ops_api::{
     },
     publish::{
         class_marks::{
-            GetMarkList, GetShownMarks, ListMarkedSheets, PreviewSharedKey, ShareKey, ShowMarks, Showing,
-            ShownMarks, roll_order,
+            GetMarkList, GetShownMarks, ListExplanations, ListMarkedSheets, PreviewSharedKey,
+            QuestionExplanation, ShareKey, ShowMarks, Showing, ShownMarks, roll_order,
         },
         reports::Matching,
         results::{ExamResult, Explanation, ListExamResults, RESULTS_PAGE, Status},
@@ -33,6 +33,7 @@ struct Marks<'a> {
     exam: &'a ExamRow,
     rows: Vec<ExamResult>,
     shown: ShownMarks,
+    explanations: Vec<QuestionExplanation>,
     /// The address that candidates type, if the installation runs on one PC.
     address: Option<String>,
 }
@@ -65,6 +66,10 @@ impl Marks<'_> {
     fn proposes_marks_only(&self) -> bool {
         let is_wanted = self.shown.shown_at.is_some() || !self.takes_objections();
         self.answers_refusal().is_some() || (self.has_choice() && is_wanted && !self.shown.are_answers_shown)
+    }
+
+    fn outdated_explanations(&self) -> usize {
+        self.explanations.iter().filter(|one| one.is_outdated).count()
     }
 
     fn takes_objections(&self) -> bool {
@@ -124,6 +129,11 @@ pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
         rows: results_of(cx, &exam.name).await?,
         shown: cx
             .call(GetShownMarks {
+                exam: exam.name.clone(),
+            })
+            .await?,
+        explanations: cx
+            .call(ListExplanations {
                 exam: exam.name.clone(),
             })
             .await?,

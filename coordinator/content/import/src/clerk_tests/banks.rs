@@ -92,7 +92,7 @@ fn sheets_named_for_marks_need_no_flag_and_columns_become_tags() {
     assert_eq!(marks, ["1", "0.5", "3", "2"]);
     assert_eq!(
         last_tags(&read),
-        "difficulty=Easy, level=Apply, level=CO 3, section=2 marks, sheet=2 marks, unit=Unit 2"
+        "bloom=Apply, difficulty=Easy, level=Apply, level=CO 3, outcome=CO 3, section=2 marks, sheet=2 marks, unit=Unit 2"
     );
     let columns =
         crate::survey::paper(crate::format::Format::Xlsx, &bytes, &Options::default().columns).unwrap();

@@ -204,18 +204,12 @@ const PAPERS: [(&str, &str); 51] = [
 ];
 
 /// Files that are refused, each with one expected substring for every line of the error message.
-const REFUSED: [(&str, &[&str]); 12] = [
+const REFUSED: [(&str, &[&str]); 11] = [
     (
         "formulas-without-results.xlsx",
         &[
             "H2, column marks: is a formula without its result",
             "I2, column section",
-        ],
-    ),
-    (
-        "aiken-explanation.txt",
-        &[
-            "line 5: question `Which river flows west?`: `Explanation: It has 1465 km.` is no part of a question",
         ],
     ),
     (

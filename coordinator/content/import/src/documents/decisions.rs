@@ -93,7 +93,7 @@ pub enum Role {
     Heading,
     /// Text that is shown with the questions below.
     Passage,
-    /// Part of an explanation, which is not shown to candidates.
+    /// Part of an explanation, which is no part of the paper.
     Explanation,
     /// Part of a list of keys.
     KeyList,

@@ -245,7 +245,9 @@ pub(crate) fn is_beyond_aiken(bytes: &[u8]) -> bool {
         return false;
     };
     let has_marker = kinds::has_marker(&String::from_utf8_lossy(bytes));
-    if strict.refused.is_empty() && !has_marker {
+    // An explanation is no part of Aiken proper, so a numbered paper that has one is a typed paper.
+    let is_explained = strict.drafts.iter().any(|draft| draft.feedback.is_some());
+    if strict.refused.is_empty() && !has_marker && !is_explained {
         return false;
     }
     let Some(Content::Questions(document)) = read_text(bytes) else {
@@ -262,6 +264,7 @@ pub(crate) fn is_beyond_aiken(bytes: &[u8]) -> bool {
     is_marked
         || match (document.is_numbered, strict.drafts.len()) {
             (true, 0) => true,
+            (true, drafts) if is_explained => read >= drafts,
             (true, drafts) | (false, drafts @ 0) => read > drafts,
             (false, _) => false,
         }

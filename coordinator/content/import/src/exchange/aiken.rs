@@ -1,6 +1,7 @@
 //! Parses questions in the Aiken format: a stem, options `A.` or `A)` each on its own line, and `ANSWER: ` with the
 //! letter of the right option. `parikshactl paper check` calls it. A stem may have several lines, and nothing is
-//! escaped. A question's options may have lower-case letters if none of them has a capital.
+//! escaped. A question's options may have lower-case letters if none of them has a capital. A paragraph below the answer
+//! that begins with `Explanation:` is the question's feedback.
 
 use super::gift;
 use crate::{
@@ -26,6 +27,8 @@ const REMARKS: [&str; 9] = [
     "स्पष्टीकरण",
     "व्याख्या",
 ];
+/// The captions among [`REMARKS`] that label an explanation.
+const EXPLANATIONS: [&str; 4] = ["explanation", "solution", "स्पष्टीकरण", "व्याख्या"];
 const STEM_LINES_MAX: usize = 500;
 /// The maximum number of words in a line that is suspected of being a heading.
 const HEADING_WORDS_MAX: usize = 5;
@@ -84,7 +87,11 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
             if is_last && index > 0 {
                 reading.fault = Some((reading.line, Reason::AfterUnanswered(questions[index - 1][0].0)));
             }
-            drafts.add(reading.finish(stem, block.answer.filter(|_| is_last), language));
+            let draft = reading.finish(stem, block.answer.filter(|_| is_last), language);
+            drafts.add(draft.map(|draft| Draft {
+                feedback: block.explanation.clone(),
+                ..draft
+            }));
         }
     }
     drafts.not_empty()
@@ -98,6 +105,28 @@ type Line<'a> = (u64, &'a str);
 struct Block<'a> {
     lines: Vec<Line<'a>>,
     answer: Option<Line<'a>>,
+    explanation: Option<Passage>,
+}
+
+impl Block<'_> {
+    /// Takes the explanation of the previous question from the block's beginning. If it is not certain where that ends,
+    /// the lines stay and the question is refused, because its text could otherwise give a key away.
+    fn take_explanation(&mut self) -> Option<Passage> {
+        let (caption, first) = self.lines.first()?.1.split_once(':')?;
+        let paragraph = self.lines.chunk_by(|one, next| one.0 + 1 == next.0).next()?;
+        let (length, is_small) = (paragraph.len(), has_small_letters(&self.lines));
+        let is_certain = EXPLANATIONS.contains(&caption.trim().to_lowercase().as_str())
+            && paragraph
+                .iter()
+                .all(|(_, line)| option_in(line, is_small).is_none())
+            && !Reading::of(&self.lines[length..]).has_gap;
+        if !is_certain {
+            return None;
+        }
+        let further = self.lines.drain(..length).skip(1).map(|(_, line)| line);
+        let lines: Vec<&str> = std::iter::once(first).chain(further).collect();
+        Some(Passage::of_cell(lines.join("\n")))
+    }
 }
 
 fn blocks(text: &str) -> Result<Vec<Block<'_>>, Refusal> {
@@ -115,6 +144,10 @@ fn blocks(text: &str) -> Result<Vec<Block<'_>>, Refusal> {
         }
     }
     blocks.extend((!block.lines.is_empty()).then_some(block));
+    for place in 1..blocks.len() {
+        blocks[place - 1].explanation = blocks[place].take_explanation();
+    }
+    blocks.retain(|block| !block.lines.is_empty() || block.answer.is_some());
     Ok(blocks)
 }
 

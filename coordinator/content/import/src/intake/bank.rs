@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::ids::ItemNo;
+use protocol::{ids::ItemNo, paper::Text};
 
 use super::paper::{self, Content};
 use crate::{
@@ -30,7 +30,10 @@ pub struct Part {
     /// The paper and its key. Where a file has several parts, each numbers its items from 1.
     pub imported: Imported,
     /// Every item's tags as (kind, value). The kinds are `unit`, `topic`, `difficulty`, `level`, `sheet`, `section` and `tag`.
+    /// A `level` from a column of course outcomes is also an `outcome`, and one from a column of Bloom's levels also a `bloom`.
     pub tags: BTreeMap<ItemNo, BTreeSet<(String, String)>>,
+    /// The text that the file labels as an item's explanation, by language. It is plain text, and reveals the key.
+    pub explanations: BTreeMap<ItemNo, Text>,
 }
 
 /// Reads up to [`DRAFTS_MAX`] questions. For a file that fits into one paper, the paper and errors are the same as from
@@ -55,11 +58,12 @@ pub fn read_with_files(
         errors: ImportErrors::default(),
     };
     match paper::content(source, beside, options, decisions, DRAFTS_MAX)? {
-        Content::Paper(read) => bank.add(*read, BTreeMap::new()),
+        Content::Paper(read) => bank.add(*read, BTreeMap::new(), BTreeMap::new()),
         Content::Questions(all) => {
             for mut part in all.split() {
                 let tags = std::mem::take(&mut part.questions.tags);
-                bank.add(part.into_paper(source.title)?, tags);
+                let explanations = std::mem::take(&mut part.questions.explanations);
+                bank.add(part.into_paper(source.title)?, tags, explanations);
             }
         }
     }
@@ -80,7 +84,9 @@ impl Bank {
         &mut self,
         PartlyImported { imported, errors }: PartlyImported,
         mut known: BTreeMap<ItemNo, Tags>,
+        mut explanations: BTreeMap<ItemNo, Text>,
     ) {
+        explanations.retain(|no, text| !text.is_empty() && imported.key.items.contains_key(no));
         let tags = imported
             .paper
             .items
@@ -94,7 +100,11 @@ impl Bank {
                 )
             })
             .collect();
-        self.parts.push(Part { imported, tags });
+        self.parts.push(Part {
+            imported,
+            tags,
+            explanations,
+        });
         self.errors.errors.extend(errors.errors);
         self.errors.more += errors.more;
     }

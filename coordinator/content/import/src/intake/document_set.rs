@@ -255,6 +255,7 @@ pub(crate) fn questions(joined: &Joined) -> Questions {
         questions
             .tags
             .insert(no, tags::of_kind("section", &origin.headings));
+        questions.explanations.insert(no, origin.explanation.clone());
         let Some(section) = questions.take(draft, no).map(|item| item.section.clone()) else {
             continue;
         };

@@ -8,7 +8,7 @@ use crate::{
     csv,
     fault::excerpt,
     mapping::{ColumnMapping, SKIP},
-    question_table::columns::{Columns, classifier::Classifier},
+    question_table::columns::{Columns, classifier::Classifier, explanation_language},
     roster,
     tables::{
         header::{self, Header},
@@ -96,12 +96,15 @@ fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &Kind) -> Option<Vec<C
 }
 
 /// Like [`columns`], but gives the name `tags` to every column that classifies questions, such as by topic or
-/// difficulty.
+/// difficulty, and the name `explanation` to every column of explanations.
 fn paper_columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
     let mut all = columns(header, rows);
     for column in &mut all {
-        if Classifier::of(header.given(column.position - 1).unwrap_or(&column.header)).is_some() {
+        let name = header.given(column.position - 1).unwrap_or(&column.header);
+        if Classifier::of(name).is_some() {
             column.name = Some("tags".to_owned());
+        } else if explanation_language(name).is_some() {
+            column.name = Some("explanation".to_owned());
         }
     }
     all

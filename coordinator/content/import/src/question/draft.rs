@@ -64,7 +64,7 @@ pub struct Draft {
     pub marks: Marks,
     /// The marks deducted for any wrong response, in addition to any negative fraction of the chosen answer.
     pub penalty: Marks,
-    /// The feedback that the originating system shows after an answer. It never becomes part of a paper.
+    /// The question's general feedback, which a bank keeps as its explanation. It never becomes part of a paper.
     pub feedback: Option<Passage>,
     /// The files, such as pictures, that are attached to the question.
     pub files: Vec<AttachedFile>,

@@ -18,6 +18,7 @@ use qti::marks::Marks;
 use super::{
     check::{rules, sound},
     draft::{Delivered, Draft, Seen, delivered},
+    explanation,
     limits::PICTURES_BYTES_MAX,
     tags::{self, Tags},
 };
@@ -97,6 +98,7 @@ pub(crate) struct Questions {
     pub(crate) section_names: SectionNames,
     pub(crate) layout: FileLayout,
     pub(crate) tags: BTreeMap<ItemNo, Tags>,
+    pub(crate) explanations: BTreeMap<ItemNo, Text>,
     /// The names of the pictures that each item shows.
     shown: BTreeMap<ItemNo, Vec<String>>,
     delivered: Vec<Delivered>,
@@ -164,6 +166,10 @@ impl Questions {
                 let own = self.tags.entry(no).or_default();
                 own.extend(tags::of_kind("tag", &draft.tags));
                 own.extend(tags::of_kind("section", [&made.item.section]));
+                // The formats that have feedback have only one language.
+                if let Some((feedback, language)) = draft.feedback.as_ref().zip(draft.stem.keys().next()) {
+                    explanation::add(self.explanations.entry(no).or_default(), language, feedback);
+                }
                 self.shown.insert(no, made.pictures.keys().cloned().collect());
                 self.pictures.append(&mut made.pictures);
                 self.delivered.push(made);

@@ -1,4 +1,4 @@
-//! The tags that classify a question in a bank. They are used to select questions, and never reach a candidate.
+//! The tags that classify a question in a bank. They select questions, and name the topics of reports.
 
 use std::collections::BTreeSet;
 

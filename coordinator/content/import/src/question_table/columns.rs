@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 
 use protocol::limits::{LANGUAGES_MAX, OPTIONS_MAX};
 
-pub(crate) use self::name::{DEVANAGARI, KeyStyle, Plain, alphabet, bare_option, language_code};
+pub(crate) use self::name::{
+    DEVANAGARI, KeyStyle, Plain, alphabet, bare_option, explanation_language, language_code,
+};
 use self::{
     classifier::Classifier,
     name::{Meaning, Name, column_name},
@@ -49,8 +51,10 @@ pub(crate) struct Columns {
     pub(crate) are_stems_numbered: bool,
     /// The Devanagari alphabet whose letters name options in the key column, in a Hindi or Marathi file.
     pub(crate) letters: Option<&'static str>,
-    /// The headers of the columns that are skipped.
-    pub(crate) needless: Vec<String>,
+    /// The headers of the columns that are no part of the paper, although the user did not say so.
+    needless: Vec<String>,
+    /// The language of each column of explanations, by index. It is empty for the main language.
+    pub(crate) explanations: BTreeMap<usize, &'static str>,
     /// The columns whose cells become tags, by index.
     pub(crate) classifiers: BTreeMap<usize, Classifier>,
     /// The default marks for a row, if the sheet states any.
@@ -155,6 +159,12 @@ impl Columns {
                 ))
             })
             .collect();
+        columns.explanations = (0..row.cells.len())
+            .filter_map(|place| {
+                let name = header.given(place).unwrap_or(row.cell(place));
+                Some((place, explanation_language(name)?))
+            })
+            .collect();
         let letters = name::alphabet_of(&row.cells);
         for (index, _) in header.read() {
             let cell = row.cell(index);
@@ -184,6 +194,17 @@ impl Columns {
         }
         columns.check_languages(row.line, &mut errors);
         errors.or(columns)
+    }
+
+    /// Returns a warning for each column that is no part of the paper.
+    pub(crate) fn unread(&self) -> impl Iterator<Item = Problem> {
+        self.needless.iter().map(|name| {
+            if explanation_language(name).is_some() {
+                Problem::Explanations(name.clone())
+            } else {
+                Problem::Needless(name.clone())
+            }
+        })
     }
 
     /// Returns the index of a column that does not depend on the language.

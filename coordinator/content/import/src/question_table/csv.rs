@@ -19,6 +19,7 @@
 //! | `only` | the language in which everybody reads the item | each reads their own |
 //! | `minimum` | the minimum marks of the item's section | none |
 //! | `passage` | the passage that the item is about, which items may share | none |
+//! | `explanation`, `explanation_hi` … | what a test's candidates read with the answers | none |
 //! | `stem` | the question | required |
 //! | `a` to `z` | the options, from `a` without a gap; for a match its pairs, `Pune -> Mula` | |
 //! | `stem_hi`, `a_hi` … | the texts in another language (`hi`, `mr`, …) | the paper lacks that language |
@@ -35,6 +36,7 @@ mod unread;
 
 use std::collections::BTreeMap;
 
+use exams::blueprint::REPORT_KINDS;
 use protocol::{limits::ITEMS_MAX, paper::Item};
 
 use self::reader::read;
@@ -101,6 +103,7 @@ pub(crate) fn collect(
         .extend(found.into_iter().map(RowError::from));
     for (no, row) in read.rows {
         questions.tags.insert(no, row.tags);
+        questions.explanations.insert(no, row.explanation);
         if let Some(item) = questions.take(&row.draft, no) {
             for (earlier, later) in same_options(item, &read.main) {
                 let problem = Problem::SameOptions(letter(earlier), letter(later));
@@ -134,6 +137,8 @@ pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -
     };
     for (no, mut row) in rows {
         row.draft.remarks.extend(remarks.remove(&no).unwrap_or_default());
+        row.tags
+            .retain(|(kind, _)| !REPORT_KINDS.contains(&kind.as_str()));
         row.draft
             .tags
             .extend(row.tags.into_iter().map(|(_, value)| value));

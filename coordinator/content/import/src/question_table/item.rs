@@ -16,10 +16,10 @@ use qti::marks::Marks;
 pub(crate) use self::keys::KeyEvidence;
 use super::columns::{Columns, Plain};
 use crate::{
-    draft::{AttachedFile, Draft, Interaction, Passages},
+    draft::{AttachedFile, Draft, Interaction, Markup, Passage, Passages},
     fault::{ImportErrors, Problem, excerpt},
     markup::raw_text::Topic,
-    question::{limits::SECTION_CHARS_MAX, tags::Tags},
+    question::{explanation, limits::SECTION_CHARS_MAX, tags::Tags},
     tables::{names::compared, table::Row},
     text::numbering,
 };
@@ -106,6 +106,7 @@ pub(crate) struct ItemRow {
     pub(crate) section_names: Text,
     /// The tags from the sheet's name and from the classifying columns.
     pub(crate) tags: Tags,
+    pub(crate) explanation: Text,
 }
 
 /// Reads one row. `place` is its position among the questions, from 1. Returns `None` if the row has a fault, which is
@@ -177,7 +178,25 @@ pub(crate) fn read(
             .iter()
             .flat_map(|(place, column)| column.tags(row.cell(*place)))
             .collect(),
+        explanation: explanation_in(row, columns),
     })
+}
+
+fn explanation_in(row: &Row, columns: &Columns) -> Text {
+    let mut all = Text::new();
+    for (place, &language) in &columns.explanations {
+        let formatted = row.formatted.get(place);
+        let passage = formatted
+            .and_then(|html| Passage::new(Markup::Html, html).ok())
+            .unwrap_or_else(|| Passage::of_cell(row.cell(*place).to_owned()));
+        let language = if language.is_empty() {
+            columns.main.as_str()
+        } else {
+            language
+        };
+        explanation::add(&mut all, language, &passage);
+    }
+    all
 }
 
 /// Returns whether most rows have letters before their options, as in printed papers. If so, the letters are labels

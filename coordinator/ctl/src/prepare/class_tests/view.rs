@@ -10,7 +10,7 @@ use ops_api::{
         exams::ExamStep,
         slips::Slip,
     },
-    publish::results::ExamResult,
+    publish::{class_marks::QuestionExplanation, results::ExamResult},
 };
 use papers::plural::counted;
 use serde::Serialize;
@@ -56,6 +56,27 @@ pub(super) fn list(list: &TestList) -> String {
     ];
     let rows = table(&header, list.tests.iter().map(row));
     format!("{rows}\n{} of {}", list.tests.len(), list.total)
+}
+
+pub(super) fn explanations(all: &[QuestionExplanation]) -> String {
+    if all.is_empty() {
+        return "its file has no explanations".into();
+    }
+    let mut lines = Vec::new();
+    for one in all {
+        lines.push(format!(
+            "{}, question {}: {}",
+            one.paper,
+            one.item,
+            printable(&one.question)
+        ));
+        if one.is_outdated {
+            lines.push("  NOT SHOWN, because the key was corrected:".into());
+        }
+        let own = one.text.values().flat_map(|text| text.lines());
+        lines.extend(own.map(|line| format!("  {}", printable(line))));
+    }
+    lines.join("\n")
 }
 
 pub(super) fn one(shown: &Shown) -> String {

@@ -4,7 +4,7 @@ import { question } from "../../../../../node/web/js/question/kinds/question.js"
 import { sectionTitle } from "../../../../../node/web/js/question/section_title.js";
 import { pageLanguage } from "../../../../../node/web/js/question/voice.js";
 import { marksOf } from "../format.js";
-import { badge } from "../pieces.js";
+import { badge, quotedIn } from "../pieces.js";
 import { answerWords, keyWords } from "./answer_words.js";
 
 /**
@@ -137,5 +137,6 @@ export function cardOf(reader, row, { above, end } = {}) {
     h("p", { class: "hint" }, section && h("bdi", { lang: section.lang, "data-section": true }, section.text),
       hasMarks && [section && " · ", h("span", {}, marks)]),
     isRead && h("p", { class: "hint" }, say("sameText")),
-    element, offeredIn(reader, element), !(isList && tagsSayAll(row)) && comparisonOf(reader, row, isList), changeOf(reader, row), end);
+    element, offeredIn(reader, element), !(isList && tagsSayAll(row)) && comparisonOf(reader, row, isList), changeOf(reader, row),
+    mine?.explanation && h("div", { class: "explained" }, h("b", {}, say("sheet.explanation")), quotedIn(language, mine.explanation)), end);
 }

@@ -38,6 +38,13 @@ export function rowsOf(paper, sheet, objections) {
 }
 
 /**
+ * The same rows in the paper's order and under its numbers, by which a test's examiner knows the questions.
+ * @param {Row[]} rows
+ * @returns {Row[]}
+ */
+export const inPaperOrder = (rows) => rows.map((row) => ({ ...row, no: row.item.no })).sort((one, other) => one.no - other.no);
+
+/**
  * A public key, with questions and options as the paper has them.
  * @param {Paper} paper
  * @param {KeyView[]} keys

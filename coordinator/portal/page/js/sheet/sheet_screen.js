@@ -43,7 +43,7 @@ export const ownerOf = ({ say }, { title, person, publication }, count) => h("di
 export async function showSheet(view, name, wanted = "all", no = "0") {
   const { say } = view;
   const exam = await view.exam(name);
-  const { sheet, rows, reader } = await sheetOf(view, exam, kept("view-in"));
+  const { sheet, rows, reader, hasPapersNumbers } = await sheetOf(view, exam, kept("view-in"));
   const filter = FILTERS.has(wanted) ? wanted : "all";
   const route = ["sheet", name, filter];
   const found = rows.filter(FILTERS.get(filter) ?? Boolean);
@@ -58,7 +58,7 @@ export async function showSheet(view, name, wanted = "all", no = "0") {
     h("h1", {}, say("sheet.title")),
     summaryOf(view, exam, sheet, reader),
     exam.publication.stage === "provisional" && closingOf(view, exam),
-    folded("overview", say("sheet.overview"), h("p", { class: "hint" }, say("sheet.sameOrder")), overviewOf(view, name, rows)),
+    folded("overview", say("sheet.overview"), h("p", { class: "hint" }, say(hasPapersNumbers ? "sheet.papersOrder" : "sheet.sameOrder")), overviewOf(view, name, rows)),
     link("print-all", ["whole-sheet", name, "now"], say("sheet.printAll"), { class: "button" }),
     languageChoice(reader, say("viewIn"), viewIn),
     filters,

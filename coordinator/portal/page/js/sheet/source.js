@@ -1,6 +1,7 @@
 // Fetches sheets and papers, once for a visit, and decides in which language they are read.
+import { CLASS_WORDS } from "../../../../../node/web/js/words.js";
 import { pathOf } from "../routes.js";
-import { rowsOf } from "./rows.js";
+import { inPaperOrder, rowsOf } from "./rows.js";
 
 /**
  * @import {Paper} from "../../../../../node/web/js/question/paper.js"
@@ -47,5 +48,8 @@ export async function sheetOf(view, { exam, publication, person, objections, is_
   // Only a test's candidates get its paper. Any other paper is asked for without a code, so that caches can keep it.
   const who = (isTest && view.visit.who) || undefined;
   const paper = await paperOf(view, exam, sheet.publication, sheet.paper, { who });
-  return { sheet, rows: rowsOf(paper, sheet, objections), reader: readerOf(view, paper, [language, person.medium]) };
+  const rows = rowsOf(paper, sheet, objections);
+  // A class talks its test over with the examiner, so all need the same numbers. Every exam on one PC is such a test.
+  const hasPapersNumbers = Boolean(isTest || CLASS_WORDS);
+  return { sheet, rows: hasPapersNumbers ? inPaperOrder(rows) : rows, hasPapersNumbers, reader: readerOf(view, paper, [language, person.medium]) };
 }

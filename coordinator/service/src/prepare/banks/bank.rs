@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use exams::blueprint::Tags;
+use exams::blueprint::{REPORT_KINDS, Tags};
 use papers::{
     ItemKey,
     answer_key::{ItemStatus, PairLine},
@@ -141,6 +141,7 @@ impl Bank {
                 continue;
             };
             let mut tags = all_tags.remove(&item.no).unwrap_or_default();
+            tags.retain(|(kind, _)| !REPORT_KINDS.contains(&kind.as_str()));
             if !item.section.is_empty() && tags.iter().all(|(kind, _)| kind != "section") {
                 tags.insert(("section".into(), item.section.clone()));
             }

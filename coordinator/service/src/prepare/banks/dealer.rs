@@ -2,20 +2,24 @@
 //! questions are stored before the first paper is sealed, so a new leader continues with the same ones. The seed itself
 //! is never stored.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use daemon::CancellationToken;
+use protocol::ids::{ItemNo, PaperRef};
 use state::{
     Command, State, SubjectCommand,
     banks::{BankCommand, Draw},
 };
 
 use super::{assemble, bank::Bank, plan};
-use crate::prepare::deals::Deal;
+use crate::prepare::deals::{Deal, Origin};
 use crate::{
     Caller, Service, ServiceError, blocking,
     prepare::{
-        papers::publish::{self, Hand, Sealing},
+        papers::{
+            publish::{self, Hand, Sealing},
+            tags::Notes,
+        },
         pools::Pool,
         questions::History,
     },
@@ -59,6 +63,7 @@ fn next_draw(state: &State, last: u32) -> Option<(u32, Draw)> {
 async fn carry_out(service: &Service, number: u32, draw: Draw) -> Result<(), ServiceError> {
     let (worker, sealed, title) = (service.clone(), draw.papers.len(), draw.blueprint.title.clone());
     let pool = service.centre.read(|state| Pool::of_draw(state, number));
+    let sources = draw.sources.clone();
     let read = move || {
         let bank = Bank::open(&worker, &draw.sources)?;
         let history = History::complete(&worker, pool, &bank.prints)?;
@@ -82,12 +87,15 @@ async fn carry_out(service: &Service, number: u32, draw: Draw) -> Result<(), Ser
     let Deal {
         hands, gzip_bytes, ..
     } = Deal::read(service, number)?.unwrap_or_default();
-    for (place, hand) in (0..).zip(hands).skip(sealed) {
+    let (worker, dealt) = (service.clone(), hands.clone());
+    let all_notes = blocking::run(move || notes_of(&worker, &sources, &dealt)).await??;
+    for ((place, hand), notes) in (0..).zip(hands).zip(all_notes).skip(sealed) {
         service.has_room()?;
         let own = inputs.clone();
         let (paper, key) = blocking::run(move || assemble::paper(&own.0, &own.1, &own.2, &hand)).await??;
         let sealing = Sealing {
             title: format!("{title}, set {}", place + 1),
+            notes,
             hand: Some(Hand {
                 draw: number,
                 place,
@@ -98,4 +106,24 @@ async fn carry_out(service: &Service, number: u32, draw: Draw) -> Result<(), Ser
         publish::publish(service, &Caller::Host, (paper, key.into()), &sealing).await?;
     }
     Ok(())
+}
+
+/// Returns each hand's tags and explanations, under the numbers that its questions get. Blocks the thread.
+fn notes_of(
+    service: &Service,
+    sources: &BTreeSet<PaperRef>,
+    hands: &[Vec<Origin>],
+) -> Result<Vec<Notes>, ServiceError> {
+    let mut all = vec![Notes::default(); hands.len()];
+    for (index, source) in sources.iter().enumerate() {
+        let source = Notes::read(service, *source)?;
+        for (notes, hand) in all.iter_mut().zip(hands) {
+            for (no, (own, item)) in (1..).map(ItemNo).zip(hand) {
+                if usize::from(*own) == index {
+                    notes.copy(no, &source, *item);
+                }
+            }
+        }
+    }
+    Ok(all)
 }

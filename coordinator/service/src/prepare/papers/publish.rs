@@ -5,8 +5,6 @@
 //! receives the sealed paper, and the two keys wrapped under the cluster key. Only a release stores the paper's key in
 //! the state in plain form.
 
-use std::collections::BTreeMap;
-
 use bytes::Bytes;
 use cluster::{
     keys::{
@@ -15,7 +13,6 @@ use cluster::{
     },
     raft::ProposeError,
 };
-use exams::blueprint::Tags;
 use import::{
     KeepOrder, Options,
     bank::{self, Bank, Part},
@@ -32,7 +29,7 @@ use ops_api::{
 use papers::{KeySet, seal};
 use protocol::{
     hash::Hash,
-    ids::{ItemNo, PaperId, PaperRef},
+    ids::{PaperId, PaperRef},
     limits::BLOB_CHUNK_BYTES,
     outline::Outline,
     paper::Paper,
@@ -44,7 +41,10 @@ use state::{
     languages::LanguageCommand,
 };
 
-use super::{answer_key, sides, tags};
+use super::{
+    answer_key, sides,
+    tags::{self, Notes},
+};
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
 
 /// The maximum number of attempts to publish a paper. Another coordinator may take the next number between the lookup
@@ -56,7 +56,7 @@ pub(crate) struct Sealing {
     /// The title under which staff see the paper.
     pub(crate) title: String,
     pub(crate) version_of: Option<PaperId>,
-    pub(crate) tags: BTreeMap<ItemNo, Tags>,
+    pub(crate) notes: Notes,
     pub(crate) hand: Option<Hand>,
     /// Whose the paper is. An examiner's paper is always her own, and a drawn paper goes with its draw.
     pub(crate) side: Side,
@@ -145,7 +145,10 @@ pub(crate) async fn import(
             ));
         }
     }
-    for (place, Part { imported, tags, .. }) in (1..).zip(parts) {
+    let mut explained = 0;
+    for (place, part) in (1..).zip(parts) {
+        let imported = part.imported;
+        explained += part.explanations.len();
         warnings.extend(imported.warnings.into_iter().map(InputError::from));
         let title = if count > 1 {
             format!("{title}, part {place} of {count}")
@@ -155,7 +158,7 @@ pub(crate) async fn import(
         let sealing = Sealing {
             title,
             version_of,
-            tags,
+            notes: Notes::new(part.tags, part.explanations, &imported.key),
             hand: None,
             side,
         };
@@ -167,6 +170,10 @@ pub(crate) async fn import(
             (rows.len() == count).then_some(rows)
         })
         .await?;
+    if side != Side::Board && explained > 0 {
+        let worker = service.clone();
+        warnings.extend(blocking::run(move || lost_explanations(&worker, &sealed, explained)).await??);
+    }
     Ok(PaperImported {
         row: further.remove(0),
         further,
@@ -175,7 +182,26 @@ pub(crate) async fn import(
     })
 }
 
-/// Seals the questions of `source` as a new paper or version, with its newest key and its tags, and waits until that is
+/// Warns if fewer explanations were stored with the `sealed` papers than their file has. Blocks the thread.
+fn lost_explanations(
+    service: &Service,
+    sealed: &[PaperRef],
+    in_file: usize,
+) -> Result<Option<InputError>, ServiceError> {
+    let mut kept = 0;
+    for paper in sealed {
+        kept += Notes::read(service, *paper)?.explanations.len();
+    }
+    Ok((kept < in_file).then(|| InputError {
+        line: 0,
+        column: String::new(),
+        problem: format!(
+            "the explanations are too long together, so only {kept} of {in_file} are kept; shorten them"
+        ),
+    }))
+}
+
+/// Seals the questions of `source` as a new paper or version, with its newest key and its notes, and waits until that is
 /// applied here. The board gets no copy of a test's paper, and an examiner none of the board's.
 pub(crate) async fn copy(
     service: &Service,
@@ -190,11 +216,11 @@ pub(crate) async fn copy(
     let worker = service.clone();
     let read = move || {
         let content = (opened(&worker, source)?, answer_key::newest(&worker, source)?);
-        Ok::<_, ServiceError>((content, tags::read(&worker, source)?))
+        Ok::<_, ServiceError>((content, Notes::read(&worker, source)?))
     };
-    let (content, tags) = blocking::run(read).await??;
+    let (content, notes) = blocking::run(read).await??;
     let sealing = Sealing {
-        tags,
+        notes,
         side,
         ..sealing.clone()
     };
@@ -280,6 +306,7 @@ pub(crate) async fn publish(
     let side = service
         .centre
         .read(|state| sides::of_new(state, caller, sealing.version_of, sealing.side))?;
+    let notes = notes_to_store(service, sealing, side);
     let _turn = service.caches.numbering_paper.lock().await;
     let mut number = service
         .centre
@@ -297,7 +324,7 @@ pub(crate) async fn publish(
         .await?;
         let blob = put_blob(service, caller, &sealed.bytes, side).await?;
         note_for_nodes(service, caller, blob, (&texts, &keys)).await?;
-        tags::store(service, caller, (number, blob), &sealing.tags).await?;
+        tags::store(service, caller, (number, blob), notes.clone()).await?;
         let mut command = Command::PublishPaper {
             paper: sealing.version_of,
             title: sealing.title.clone(),
@@ -328,6 +355,18 @@ pub(crate) async fn publish(
     Err(ServiceError::conflict(
         "others publish papers at the same time; import it again",
     ))
+}
+
+/// Leaves the explanations out for a paper of the board, whose candidates are never shown any.
+fn notes_to_store(service: &Service, sealing: &Sealing, side: Side) -> Notes {
+    let side = sealing.hand.map_or(side, |hand| {
+        service.centre.read(|state| state.side_of_draw(hand.draw))
+    });
+    let mut notes = sealing.notes.clone();
+    if side == Side::Board {
+        notes.explanations.clear();
+    }
+    notes
 }
 
 /// Records a paper's electives and languages in the state, because nodes never decrypt a paper.

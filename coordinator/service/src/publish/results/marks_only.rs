@@ -5,15 +5,73 @@ use std::io::Write;
 
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use ops_api::publish::results::{ExamResult, SectionResult};
-use portal_format::marks::{self, Head, OwnMarks, Rank, SectionMarks};
-use protocol::exam::ExamId;
-use state::shown_marks::MarksOnly;
+use papers::answer_key::ItemStatus;
+use portal_format::marks::{self, Head, OwnMarks, Published, Rank, SectionMarks};
+use protocol::{exam::ExamId, time::Instant};
+use results::{Scorer, report::OwnTopic};
+use state::shown_marks::{MARKS_BYTES_MAX, MarksOnly};
 
-use super::view::View;
+use super::{explanations, stored, topics, view::View};
 use crate::{Service, ServiceError};
 
-/// Returns each candidate's marks in `view`, with their ranks.
-pub(super) fn marks_in(view: &View) -> Vec<OwnMarks> {
+/// How far the clock of the coordinator that schedules a publication for "now" may be ahead of the leader's.
+const CLOCK_SKEW_MS: i64 = 10_000;
+
+/// Returns the present marks in the form in which they are stored. If they are too large, they have no topics.
+pub(super) fn packed(service: &Service, view: &View) -> Result<Vec<u8>, ServiceError> {
+    let packed = pack(&with_topics(service, view)?)?;
+    if packed.len() <= MARKS_BYTES_MAX {
+        return Ok(packed);
+    }
+    pack(&marks_in(view))
+}
+
+/// Returns whether `shown` has the present marks.
+pub(super) fn is_current(service: &Service, view: &View, shown: &MarksOnly) -> Result<bool, ServiceError> {
+    let shown = unpack(shown)?;
+    if shown.iter().all(|own| own.topics.is_empty()) {
+        return Ok(shown == marks_in(view));
+    }
+    Ok(shown == with_topics(service, view)?)
+}
+
+fn with_topics(service: &Service, view: &View) -> Result<Vec<OwnMarks>, ServiceError> {
+    let (mut all, mut scorer) = (marks_in(view), Scorer::new(&view.inputs));
+    let each = topics::of_each_candidate(service, view)?;
+    for ((own, topics), entry) in all.iter_mut().zip(each).zip(view.sheets.table.entries()) {
+        if let Some(attempt) = view
+            .inputs
+            .decisions
+            .counting(entry)
+            .filter(|_| !topics.is_empty())
+        {
+            let items = scorer
+                .items(entry, attempt)
+                .map_err(|why| ServiceError::conflict(why.0))?;
+            let counted = items
+                .iter()
+                .filter(|one| one.rule.key.standing != ItemStatus::Dropped);
+            own.topics = without_single_questions(topics, counted.count() as u32);
+        }
+    }
+    Ok(all)
+}
+
+/// Leaves out the topics that would tell whether one answer was right, and so its key. Those are a topic of one question
+/// and, if only one of the paper's `questions` is outside the others, the smallest of them: the total would give it away.
+fn without_single_questions(mut topics: Vec<OwnTopic>, questions: u32) -> Vec<OwnTopic> {
+    topics.retain(|topic| topic.questions > 1);
+    let covered: u32 = topics.iter().map(|topic| topic.questions).sum();
+    if covered + 1 == questions
+        && let Some(smallest) = (0..topics.len()).min_by_key(|place| topics[*place].questions)
+    {
+        topics.remove(smallest);
+    }
+    topics
+}
+
+/// Returns each candidate's marks in `view`, with their ranks and without topics.
+fn marks_in(view: &View) -> Vec<OwnMarks> {
     let lines: Vec<_> = (0..view.results.rows.len())
         .map(|place| view.line(place))
         .collect();
@@ -33,6 +91,7 @@ pub(super) fn marks_in(view: &View) -> Vec<OwnMarks> {
         marks: line.marks,
         needed: line.needed,
         sections: line.sections.into_iter().map(section).collect(),
+        topics: Vec::new(),
         rank: line.rank.zip(line.percentile).map(|(place, percentile)| Rank {
             place,
             among,
@@ -42,13 +101,13 @@ pub(super) fn marks_in(view: &View) -> Vec<OwnMarks> {
     lines.into_iter().map(own).collect()
 }
 
-pub(super) fn pack(all: &[OwnMarks]) -> Result<Vec<u8>, ServiceError> {
+fn pack(all: &[OwnMarks]) -> Result<Vec<u8>, ServiceError> {
     let mut packer = GzEncoder::new(Vec::new(), Compression::default());
     serde_json::to_writer(&mut packer, all).map_err(ServiceError::fault)?;
     packer.finish().map_err(ServiceError::fault)
 }
 
-pub(super) fn unpack(shown: &MarksOnly) -> Result<Vec<OwnMarks>, ServiceError> {
+fn unpack(shown: &MarksOnly) -> Result<Vec<OwnMarks>, ServiceError> {
     let json = std::io::BufReader::new(GzDecoder::new(shown.packed.as_slice()));
     serde_json::from_reader(json).map_err(ServiceError::fault)
 }
@@ -69,5 +128,75 @@ pub(crate) fn write_marks_file(service: &Service, name: &str, out: impl Write) -
         found.ok_or_else(|| ServiceError::not_found(format!("the portals show no test {name}")))?;
     let all = shown.as_ref().map(unpack).transpose()?.unwrap_or_default();
     let (centre, board) = (service.cluster_key.portal_key(), service.cluster_key.board_key());
-    marks::write(out, (name, revision.0), (&centre, &board), (&head, all)).map_err(ServiceError::fault)
+    let published = published(service, exam, revision)?;
+    marks::write(
+        out,
+        (name, revision.0),
+        (&centre, &board),
+        (&head, all),
+        &published,
+    )
+    .map_err(ServiceError::fault)
+}
+
+/// Returns what goes with the newest publication that was live at `revision`, and the topics of later ones. It does not
+/// read the clock, because a revision of a file always has the same bytes.
+///
+/// Known gap: a publication that officers schedule for later has no explanations until the test's next revision.
+fn published(service: &Service, exam: ExamId, revision: Instant) -> Result<Published, ServiceError> {
+    let timings: Vec<_> = service.centre.read(|state| state.timings(exam).collect());
+    let live = timings
+        .iter()
+        .filter(|(_, timing)| timing.live_at <= revision.plus_ms(CLOCK_SKEW_MS))
+        .map(|(number, _)| *number)
+        .max();
+    let mut all = Published::default();
+    for (number, _) in timings.into_iter().rev() {
+        let row = stored::row(service, exam, number)?;
+        let publication = stored::read(service, exam, &row)?;
+        if live == Some(number) {
+            for paper in publication.manifest.papers.keys() {
+                let fitting = explanations::fitting(service, paper, &publication.inputs)?;
+                if !fitting.is_empty() {
+                    all.explanations.insert((number, paper.clone()), fitting);
+                }
+            }
+        }
+        if !row.stage.has_results() {
+            continue;
+        }
+        let view = View::published(service, exam, &publication)?;
+        let each = topics::of_each_candidate(service, &view)?;
+        for (entry, own) in view.sheets.table.entries().iter().zip(each) {
+            if !own.is_empty() {
+                all.topics.entry(entry.candidate).or_default().insert(number, own);
+            }
+        }
+        if Some(number) <= live {
+            break;
+        }
+    }
+    Ok(all)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn neither_a_topic_nor_the_rest_of_the_total_is_a_single_question() {
+        let shown = |sizes: &[u32], questions: u32| -> Vec<u32> {
+            let topics = sizes.iter().map(|size| OwnTopic {
+                name: String::new(),
+                marks: results::OutOf::default(),
+                questions: *size,
+            });
+            let shown = without_single_questions(topics.collect(), questions);
+            shown.iter().map(|topic| topic.questions).collect()
+        };
+        assert_eq!(shown(&[3, 2], 5), [3, 2]);
+        assert_eq!(shown(&[3, 1, 2, 1], 7), [3, 2]);
+        assert_eq!(shown(&[3, 1, 2], 6), [3]);
+        assert_eq!(shown(&[3, 2], 6), [3]);
+    }
 }

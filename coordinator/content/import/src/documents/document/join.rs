@@ -17,9 +17,10 @@ use super::{
 };
 use crate::{
     Options,
-    documents::blocks::text_of,
+    documents::blocks::{Style, html, text_of},
     draft::Draft,
     drafts::{DRAFTS_MAX, Reason},
+    question::explanation,
 };
 
 /// The maximum total size of all texts. A passage is counted once for each of its questions.
@@ -52,6 +53,7 @@ pub(crate) struct Origin {
     pub(crate) key: Option<String>,
     /// The marks as written in the file, if it states any.
     pub(crate) marks: Option<String>,
+    pub(crate) explanation: Text,
     pub(crate) is_left_out: bool,
 }
 
@@ -178,8 +180,20 @@ fn origin(row: &Row<'_>, group: &Group<'_>, options: &Options) -> Origin {
             .filter(|key| !matches!(key, Answer::Essay(_)))
             .map(|key| key.to_string().replace("option ", "")),
         marks: row.members[0].question.marks.clone(),
+        explanation: explanation_of(row),
         is_left_out: row.members.iter().any(|member| member.question.is_left_out),
     }
+}
+
+/// Returns a question's explanation in each language. One that has something unreadable, such as a drawing, is left out.
+fn explanation_of(row: &Row<'_>) -> Text {
+    let mut all = Text::new();
+    for member in &row.members {
+        if let Ok(passage) = html::passage(&member.question.explanation, Style::default()) {
+            explanation::add(&mut all, &member.version.language, &passage);
+        }
+    }
+    all
 }
 
 /// Groups the sections of all languages into the paper's sections, in order. A section marked `[only]` exists in one

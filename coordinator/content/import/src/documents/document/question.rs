@@ -44,6 +44,8 @@ pub(super) struct Question {
     pub(super) decided: Option<Result<Answer, String>>,
     /// The blocks between the question's key and the next question, heading, passage or explanation.
     pub(super) below_key: Vec<Block>,
+    /// The blocks that are labelled as the question's explanation, without their caption.
+    pub(super) explanation: Vec<Block>,
     /// Whether the question has no number although other questions do.
     pub(super) is_unnumbered: bool,
     pub(super) is_left_out: bool,

@@ -74,6 +74,8 @@ struct Reader<'a> {
     is_new_section: bool,
     /// Whether the setter marked the pending text as an explanation, so that no warning is needed.
     is_quiet: bool,
+    /// The first block of a labelled explanation, which the pending text continues.
+    explanation: Option<Block>,
     has_heading_styles: bool,
     /// Short lines that were assumed to be headings because they are bold or follow a blank line.
     assumed: Vec<&'a Line>,
@@ -145,6 +147,7 @@ impl Document {
             headings: Vec::new(),
             is_new_section: true,
             is_quiet: false,
+            explanation: None,
             has_heading_styles: styled.count() > 1,
             assumed: Vec::new(),
             passage: None,
@@ -216,6 +219,14 @@ impl Document {
     }
 }
 
+/// Returns `block` without its caption, if the file or the setter labels it as an explanation.
+fn explanation_in(block: &Block) -> Option<Block> {
+    let captioned = block
+        .as_line()
+        .and_then(|line| Some(Block::Line(line.after(words::explanation_start(&line.text)?))));
+    captioned.or_else(|| (block.said() == Some(&Decision::Explanation)).then(|| block.clone()))
+}
+
 impl Reader<'_> {
     fn last(&mut self) -> Option<&mut Question> {
         self.document.sections.last_mut()?.questions.last_mut()
@@ -251,6 +262,7 @@ impl Reader<'_> {
                 self.enter(State::Remark);
                 self.source.set(own, Role::Explanation);
                 self.is_quiet = is_said;
+                self.explanation = explanation_in(block).filter(|_| is_below_question);
             }
             (Kind::Heading(level), Block::Line(line)) => self.heading(level, line),
             (Kind::Prominent, Block::Line(line)) if self.is_heading(at, line) => {
@@ -320,13 +332,19 @@ impl Reader<'_> {
         (self.state, self.is_quiet) = (state, false);
     }
 
-    /// Disposes of the pending text, which candidates will not see, usually with a warning. Text directly below a
+    /// Disposes of the pending text, which is no part of the paper, usually with a warning. Text directly below a
     /// question is kept for [`strays`], which needs the whole document.
     fn flush(&mut self) {
         if self.state != State::Remark && self.last().is_none() {
             self.take_instructions();
         }
         let (skipped, state) = (std::mem::take(&mut self.pending), self.state);
+        if let Some(first) = self.explanation.take()
+            && let Some(last) = self.last()
+        {
+            last.explanation.push(first);
+            last.explanation.extend(skipped.iter().cloned());
+        }
         let place = match (state, self.last()) {
             _ if skipped.is_empty() => return,
             (State::BelowQuestion, Some(last)) => {
@@ -355,7 +373,7 @@ impl Reader<'_> {
             ""
         };
         let text = format!(
-            "the text from {} {place} and is not shown; if questions need it, begin it with `Passage`{marks}",
+            "the text from {} {place} and is not shown in the exam; if questions need it, begin it with `Passage`{marks}",
             quoted(&skipped)
         );
         let places = lines(&skipped).iter().map(|line| line.at).collect();

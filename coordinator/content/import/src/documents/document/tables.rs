@@ -162,7 +162,9 @@ fn captions(header: &[Cell]) -> Option<Vec<String>> {
         let known = [
             (words::ANSWER, "Ans: "),
             (words::MARKS, "Marks: "),
-            (words::REMARK, "Explanation: "),
+            (words::EXPLAINING, "Explanation: "),
+            // Other remarks are kept from candidates like an explanation, but are not stored as one.
+            (words::REMARK, "Explanation: Reference: "),
             ("options|पर्याय|विकल्प", ""),
         ];
         match lone_name(&text) {

@@ -24,10 +24,13 @@ pub(super) const REMARK: &str = "explanation|expl|exp|solution|sol|rationale|fee
 pub(super) const EXPLANATION: &str = "explanation|rationale|स्पष्टीकरण|وضاحت";
 /// Captions of a solution. Above the options, they may introduce a pupil's work that the question asks about.
 pub(super) const SOLUTION: &str = "solution|sol|उकल|हल|حل";
+/// The captions of the remarks that are kept as a question's explanation.
+pub(super) const EXPLAINING: &str = "explanation|expl|exp|solution|sol|rationale|feedback|hint & solution|hint/solution|\
+    स्पष्टीकरण|उकल|व्याख्या|हल|وضاحت|تشریح|حل|ব্যাখ্যা|સમજૂતી|ವಿವರಣೆ|వివరణ";
 /// Lines that mean something only on a printed page.
 pub(super) const PRINT_ONLY: &str = "p.t.o|please turn over|space for rough work|कच्च्या कामासाठी जागा|कच्च्या कामासाठी|कृपया पान उलटा|रफ कार्य के लिए जगह|رف کام کے لیے جگہ";
 /// Captions that mark a remark only below a key. Above the key they are part of the question.
-pub(super) const REMARK_AFTER_KEY: &str = "reason|hint|note|source|कारण|टीप|نوٹ";
+pub(super) const REMARK_AFTER_KEY: &str = "reason|hint|note|source|कारण|टीप|उकल|نوٹ";
 pub(super) const PASSAGE: &str = "passage|reading passage|comprehension|directions|direction|poem|उतारा|परिच्छेद|गद्यांश|पद्यांश|काव्यांश|कविता|निर्देश|\
     اقتباس|عبارت|نظم|ٽڪرو|অনুচ্ছেদ|ફકરો|ગદ્યખંડ|ಗದ್ಯಭಾಗ|గద్యం|గద్యభాగం";
 /// Beginnings of a sentence that introduces a passage.
@@ -96,6 +99,20 @@ pub(super) fn has_caption(text: &str, words: &str) -> bool {
         });
         is_pair || rest.chars().next().is_none_or(is_separator)
     })
+}
+
+/// Returns the byte offset behind the caption, if `text` is labelled as an explanation and not as a mere reference.
+pub(super) fn explanation_start(text: &str) -> Option<usize> {
+    let rest = after_word(text, EXPLAINING)?;
+    let rest = rest
+        .strip_prefix(is_separator)
+        .or(rest.is_empty().then_some(rest))?;
+    // The dash of `Solution:- add them` belongs to the caption, and that of `Solution:-5` to the number.
+    let rest = rest
+        .strip_prefix('-')
+        .filter(|after| !after.starts_with(char::is_numeric))
+        .unwrap_or(rest);
+    (!has_caption(rest.trim_start(), "reference")).then_some(text.len() - rest.len())
 }
 
 /// Returns whether one of `words` begins anywhere in the first [`RANGE_REACH`] characters of `text`.

@@ -6,7 +6,7 @@ use protocol::paper::Node;
 use super::{
     formulas,
     nodes::nodes,
-    tags::{tags, without_entities},
+    tags::{Tag, tags, without_entities},
 };
 use crate::formula::linear;
 
@@ -32,35 +32,53 @@ pub(super) fn plain(html: &str) -> Result<String, String> {
 
 /// Returns all text, ignoring the elements. Formulas are rendered in linear form.
 pub(super) fn text(html: &str) -> String {
-    with_signs(html, "")
+    with_signs(html, |_| "")
 }
 
 /// Like [`text`], but with `^` on both sides of superscripts and subscripts.
 pub(super) fn text_with_powers(html: &str) -> String {
-    with_signs(html, "^")
+    with_signs(html, |tag| {
+        if matches!(tag.name, "sup" | "sub") {
+            "^"
+        } else {
+            ""
+        }
+    })
 }
 
-fn with_signs(html: &str, of_powers: &str) -> String {
+/// Like [`text`], but for a person to read: it keeps the lines, writes `x^(2)` and `H_(2)O`, and names pictures.
+pub(super) fn readable(html: &str) -> String {
+    with_signs(html, |tag| match tag.name {
+        "sup" | "sub" if tag.is_closing => ")",
+        "td" | "th" => " ",
+        "sup" => "^(",
+        "sub" => "_(",
+        "img" => "[picture]",
+        "br" | "p" | "div" | "li" | "tr" => "\n",
+        _ => "",
+    })
+}
+
+/// Returns all text, with the result of `sign` in the place of each tag.
+fn with_signs(html: &str, sign: fn(Tag<'_>) -> &'static str) -> String {
     let mut text = String::new();
     let mut from = 0;
     for formula in formulas::ranges(html) {
         if let Ok([Node::Element(math)]) = nodes(&html[formula.clone()]).as_deref() {
-            push_with_signs(&html[from..formula.start], of_powers, &mut text);
+            push_with_signs(&html[from..formula.start], sign, &mut text);
             linear::push(math, &mut text);
             from = formula.end;
         }
     }
-    push_with_signs(&html[from..], of_powers, &mut text);
+    push_with_signs(&html[from..], sign, &mut text);
     text
 }
 
-fn push_with_signs(html: &str, of_powers: &str, text: &mut String) {
+fn push_with_signs(html: &str, sign: fn(Tag<'_>) -> &'static str, text: &mut String) {
     let mut from = 0;
     for tag in tags(html) {
         push(&html[from..tag.start], text);
-        if matches!(tag.name, "sup" | "sub") {
-            text.push_str(of_powers);
-        }
+        text.push_str(sign(tag));
         from = tag.end;
     }
     push(&html[from..], text);

@@ -78,6 +78,8 @@ impl Questions {
             .extend(self.layout.pairs.remove(&former).map(|pairs| (no, pairs)));
         part.tags
             .insert(no, self.tags.remove(&former).unwrap_or_default());
+        part.explanations
+            .extend(self.explanations.remove(&former).map(|text| (no, text)));
         for (elective, _) in self
             .electives
             .0

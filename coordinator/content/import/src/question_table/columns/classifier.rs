@@ -1,5 +1,7 @@
 //! Columns that classify questions, such as `Unit No.` or `Bloom's level`. Their cells become tags, and a table may have several of a kind.
 
+use exams::blueprint::REPORT_KINDS;
+
 use crate::{
     question::tags::{self, Tags},
     tables::vocabulary::{readings, words},
@@ -16,6 +18,11 @@ const KINDS: [(&str, &str); 4] = [
         "co clo po bl bt btl rbt bloom taxonomy outcome level पातळी स्तर",
     ),
 ];
+/// The further kinds that tell columns of the kind `level` apart in reports, with the header words that indicate them.
+const LEVELS: [(&str, &str); 2] = [
+    (REPORT_KINDS[0], "co clo outcome"),
+    (REPORT_KINDS[1], "bl bt btl rbt bloom taxonomy cognitive"),
+];
 /// Other words that the header of a classifying column may contain.
 const FILLERS: &str =
     "no number name title of the s sub question course learning cognitive mapping mapped क्र क्रमांक";
@@ -24,6 +31,8 @@ const FILLERS: &str =
 #[derive(Debug, Clone)]
 pub(crate) struct Classifier {
     kind: &'static str,
+    /// The second kind that the cells get, if the header says which sort of `level` they are.
+    report_kind: Option<&'static str>,
     /// The keyword from the header, such as `Unit`. It is put before a cell that contains only a number.
     word: String,
 }
@@ -51,8 +60,12 @@ impl Classifier {
             .to_ascii_lowercase()
             .find(word.as_str())
             .and_then(|at| header.get(at..at + word.len()));
+        let level = LEVELS
+            .iter()
+            .find(|(_, list)| kind == "level" && all.iter().any(|word| is_in(list, word)));
         Some(Self {
             kind,
+            report_kind: level.map(|(kind, _)| *kind),
             word: written.unwrap_or(word).to_owned(),
         })
     }
@@ -67,7 +80,8 @@ impl Classifier {
         } else {
             cell.to_owned()
         };
-        tags::of_kind(self.kind, [value])
+        let kinds = std::iter::once(self.kind).chain(self.report_kind);
+        kinds.flat_map(|kind| tags::of_kind(kind, [&value])).collect()
     }
 }
 

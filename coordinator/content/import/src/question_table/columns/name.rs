@@ -21,6 +21,10 @@ const LEFT_OVER: [&str; 4] = ["old", "new", "bak", "tmp"];
 /// Headers that look like an option letter with a language code, but are not.
 const NO_OPTIONS: [&str; 5] = ["q_no", "q_id", "q_num", "q_ans", "s_no"];
 
+/// The words that head a column of explanations, and the other words that such a header may contain.
+const EXPLANATION: &str = "explanation solution rationale feedback स्पष्टीकरण उकल व्याख्या وضاحت";
+const EXPLANATION_FILLERS: &str = "answer ans correct general detailed text of the for in उत्तराचे";
+
 /// The letters that papers in Marathi and in Hindi give to options, in their order.
 pub(crate) const DEVANAGARI: [&str; 3] = ["अबकडइफ", "कखगघङच", "अबसद"];
 
@@ -153,6 +157,21 @@ fn without_languages(header: &str) -> (Vec<String>, Vec<&'static str>) {
     (words, codes)
 }
 
+/// Returns the language of a column of explanations, which is empty if its header names none. Returns `None` for any other
+/// column.
+pub(crate) fn explanation_language(header: &str) -> Option<&'static str> {
+    let (words, codes) = without_languages(header);
+    let is_in = |list: &str, word: &str| {
+        list.split(' ')
+            .any(|own| own == word || Some(own) == word.strip_suffix('s'))
+    };
+    let is_one = words.iter().any(|word| is_in(EXPLANATION, word))
+        && words
+            .iter()
+            .all(|word| is_in(EXPLANATION, word) || is_in(EXPLANATION_FILLERS, word));
+    (is_one && codes.len() < 2).then(|| codes.first().copied().unwrap_or_default())
+}
+
 /// Returns the letter or number in an option's header, such as `Option 1`, `optiona`, `Answer B` or `(C)`.
 fn option_label(words: &[String]) -> Option<String> {
     let words: Vec<&str> = words
@@ -184,7 +203,7 @@ impl Name {
         if let Some(name) = Self::exact(&lower).filter(|_| !NO_OPTIONS.contains(&lower.as_str())) {
             return Some(name);
         }
-        if super::classifier::Classifier::of(written).is_some() {
+        if super::classifier::Classifier::of(written).is_some() || explanation_language(written).is_some() {
             return Some(Self::new(Meaning::Skipped, SKIP));
         }
         // Look for a language in the whole header, including any remark in it.

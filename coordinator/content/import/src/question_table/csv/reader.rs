@@ -260,10 +260,7 @@ fn remarks_by_item(
     columns: &Columns,
     warnings: &ImportErrors,
 ) -> BTreeMap<ItemNo, Vec<String>> {
-    let mut unread = columns
-        .needless
-        .iter()
-        .map(|name| Problem::Needless(name.clone()).to_string());
+    let mut unread = columns.unread().map(|problem| problem.to_string());
     rows.iter()
         .map(|(no, row)| {
             (
@@ -335,8 +332,8 @@ fn prepare(
         table.check_fonts(&texts);
     }
     let header = table.rows.first().map_or(0, |row| row.line);
-    for name in &columns.needless {
-        warnings.add(header, "", &Problem::Needless(name.clone()));
+    for problem in columns.unread() {
+        warnings.add(header, "", &problem);
     }
     for place in &table.hidden_columns {
         if let Some(name) = columns.name_at(*place) {

@@ -2,13 +2,42 @@
 
 mod site;
 
+use protocol::ids::{DistrictId, Revision};
 use serde_json::{Value, json};
+use state::retirement::Audience;
 
 use self::site::{Site, Slip};
 use super::{
     super::board::{Board, RIGHT, WRONG, refused},
     ESHA, Held, QUIZ,
 };
+
+/// The questions of `QUIZ`, with topics and explanations.
+const EXPLAINED: &str = "key,stem,a,b,c,d,Topic,CO,Explanation\n\
+    C,QUIZ two and two?,Two,Three,Four,Five,Sums,1,BECAUSE of pairs\n\
+    A,QUIZ half of two?,One,Two,Three,Four,Sums,1,BECAUSE of halves\n\
+    D,QUIZ twice three?,Three,Four,Five,Six,Sums,1,BECAUSE of doubles\n";
+
+/// Returns all that the test's exam servers get: the feed, its bundle, the sealed paper, and what its key opens.
+async fn at_exam_servers(board: &Board, test: &Held) -> String {
+    let audience = Audience {
+        site: DistrictId(1).into(),
+        knows_retirement: true,
+        knows_tests: true,
+    };
+    let paper = test.paper.parse().unwrap();
+    let path = "/api/v1/districts/mumbai/bundle";
+    let bundle = board.bytes("clerk", reqwest::Method::GET, path, Vec::new()).await;
+    let feed = board.read(|state| state.feed(audience, Revision(0), usize::MAX));
+    let documents: Vec<_> = feed.into_iter().map(|entry| entry.document).collect();
+    let sealed = board.read(|state| state.blob(&state.paper(paper)?.blob));
+    format!(
+        "{documents:?} {} {} {}",
+        String::from_utf8_lossy(&bundle.unwrap()),
+        String::from_utf8_lossy(&sealed.unwrap()),
+        json!(board.opened(paper))
+    )
+}
 
 /// Closes a test in which the first person has all marks, and returns her slip.
 async fn sit_and_close(board: &Board, test: &Held) -> Slip {
@@ -35,16 +64,21 @@ async fn show_marks_only(board: &Board, test: &Held) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_route_and_no_file_has_a_question_or_key_until_the_answers_are_shown() {
+async fn no_route_and_no_file_has_a_question_key_or_explanation_until_the_answers_are_shown() {
     let board = Board::with_examiners().await;
     let (site, test) = (
         Site::invited_by(&board).await,
-        board.hold(ESHA, "Quiz", QUIZ).await,
+        board.hold(ESHA, "Quiz", EXPLAINED).await,
     );
+    let in_hall = at_exam_servers(&board, &test).await;
+    assert!(in_hall.contains("two and two") && !in_hall.contains("BECAUSE"));
     let slip = sit_and_close(&board, &test).await;
     show_marks_only(&board, &test).await;
-    site.until(&slip, |reply| marks(reply)["counted"]["total"] == "3")
+    let mine = site
+        .until(&slip, |reply| marks(reply)["counted"]["total"] == "3")
         .await;
+    let topics = json!([{ "name": "Sums", "marks": { "total": "3", "max": "3" }, "questions": 3 }]);
+    assert_eq!(marks(&mine)["topics"], topics);
     assert_eq!(board.read(|state| state.publications(test.id()).count()), 0);
     let before = site.all_replies(&test, &slip).await + &site.unpacked(&test, &slip);
     assert!(site.unpacked(&test, &slip).contains(r#""total":"3""#));
@@ -55,7 +89,9 @@ async fn no_route_and_no_file_has_a_question_or_key_until_the_answers_are_shown(
         "takes no objections",
     );
     board.post(ESHA, &path, json!({})).await.unwrap();
-    let mine = site.until(&slip, |reply| reply[0]["has_sheet"] == true).await;
+    // The topics and explanations are in the marks file, which arrives last.
+    let is_whole = |reply: &Value| reply[0]["has_sheet"] == true && marks(reply)["topics"] == topics;
+    let mine = site.until(&slip, is_whole).await;
     assert_eq!(marks(&mine)["rank"], Value::Null);
     let (replies, files) = (site.all_replies(&test, &slip).await, site.unpacked(&test, &slip));
     let key_line = json!(site.publication(&test).unwrap().keys().unwrap()[0].line).to_string();
@@ -64,9 +100,12 @@ async fn no_route_and_no_file_has_a_question_or_key_until_the_answers_are_shown(
         ("two and two", &files),
         (r#""right":["#, &replies),
         (key_line.as_str(), &files),
+        ("BECAUSE of pairs", &replies),
+        ("BECAUSE of pairs", &files),
     ] {
         assert!(after.contains(secret) && !before.contains(secret), "{secret}");
     }
+    assert!(!before.contains("BECAUSE") && !at_exam_servers(&board, &test).await.contains("BECAUSE"));
 
     let paper = format!("exams/{}/1/papers/{}", test.name, test.paper);
     assert!(site.get(&paper, None).await.contains("not-found"));
@@ -151,5 +190,76 @@ async fn nobody_publishes_a_copy_of_a_copy_of_a_shared_bank() {
         names.len() == 4 && names.iter().all(|name| name.contains(".test.portal")),
         "{names:?}"
     );
+    board.stop().await;
+}
+
+/// Returns the last word of each explanation that the examiner reads, with whether it is outdated.
+async fn explanations(board: &Board, test: &Held) -> Vec<String> {
+    let all = board.get(ESHA, &test.path("explanations")).await.unwrap();
+    let each = all.as_array().unwrap().iter().map(|one| {
+        let word = one["text"]["en"].as_str().unwrap().rsplit(' ').next().unwrap();
+        format!("{word} {}", one["is_outdated"])
+    });
+    each.collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_corrected_key_hides_its_explanation_also_in_a_copy() {
+    let board = Board::with_examiners().await;
+    let site = Site::invited_by(&board).await;
+    let test = board.hold(ESHA, "Quiz", EXPLAINED).await;
+    let slip = sit_and_close(&board, &test).await;
+    let key = format!("papers/{}/key", test.paper);
+    board.send(ESHA, &key, "item,key\n1,B\n").await.unwrap();
+    let expected = ["pairs true", "halves false", "doubles false"];
+    assert_eq!(explanations(&board, &test).await, expected);
+
+    board
+        .post(ESHA, &test.path("shown-marks"), json!({}))
+        .await
+        .unwrap();
+    site.until(&slip, |reply| marks(reply)["topics"][0]["marks"]["total"] == "2")
+        .await;
+    let all = site.all_replies(&test, &slip).await + &site.unpacked(&test, &slip);
+    assert!(all.contains("BECAUSE of halves") && !all.contains("BECAUSE of pairs"));
+
+    let mut body = Board::test_body("Post", &test.paper);
+    body["questions"] = json!({ "same_as": test.name });
+    let copy = board.hold_with(ESHA, body).await;
+    sit_and_close(&board, &copy).await;
+    assert_eq!(explanations(&board, &copy).await, expected);
+    site.stop().await;
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_drawn_paper_takes_the_topics_and_explanations_of_its_bank() {
+    let board = Board::with_examiners().await;
+    let site = Site::invited_by(&board).await;
+    let bank = board.seal(ESHA, EXPLAINED).await;
+    let counts = board
+        .get(ESHA, &format!("bank?sources={bank}"))
+        .await
+        .unwrap()
+        .to_string();
+    assert!(counts.contains("CO 1") && !counts.contains("outcome") && !counts.contains("BECAUSE"));
+
+    let mut body = Board::test_body("Drawn", &bank);
+    body["draw"] = json!({ "rows": [{ "questions": 3 }] });
+    let test = board.hold_with(ESHA, body).await;
+    let slip = sit_and_close(&board, &test).await;
+    let read = board.get(ESHA, &test.path("explanations")).await.unwrap();
+    for (stem, word) in [("and", "pairs"), ("half", "halves"), ("twice", "doubles")] {
+        let mut all = read.as_array().unwrap().iter();
+        let own = all
+            .find(|one| one["question"].as_str().unwrap().contains(stem))
+            .unwrap();
+        assert_eq!(own["text"]["en"], format!("BECAUSE of {word}"));
+        assert_eq!(own["is_outdated"], false);
+    }
+    show_marks_only(&board, &test).await;
+    site.until(&slip, |reply| marks(reply)["topics"][0]["name"] == "Sums")
+        .await;
+    site.stop().await;
     board.stop().await;
 }

@@ -15,7 +15,7 @@ use crate::{
         allotment, banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
         registrations, shared_banks, shares, shifts, sittings, slips, venues,
     },
-    publish::{class_marks, objections, portal, publications, results},
+    publish::{class_marks, objections, portal, publications, reports, results},
 };
 
 /// Calls [`Visit::visit`] for each operation.
@@ -31,7 +31,7 @@ where
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: endings::Visitor,
-    V: examiners::Visitor,
+    V: examiners::Visitor + reports::Visitor,
     V: board::Visitor + roster::Visitor + banks::Visitor + shared_banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
@@ -58,6 +58,7 @@ where
     examiners::Visitor::visit_all(visitor);
     class_tests::Visitor::visit_all(visitor);
     class_marks::Visitor::visit_all(visitor);
+    reports::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
     banks::Visitor::visit_all(visitor);

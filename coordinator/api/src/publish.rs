@@ -4,5 +4,6 @@ pub mod class_marks;
 pub mod objections;
 pub mod portal;
 pub mod publications;
+pub mod reports;
 pub mod results;
 pub mod scale;

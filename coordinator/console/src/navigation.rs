@@ -11,6 +11,7 @@ const EXAMS: &str = "/exams";
 const BATCHES: &str = "/batches";
 const TODAY: &str = "/today";
 const TESTS: &str = "/tests";
+const REPORT: &str = "/report";
 const TERM: &str = "/term";
 
 /// A page's position in the console's navigation.
@@ -28,12 +29,14 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
             (TESTS, t("tests.tests")),
             ("/banks", t("tests.banks")),
             (TERM, t("common.marks")),
+            (REPORT, t("report.report")),
         ];
     }
     let all = [
         (Permission::Status, TODAY, t("layout.today")),
         (Permission::Overview, EXAMS, t("common.exams")),
         (Permission::Records, TESTS, t("tests.tests")),
+        (Permission::Candidates, REPORT, t("report.report")),
         (Permission::Overview, BATCHES, t("batches.batches")),
         (Permission::Candidates, "/candidates", t("common.candidates")),
         (Permission::Content, "/papers", t("common.papers")),
@@ -45,6 +48,8 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
             _ if !cx.may(*permission) => false,
             BATCHES => cx.has_batches(),
             TESTS => cx.has_examiners(),
+            // Officers and auditors find the report under the tests, and as a tab of each closed exam.
+            REPORT => cx.has_examiners() && !cx.may(Permission::Records),
             _ => true,
         })
         .map(|(_, path, name)| (path, name))
@@ -132,6 +137,9 @@ fn section_of(cx: &Context, parts: &[&str]) -> String {
         ["banks" | "papers", ..] if cx.is_examiner() => "/banks".into(),
         ["banks", ..] => "/papers".into(),
         ["new-exam" | "exams" | "sittings", ..] if cx.is_examiner() => TESTS.into(),
+        ["report", ..] if cx.may(Permission::Records) => {
+            if cx.has_examiners() { TESTS } else { EXAMS }.into()
+        }
         ["sittings"] => TODAY.into(),
         [
             "new-exam" | "term" | "board" | "applications" | "venues" | "sittings" | "cases",

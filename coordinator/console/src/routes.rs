@@ -19,7 +19,7 @@ use crate::{
             applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
             new_exam, papers, shared_banks, sittings, slips, venues,
         },
-        publish::{class_marks, objections, portal, publications, results},
+        publish::{class_marks, objections, portal, publications, reports, results},
     },
 };
 
@@ -143,6 +143,9 @@ fn for_a_class() -> Vec<Route> {
 
 fn for_examiners() -> Vec<Route> {
     routes! {
+        Get "/report", publish::reports::GetReport => reports::several;
+        Get "/report/file", publish::reports::GetReport => reports::file;
+        Get "/exams/{exam}/report", publish::reports::GetReport => reports::of_exam;
         Get "/tests", access::examiners::ListTests => examiners::list;
         Post "/exams/{exam}/options", access::examiners::SetTestOptions => examiners::set_options;
         Post "/exams/{exam}/colleagues", access::examiners::SetColleagues => examiners::set_colleagues;

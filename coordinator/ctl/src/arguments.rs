@@ -38,6 +38,7 @@ use super::{
         objections::ObjectionCommand,
         portal::PortalCommand,
         publications::{ObserverCommand, VerifyOptions},
+        reports::ReportOptions,
     },
 };
 
@@ -104,6 +105,8 @@ pub(super) enum Command {
     /// Tests, which an examiner runs alone, from the list of names to the marks
     #[command(subcommand)]
     Test(TestCommand),
+    /// The share of the marks by topic and by group, in closed tests or exams
+    Report(ReportOptions),
     /// Exam centres and their halls
     #[command(subcommand)]
     Venue(VenueCommand),

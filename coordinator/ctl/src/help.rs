@@ -49,7 +49,7 @@ const GROUPS: [(&str, &[(&str, &str)]); 6] = [
     ]),
     ("For everybody", &[
         ("login, logout, whoami", "Act in your own name"),
-        ("test", "Hold your own tests, as an examiner"),
+        ("test, report", "Hold your own tests; see marks by topic"),
         ("account, token", "Give people and programs access"),
         ("completion", "Complete commands in your shell"),
     ]),

@@ -95,7 +95,7 @@ async function handInBehindCutLine(examiner, handIns) {
 
 async function holdsBothTests(device, district) {
   const examiner = await Examiner.signsIn(device, EXAMINERS[district]);
-  assert.deepEqual(await examiner.page.locator("#bar nav a").allInnerTexts(), ["Tests", "Banks", "Marks"]);
+  assert.deepEqual(await examiner.page.locator("#bar nav a").allInnerTexts(), ["Tests", "Banks", "Marks", "Report"]);
   await examiner.follow("New test…");
   const rows = TEACHERS[district].map((name, index) => `T${index + 1},${name},${"AB"[index]}`);
   await examiner.fill({ "Class list": file(`${district}.csv`, ["ID,Name,Batch", ...rows]) });
@@ -143,6 +143,12 @@ async function looksAround(examiner) {
   assert.equal(await examiner.page.locator(".exams > li").count(), 2);
   await examiner.look("tests");
   await examiner.opensEveryLink();
+  await examiner.go("Report");
+  await examiner.fill({ "Show the gain": true });
+  await examiner.follow("Show the report");
+  assert.match(await examiner.page.locator(".report .everybody").innerText(), /100 %\*\s+\+75 from 25\s+2 people, 2 qu/u);
+  await examiner.look("report");
+  assert.match(await examiner.download("Download the report"), /report\.xlsx$/u);
 }
 
 test("two districts hold a pre-test and a post-test without an officer", () => withDevices(async ({ device }) => {

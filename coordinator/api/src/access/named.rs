@@ -41,6 +41,10 @@ const HARMLESS: &[&str] = &[
     // The service checks these two for every caller.
     "district",
     "marker",
+    // The report's handler checks these itself, because the role `district` may name its districts' tests there.
+    "bank",
+    "districts",
+    "exams",
     // Parts of an exam or a sitting that another parameter names.
     "differences",
     "item",
@@ -61,10 +65,16 @@ const HARMLESS: &[&str] = &[
     // Filters and switches.
     "count_late",
     "day",
+    "first_day",
+    "gain",
+    "groups",
+    "join_by_name",
+    "last_day",
     "marked",
     "moderate",
     "recent",
     "reuse",
     "skip",
     "status",
+    "topics",
 ];

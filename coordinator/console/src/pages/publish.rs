@@ -4,4 +4,5 @@ pub(crate) mod class_marks;
 pub(crate) mod objections;
 pub(crate) mod portal;
 pub(crate) mod publications;
+pub(crate) mod reports;
 pub(crate) mod results;

@@ -15,6 +15,7 @@ pub mod leads;
 pub mod manifest;
 pub mod preview;
 pub mod proof;
+pub mod report;
 pub mod seb;
 pub mod sheet;
 pub mod table;

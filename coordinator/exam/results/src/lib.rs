@@ -23,6 +23,7 @@ mod outcome;
 mod parallel;
 mod points;
 pub mod publication;
+pub mod report;
 pub mod rules;
 mod scorer;
 pub mod summary;

@@ -329,6 +329,17 @@ impl<'a> Form<'a> {
         self.parts.iter().flat_map(|part| &part.items).copied()
     }
 
+    /// Returns the marks of each of [`Self::items`], in the units of [`fine`]. No section is scaled up.
+    pub(crate) fn item_marks(&self, attempt: &Attempt, marks: &[Mark]) -> impl Iterator<Item = i128> {
+        let special = self.special_items(attempt, marks);
+        self.items().map(move |(no, row)| {
+            if special.binary_search(&no).is_ok() {
+                return fine(self.score_item(no, attempt, marks).2.marks);
+            }
+            self.worths[usize::from(row)].marks[usize::from(attempt.choice(no))]
+        })
+    }
+
     /// Returns the items that a table lookup cannot score, in ascending order. Most sheets have none.
     pub(crate) fn special_items(&self, attempt: &Attempt, marks: &[Mark]) -> Vec<ItemNo> {
         let chosen = self

@@ -15,6 +15,7 @@ mod golden;
 mod hostile;
 mod outcome;
 mod outside;
+mod report;
 mod rules;
 mod samples;
 mod shifts;

@@ -149,9 +149,27 @@ fn waiting(state: &State, now: Instant) -> impl Iterator<Item = BankRow> {
     })
 }
 
+/// Returns the titles and papers of the banks that are or were shared, and of the caller's own. None is a secret of the board.
+pub(crate) fn readable(state: &State, caller: &Caller) -> Vec<(String, BTreeSet<PaperRef>)> {
+    let shared = state
+        .shared_banks()
+        .map(|(_, bank)| (bank.title.clone(), &bank.papers | &bank.former));
+    let owner = lookup::test_owner(state, caller)
+        .filter(|_| caller.may_call(<ListBanks as ops_api::Operation>::SPEC));
+    let own = owner.into_iter().flat_map(|owner| own_papers(state, owner));
+    shared
+        .chain(own.map(|(title, papers)| (title.to_owned(), papers)))
+        .collect()
+}
+
+fn own(state: &State, owner: ExaminerId) -> Vec<BankRow> {
+    let all = own_papers(state, owner).into_iter();
+    all.map(|(title, papers)| row(state, title, &papers)).collect()
+}
+
 /// Returns an examiner's own banks, the newest first: her papers from which questions can be drawn. The parts of one file are
 /// recognised by their titles.
-fn own(state: &State, owner: ExaminerId) -> Vec<BankRow> {
+fn own_papers(state: &State, owner: ExaminerId) -> Vec<(&str, BTreeSet<PaperRef>)> {
     let mut banks: Vec<(&str, BTreeSet<PaperRef>)> = Vec::new();
     for paper in state.papers_of_examiner(owner) {
         let is_source = state.check_sources(&BTreeSet::from([paper])).is_ok();
@@ -166,11 +184,8 @@ fn own(state: &State, owner: ExaminerId) -> Vec<BankRow> {
             Some(_) | None => banks.push((title, BTreeSet::from([paper]))),
         }
     }
+    banks.reverse();
     banks
-        .iter()
-        .rev()
-        .map(|(title, papers)| row(state, title, papers))
-        .collect()
 }
 
 /// Returns the board's banks, which one PC's sole officer can use for her tests too.

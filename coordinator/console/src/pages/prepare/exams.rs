@@ -142,6 +142,7 @@ pub(crate) fn tabs(exam: &ExamRow, open: &str) -> Vec<(&'static str, Text)> {
         ("ranking", t("common.marks")),
         ("marking", t("common.marking")),
         ("analysis", t("marking.analysis")),
+        ("report", t("report.report")),
     ];
     if crate::texts::is_examiner() {
         few.push(("rules", t("results.rules")));
@@ -159,6 +160,7 @@ pub(crate) fn tabs(exam: &ExamRow, open: &str) -> Vec<(&'static str, Text)> {
         ("orders", t("results.orders")),
         ("result", t("results.result")),
         ("ranking", t("results.ranking")),
+        ("report", t("report.report")),
         ("publications", t("publications.publications")),
         ("objections", t("objections.objections")),
     ]

@@ -9,10 +9,13 @@ use super::records::Recorded;
 use crate::{Caller, ErrorKind, Service, ServiceError};
 
 /// The request parameters that identify whose data was read. No other parameter is included in a read's audit entry.
-const SUBJECTS: [&str; 13] = [
+const SUBJECTS: [&str; 16] = [
+    "bank",
     "candidate",
     "district",
+    "districts",
     "exam",
+    "exams",
     "false_leads",
     "file",
     "list",

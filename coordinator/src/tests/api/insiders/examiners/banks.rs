@@ -34,7 +34,7 @@ async fn ask_to_share(board: &Board, file: &str, replaces: Option<u32>) -> Strin
     uploaded["papers"][0].as_str().unwrap().to_owned()
 }
 
-async fn share(board: &Board, file: &str, replaces: Option<u32>) -> String {
+pub(super) async fn share(board: &Board, file: &str, replaces: Option<u32>) -> String {
     let paper = ask_to_share(board, file, replaces).await;
     board.approve().await;
     // Until each paper has its check value, the leader sets no sitting's gate, not even the board's.

@@ -1,0 +1,173 @@
+//! The report by topic and by group: for one exam as one of its tabs, and for several on a page of its own.
+
+use ops_api::{
+    prepare::exams::ExamRow,
+    publish::reports::{
+        ANSWERS_MIN, ExamsReport, Figure, GetReport, Grouping, ListReportChoices, QUESTIONS_MIN,
+        ReportChoices, ReportRow,
+    },
+};
+use service::ErrorKind;
+
+use crate::{pages::prepare::exams, prelude::*};
+
+/// The percentages at which a cell's shade changes.
+const SHADES: [f64; 4] = [35.0, 50.0, 65.0, 80.0];
+
+#[derive(Template)]
+#[template(path = "publish/reports/several.html")]
+struct Several<'a> {
+    cx: &'a Context,
+    choices: ReportChoices,
+    /// `None` until the form is sent.
+    outcome: Option<Result<ExamsReport, String>>,
+}
+
+#[derive(Template)]
+#[template(path = "publish/reports/exam.html")]
+struct OfExam<'a> {
+    cx: &'a Context,
+    exam: &'a ExamRow,
+    outcome: Option<Result<ExamsReport, String>>,
+}
+
+fn request(form: &Form) -> GetReport {
+    let given = |text: String| Some(text).filter(|text| !text.is_empty());
+    GetReport {
+        exams: given([form.all("exam"), form.all("test")].concat().join(",")),
+        bank: given(form.text("bank")),
+        districts: given(form.all("in").join(",")),
+        first_day: given(form.text("first_day")),
+        last_day: given(form.text("last_day")),
+        topics: given(form.text("topics")),
+        groups: given(form.text("groups")),
+        gain: Some(form.has("gain")),
+        join_by_name: Some(form.has("by_name")),
+    }
+}
+
+/// Returns a choice that cannot be reported as a message, so that the page keeps its form.
+async fn outcome(cx: &Context) -> Result<Result<ExamsReport, String>, ServiceError> {
+    match cx.call(request(&cx.form)).await {
+        Err(error) if matches!(error.kind, ErrorKind::BadRequest | ErrorKind::Conflict) => {
+            Ok(Err(error.to_string()))
+        }
+        other => other.map(Ok),
+    }
+}
+
+pub(crate) async fn several(cx: Context) -> PageResult {
+    let outcome = if cx.form.has("show") {
+        Some(outcome(&cx).await?)
+    } else {
+        None
+    };
+    let choices = cx.call(ListReportChoices {}).await?;
+    Reply::page(
+        t("report.report"),
+        &Several {
+            cx: &cx,
+            choices,
+            outcome,
+        },
+    )
+}
+
+pub(crate) async fn of_exam(cx: Context) -> PageResult {
+    let (cx, exam) = (&cx, &exams::named(&cx).await?);
+    let outcome = Some(outcome(cx).await?);
+    Reply::page(
+        format!("{}: {}", t("report.report"), exam.title),
+        &OfExam { cx, exam, outcome },
+    )
+}
+
+pub(crate) async fn file(cx: Context) -> PageResult {
+    let report = cx.call(request(&cx.form)).await?;
+    blocking::run(move || Reply::workbook("report", export::report::workbook(&report))).await?
+}
+
+/// Returns the address of the workbook for the report that the page shows.
+fn file_address(cx: &Context) -> String {
+    let fields = cx.form.with_prefix("");
+    let fields =
+        fields.map(|(name, value)| format!("{}={}", name.percent_encoded(), value.percent_encoded()));
+    format!("/report/file?{}", fields.collect::<Vec<_>>().join("&"))
+}
+
+fn is_ticked(cx: &Context, field: &str, value: &str) -> bool {
+    cx.form.all(field).iter().any(|own| own == value)
+}
+
+fn kind_name(kind: &str) -> String {
+    match kind {
+        "topic" => t("report.topic").into(),
+        "unit" => t("report.unit").into(),
+        "outcome" => t("report.outcome").into(),
+        "section" => t("report.section").into(),
+        "bloom" => t("report.bloom").into(),
+        other => other.capitalised(),
+    }
+}
+
+fn grouping_name(grouping: &Grouping) -> String {
+    grouping.label().capitalised()
+}
+
+/// Returns the rows of the table. The row of everybody is left out if it would repeat the only group.
+fn rows(found: &ExamsReport) -> impl Iterator<Item = (bool, &ReportRow)> {
+    let everybody = found
+        .report
+        .everybody
+        .iter()
+        .filter(|_| found.report.groups.len() != 1);
+    let groups = found.report.groups.iter();
+    everybody
+        .map(|row| (true, row))
+        .chain(groups.map(|row| (false, row)))
+}
+
+/// Returns a row's figures, the total first, each with whether it is the weakest topic.
+fn cells(row: &ReportRow) -> impl Iterator<Item = (Option<Figure>, bool)> {
+    let topics = row.topics.iter().enumerate();
+    let topics = topics.map(|(index, figure)| (*figure, row.weakest == Some(index)));
+    std::iter::once((Some(row.total), false)).chain(topics)
+}
+
+fn shade(figure: &Figure) -> String {
+    if figure.is_too_few {
+        return "few".into();
+    }
+    SHADES
+        .iter()
+        .filter(|least| figure.percent.round() >= **least)
+        .count()
+        .to_string()
+}
+
+fn percent(figure: &Figure) -> i64 {
+    figure.percent.round() as i64
+}
+
+/// Subtracts the rounded percentages, so that the three numbers on the page agree.
+fn gain(figure: &Figure) -> Option<Text> {
+    let before = figure.before?.round() as i64;
+    Some(
+        t("report.gain_from")
+            .with("gain", format!("{:+}", percent(figure) - before))
+            .with("before", before),
+    )
+}
+
+fn headline(found: &ExamsReport) -> Option<Text> {
+    let everybody = found.report.everybody.as_ref()?;
+    let figure = everybody.topics[everybody.weakest?]?;
+    let text = t("report.weakest_is").with("topic", found.report.weakest_of(everybody)?);
+    Some(text.with("percent", percent(&figure)))
+}
+
+fn about_too_few() -> Text {
+    t("report.about_too_few")
+        .with("questions", QUESTIONS_MIN)
+        .with("answers", ANSWERS_MIN)
+}

@@ -1,0 +1,45 @@
+//! What a reader must know about a report's figures, in English.
+
+use papers::plural::counted;
+
+use super::Report;
+
+impl Report {
+    /// Returns a sentence for each kind of people who are left out, and for each doubt about those who count.
+    pub fn notes(&self) -> Vec<String> {
+        let left_out = [
+            (self.left_out.without_marks, "absent or without a result"),
+            (self.left_out.unmarked, "with answers that are not marked yet"),
+            (self.left_out.only_before, "with marks only before"),
+            (self.left_out.only_after, "with marks only after"),
+            (self.left_out.listed_once, "in only one of the lists"),
+        ];
+        let some = left_out.iter().filter(|(count, _)| *count > 0);
+        let some: Vec<_> = some.map(|(count, why)| format!("{count} {why}")).collect();
+        let mut notes = Vec::from_iter((!some.is_empty()).then(|| format!("Left out: {}.", some.join("; "))));
+        let doubts = [
+            (
+                self.with_other_questions,
+                "The questions before and after differ",
+                "so a gain may come from easier questions",
+            ),
+            (
+                self.joined_by_name,
+                "Only the name and the roll number match",
+                "so check that each is one person",
+            ),
+            (
+                self.with_other_name,
+                "The ID matches but the name differs",
+                "so check that each is one person",
+            ),
+        ];
+        for (count, what, advice) in doubts.into_iter().filter(|(count, ..)| *count > 0) {
+            notes.push(format!(
+                "{what} for {}, {advice}.",
+                counted(count, "person", "people")
+            ));
+        }
+        notes
+    }
+}

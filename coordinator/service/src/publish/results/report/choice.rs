@@ -1,0 +1,252 @@
+//! Decides which exams a report covers. The gate leaves a report's parameters to this module, so the wall around tests is here.
+
+use std::collections::{BTreeSet, HashSet};
+
+use exams::fold;
+use ops_api::{
+    Permission,
+    publish::reports::{GetReport, OFFERED_EXAMS_MAX, REPORTED_EXAMS_MAX, ReportChoices, ReportedExam},
+};
+use protocol::{
+    exam::ExamId,
+    hall::Day,
+    ids::{DistrictId, PaperRef},
+    time::Instant,
+};
+use state::{State, exam::Exam};
+
+use crate::{
+    Caller, Service, ServiceError, lookup,
+    prepare::{questions, shared_banks},
+    query,
+};
+
+/// The exams of one report, and the counts of what it leaves out.
+#[derive(Default)]
+pub(super) struct Choice {
+    /// The oldest comes first.
+    pub(super) exams: Vec<Chosen>,
+    /// Empty for all districts.
+    districts: BTreeSet<DistrictId>,
+    pub(super) open_sittings: usize,
+    pub(super) sealed: usize,
+    pub(super) hidden: usize,
+}
+
+pub(super) struct Chosen {
+    pub(super) id: ExamId,
+    pub(super) row: ReportedExam,
+    pub(super) is_test: bool,
+    /// The papers that were sat in its closed sittings.
+    pub(super) papers: BTreeSet<PaperRef>,
+    is_hidden: bool,
+    is_sealed: bool,
+    open_sittings: usize,
+}
+
+fn may_report(state: &State, caller: &Caller, exam: ExamId) -> bool {
+    match caller.examiner() {
+        Some(examiner) => state.runs_test(examiner, exam),
+        None if caller.has(Permission::Records) => true,
+        None => state
+            .test(exam)
+            .is_some_and(|test| caller.scope(Permission::Candidates).sees(test.district)),
+    }
+}
+
+fn is_closed(state: &State, exam: ExamId) -> bool {
+    state.sittings_in(Some(exam)).any(|one| state.is_closed(one.id))
+}
+
+fn row(state: &State, exam: &Exam) -> ReportedExam {
+    let terms = state.originals_in(exam.id()).flat_map(|one| state.all_terms(one));
+    ReportedExam {
+        name: exam.name.clone(),
+        title: exam.settings.title.clone(),
+        district: state
+            .test(exam.id())
+            .map(|test| query::district_name(state, test.district))
+            .unwrap_or_default(),
+        opens: terms.map(|terms| terms.opens().0).min().unwrap_or_default(),
+    }
+}
+
+fn districts<'a>(
+    state: &'a State,
+    caller: &Caller,
+) -> impl Iterator<Item = (DistrictId, &'a state::DistrictRow)> + use<'a> {
+    let scope = caller.scope(Permission::Candidates);
+    state.districts().filter(move |(id, _)| scope.sees(*id))
+}
+
+pub(super) fn offered(state: &State, caller: &Caller) -> ReportChoices {
+    let own = state.exams_where(|id| may_report(state, caller, id) && !state.is_hidden(id));
+    let closed = own.into_iter().filter(|exam| is_closed(state, exam.id()));
+    let banks: BTreeSet<_> = shared_banks::readable(state, caller)
+        .into_iter()
+        .map(|(title, _)| title)
+        .collect();
+    ReportChoices {
+        exams: closed
+            .take(OFFERED_EXAMS_MAX)
+            .map(|exam| row(state, exam))
+            .collect(),
+        banks: banks.into_iter().collect(),
+        districts: districts(state, caller)
+            .map(|(_, row)| row.name.clone())
+            .collect(),
+    }
+}
+
+impl Choice {
+    /// Blocks the thread, because it opens the papers to compare them with a bank.
+    pub(super) fn new(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Self, ServiceError> {
+        let days = parse_day(asked.first_day.as_deref())?.unwrap_or(Day(i64::MIN))
+            ..=parse_day(asked.last_day.as_deref())?.unwrap_or(Day(i64::MAX));
+        let (mut exams, districts) = service.centre.read(|state| {
+            let districts = listed(asked.districts.as_deref()).map(|name| district(state, caller, name));
+            let districts = districts.collect::<Result<BTreeSet<_>, _>>()?;
+            let mut all = exams(state, caller, asked)?;
+            all.retain(|exam| {
+                districts.is_empty()
+                    || state
+                        .test(exam.id())
+                        .is_none_or(|test| districts.contains(&test.district))
+            });
+            let all = all.into_iter().map(|exam| Chosen::new(state, exam));
+            let in_time = all.filter(|exam| days.contains(&Day::of(Instant(exam.row.opens))));
+            Ok::<_, ServiceError>((in_time.collect::<Vec<_>>(), districts))
+        })?;
+        let sealed = exams.extract_if(.., |exam| exam.is_sealed).count();
+        if let Some(title) = asked.bank.as_deref().filter(|title| !title.is_empty()) {
+            let bank = bank(service, caller, title)?;
+            exams.retain(|exam| exam.is_from(service, &bank));
+        }
+        let is_named = listed(asked.exams.as_deref()).next().is_some();
+        let hidden = exams.extract_if(.., |exam| exam.is_hidden && !is_named).count();
+        if exams.len() > REPORTED_EXAMS_MAX {
+            return Err(ServiceError::bad_request(format!(
+                "that makes {} exams, and a report covers at most {REPORTED_EXAMS_MAX}; choose fewer days or districts",
+                exams.len()
+            )));
+        }
+        exams.sort_by_key(|exam| exam.row.opens);
+        let open_sittings = exams.iter().map(|exam| exam.open_sittings).sum();
+        Ok(Self {
+            exams,
+            districts,
+            open_sittings,
+            sealed,
+            hidden,
+        })
+    }
+
+    pub(super) fn has_district(&self, id: DistrictId) -> bool {
+        self.districts.is_empty() || self.districts.contains(&id)
+    }
+}
+
+impl Chosen {
+    fn new(state: &State, exam: &Exam) -> Self {
+        let id = exam.id();
+        let sat = state
+            .sittings_of(exam)
+            .filter(|one| state.is_closed(one.id) && state.has_answers(one.id));
+        let papers: BTreeSet<_> = sat.map(|one| one.paper).collect();
+        Self {
+            id,
+            row: row(state, exam),
+            is_test: state.slips_since(id).is_some(),
+            is_hidden: state.is_hidden(id),
+            is_sealed: papers.iter().any(|paper| state.sealed_by_exam(*paper).is_some()),
+            open_sittings: state
+                .originals_in(id)
+                .filter(|one| !state.is_closed(one.id))
+                .count(),
+            papers,
+        }
+    }
+
+    /// Whether most of its questions are in `bank`. Asking for all would lose a test after one question of the bank was mended.
+    fn is_from(&self, service: &Service, bank: &HashSet<u64>) -> bool {
+        let own = self
+            .papers
+            .iter()
+            .flat_map(|paper| questions::first_prints(service, *paper).into_values());
+        let own: HashSet<_> = own.collect();
+        2 * own.intersection(bank).count() > own.len()
+    }
+}
+
+fn listed(names: Option<&str>) -> impl Iterator<Item = &str> {
+    names
+        .unwrap_or_default()
+        .split(',')
+        .map(str::trim)
+        .filter(|name| !name.is_empty())
+}
+
+/// Returns the named exams, or else all closed tests, in the order of their creation.
+fn exams<'a>(state: &'a State, caller: &Caller, asked: &GetReport) -> Result<Vec<&'a Exam>, ServiceError> {
+    let mut named = HashSet::new();
+    for name in listed(asked.exams.as_deref()) {
+        let id = ExamId::of(&name.to_ascii_lowercase());
+        if state.exam(id).is_none() || !may_report(state, caller, id) {
+            return Err(lookup::unknown_exam(name));
+        }
+        if !is_closed(state, id) {
+            return Err(ServiceError::conflict(format!(
+                "{name} has no marks until it is closed; leave it out"
+            )));
+        }
+        named.insert(id);
+    }
+    let mut all = state.exams_where(|id| {
+        named.contains(&id)
+            || (named.is_empty()
+                && may_report(state, caller, id)
+                && state.slips_since(id).is_some()
+                && is_closed(state, id))
+    });
+    all.reverse();
+    Ok(all)
+}
+
+fn district(state: &State, caller: &Caller, name: &str) -> Result<DistrictId, ServiceError> {
+    let found = districts(state, caller).find(|(_, row)| fold(&row.name) == fold(name));
+    found.map(|(id, _)| id).ok_or_else(|| {
+        ServiceError::not_found(format!(
+            "there is no district {}; check its spelling",
+            name.escape_debug()
+        ))
+    })
+}
+
+/// Returns the fingerprints of all banks that have this title.
+fn bank(service: &Service, caller: &Caller, title: &str) -> Result<HashSet<u64>, ServiceError> {
+    let mut banks = service.centre.read(|state| shared_banks::readable(state, caller));
+    banks.retain(|(own, _)| fold(own) == fold(title));
+    if banks.is_empty() {
+        return Err(ServiceError::not_found(format!(
+            "there is no bank {}; give its title",
+            title.escape_debug()
+        )));
+    }
+    let papers = banks.into_iter().flat_map(|(_, papers)| papers);
+    Ok(papers
+        .flat_map(|paper| questions::first_prints(service, paper).into_values())
+        .collect())
+}
+
+fn parse_day(text: Option<&str>) -> Result<Option<Day>, ServiceError> {
+    let parse = |text: &str| {
+        let noon = format!("{text}T06:30:00Z").parse::<jiff::Timestamp>();
+        noon.map(|at| Day::of(Instant(at.as_millisecond()))).map_err(|_| {
+            ServiceError::bad_request(format!(
+                "`{}` is no day; write it as 2027-01-31",
+                text.escape_debug()
+            ))
+        })
+    };
+    text.filter(|text| !text.is_empty()).map(parse).transpose()
+}

@@ -190,10 +190,8 @@ impl Catalogue {
                 }
             }
         }
-        let withdrawn = &catalogue.withdrawn;
-        catalogue
-            .releases
-            .retain(|paper, _| !withdrawn.contains_key(paper));
+        let (releases, withdrawn) = (&mut catalogue.releases, &catalogue.withdrawn);
+        releases.retain(|paper, _| !withdrawn.contains_key(paper));
         catalogue
     }
 

@@ -18,6 +18,8 @@ const ALLOWED = [
   [/^Get \/(batches|exams|exams\/\{exam\}(\/marking)?)$/u, `${WATCHERS} content marker`],
   [/ \/tests$/u, WATCHERS],
   [/ \/banks/u, "officer"],
+  [/slips\/hall-code$/u, "district officer"],
+  [/\/report(\/file)?$/u, "district officer auditor"],
   [/one-pc|slips|make-up|draws| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
   [/portal\/(invite|remove)| \/time$/u, "officer engineer"],
   [/ \/portal$/u, "viewer officer engineer auditor"],

@@ -113,13 +113,11 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
                 request.warning = risks::of_removal(state, departure.node);
             })
         }
-        SubjectCommand::Cases(CaseCommand::Dismiss(ids, _)) => {
-            let exam_of = |sitting| state.sitting(sitting).and_then(Sitting::exam_name);
-            let first = ids.first().and_then(|id| exam_of(id.sitting));
-            let exam = first.filter(|_| ids.iter().all(|id| exam_of(id.sitting) == first));
-            Declaration::new(ActKind::Dismissal, exam)
-                .with(|request| request.cases = ids.iter().map(ToString::to_string).collect())
-        }
+        SubjectCommand::Cases(CaseCommand::Dismiss(ids, _)) => Declaration::new(
+            ActKind::Dismissal,
+            common_exam(state, ids.iter().map(|id| id.sitting)),
+        )
+        .with(|request| request.cases = ids.iter().map(ToString::to_string).collect()),
         SubjectCommand::Debarments(command) => Declaration::new(ActKind::Debarment, None).preview(compute(
             service,
             command,
@@ -144,6 +142,13 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),
         _ => undeclared(),
     }
+}
+
+/// Returns the name of the exam to which all of `sittings` belong, if there is one.
+fn common_exam(state: &State, sittings: impl Iterator<Item = protocol::ids::SittingId>) -> Option<&str> {
+    let mut exams = sittings.map(|id| state.sitting(id).and_then(Sitting::exam_name));
+    let first = exams.next()?;
+    first.filter(|_| exams.all(|other| other == first))
 }
 
 fn of_test<'a>(state: &State, command: &ExaminerCommand) -> Declaration<'a> {

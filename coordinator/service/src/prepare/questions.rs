@@ -34,7 +34,10 @@ pub(crate) use self::{
 use crate::{Service, ServiceError, prepare::pools::Pool};
 
 /// Returns each question's fingerprint in the first of its paper's languages.
-pub(crate) fn first_prints(service: &Service, paper: protocol::ids::PaperRef) -> BTreeMap<protocol::ids::ItemNo, u64> {
+pub(crate) fn first_prints(
+    service: &Service,
+    paper: protocol::ids::PaperRef,
+) -> BTreeMap<protocol::ids::ItemNo, u64> {
     let mut all = BTreeMap::new();
     for print in index::of_paper(service, paper).iter() {
         all.entry(print.item).or_insert(print.hash);

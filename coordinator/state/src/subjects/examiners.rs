@@ -19,6 +19,7 @@ use protocol::{
     exam::ExamId,
     hash::Hash,
     ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
+    sitting::Sitting,
 };
 use serde::{Deserialize, Serialize};
 
@@ -173,7 +174,7 @@ impl State {
     }
 
     pub fn runs_sitting(&self, examiner: ExaminerId, sitting: SittingId) -> bool {
-        let exam = self.sitting(sitting).and_then(|one| one.exam());
+        let exam = self.sitting(sitting).and_then(Sitting::exam);
         exam.is_some_and(|exam| self.runs_test(examiner, exam))
     }
 

@@ -52,8 +52,7 @@ pub async fn start(
     let catalogue = backend.feed().catalogue();
     let candidate = candidate(&backend, &catalogue, &claims)?;
     let sitting = sitting_of(&backend, &catalogue, SittingId(id), candidate, &claims)?;
-    let notice = notice(&catalogue, sitting)?;
-    let district = district(&catalogue)?;
+    let (notice, district) = (notice(&catalogue, sitting)?, district(&catalogue)?);
     let key = AttemptKey {
         sitting: sitting.id,
         candidate: candidate.id,

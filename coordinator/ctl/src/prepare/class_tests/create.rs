@@ -73,7 +73,9 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
 
 fn request(options: &CreateOptions, output: &Output) -> Result<NewClassTest, Failure> {
     let (people, remarks) = people(options, &Electives::new())?;
-    remarks.iter().for_each(|remark| output.warn(remark));
+    for remark in &remarks {
+        output.warn(remark);
+    }
     let questions = if !options.bank.is_empty() {
         Some(ClassQuestions::Papers(options.bank.clone()))
     } else if options.file.is_empty() {

@@ -129,7 +129,7 @@ fn exam_of(bank: &[Question], test: &Test) -> Exam {
             Fate::Sat(2) | Fate::Absent => absentee(number, 1),
             Fate::Withheld => sheet(number, 1, &choices),
             Fate::Sat(paper) => with(absentee(number, paper as u32 + 1), |one| {
-                one.attempts.push(sat(paper as u32 + 1))
+                one.attempts.push(sat(paper as u32 + 1));
             }),
         });
     }
@@ -137,10 +137,10 @@ fn exam_of(bank: &[Question], test: &Test) -> Exam {
     let named: Vec<_> = made_up.iter().map(|(number, _)| *number).collect();
     exam.resit(&keys[2], &named, made_up);
     exam.correct("1v1", |set| {
-        item(&mut set.common, 1).key = Key::Choice(OptionId(4))
+        item(&mut set.common, 1).key = Key::Choice(OptionId(4));
     });
     exam.correct("2v1", |set| {
-        item(&mut set.common, 2).standing = ItemStatus::Dropped
+        item(&mut set.common, 2).standing = ItemStatus::Dropped;
     });
     exam.order(Hold::Withhold, &withheld);
     exam

@@ -28,7 +28,7 @@ impl State {
             .filter(|one| one.districts.contains(&district) && self.claims_its_days(one));
         let held = own
             .map(|one| self.terms(one, district))
-            .filter(|terms| terms.takes_place());
+            .filter(crate::Terms::takes_place);
         held.flat_map(|terms| {
             let last = terms.closes().plus_ms(terms.planned.duration_ms.into());
             Day::between(terms.opens().max(from), last.min(until))

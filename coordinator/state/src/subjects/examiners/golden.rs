@@ -70,7 +70,7 @@ pub(super) fn new_test(name: &str, owner: ExaminerId) -> NewTest {
     }
 }
 
-pub(super) fn blueprint() -> Box<Blueprint> {
+pub(super) fn blueprint() -> Blueprint {
     let row = BlueprintRow {
         section: "s".into(),
         tags: vec!["u".into()],
@@ -78,13 +78,13 @@ pub(super) fn blueprint() -> Box<Blueprint> {
         elective: None,
         questions: 2,
     };
-    Box::new(Blueprint {
+    Blueprint {
         title: "t".into(),
         papers: 1,
         rows: vec![row],
         penalty: None,
         reuse: true,
-    })
+    }
 }
 
 /// Returns the state that takes the golden commands. Esha has the sealed paper `1v1` in it.
@@ -134,7 +134,7 @@ pub(crate) fn golden() -> Golden {
             ),
             (
                 "1b 03 01 01 0101 0174 01 01 0173 010175 010131 00 02 00 01",
-                Examiners(ExaminerCommand::Draw(ESHA, [PAPER].into(), blueprint())),
+                Examiners(ExaminerCommand::Draw(ESHA, [PAPER].into(), blueprint().into())),
                 "level 12|draw papers|t: 1 × 2 questions from 1v1||",
             ),
             (

@@ -155,7 +155,11 @@ fn commands(mine: Held, named: Held) -> Vec<Command> {
         plan(mine.name, named.spare, MUMBAI),
         plan(named.name, mine.spare, MUMBAI),
         own(ExaminerCommand::ReserveNumbers(named.exam(), 1)),
-        own(ExaminerCommand::Draw(ESHA, [named.spare].into(), blueprint())),
+        own(ExaminerCommand::Draw(
+            ESHA,
+            [named.spare].into(),
+            blueprint().into(),
+        )),
         Command::Subject(SubjectCommand::Slips(SlipCommand::Hide(named.exam(), true))),
         act(ExaminerCommand::SetOptions(named.exam(), TestOptions::default())),
         act(ExaminerCommand::SetColleagues(named.exam(), [FARID].into())),
@@ -212,7 +216,7 @@ fn an_examiner_issues_no_command_that_is_not_on_the_list() {
 #[test]
 fn not_even_an_officer_mixes_a_test_with_an_exam_of_the_board() {
     let (state, [test, _, board]) = three_sides();
-    let draw = BankCommand::Draw([test.spare].into(), blueprint());
+    let draw = BankCommand::Draw([test.spare].into(), blueprint().into());
     for command in [
         register(board.exam(), test.person),
         plan(board.name, test.spare, MUMBAI),

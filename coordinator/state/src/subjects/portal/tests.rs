@@ -249,7 +249,7 @@ fn the_newest_version_of_an_objection_counts_once_in_whatever_order_it_is_collec
             apart.apply(collect(one));
         }
         together.apply(collect(&all));
-        for mut world in [apart, together] {
+        for world in [&mut apart, &mut together] {
             assert_eq!(
                 world.state.objections((tet(), 1), Unbounded).collect::<Vec<_>>(),
                 [(ASHA, &withdrawn)]

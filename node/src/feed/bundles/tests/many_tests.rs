@@ -24,7 +24,7 @@ async fn a_bundle_imports_and_the_feed_does_not_grow_with_past_tests() {
         let count = entries.len();
         let file = bundle_for("Pune", entries, Instant(60_000 * i64::from(round + 1)));
 
-        let begun = std::time::Instant::now();
+        let begun = tokio::time::Instant::now();
         assert!(!import(&bundles, &file).await.unwrap().older);
         println!("{last} tests: the import took {:?}", begun.elapsed());
         let catalogue = feed.catalogue();

@@ -61,14 +61,13 @@ fn stage(operation: &str) -> Stage {
         | "PreviewChange" | "PreviewDraw" | "ReadBank" | "RegisterAgain" | "RegisterNames" | "RenewSlip"
         | "ReplacePaper" | "SetColleagues" | "SetTestOptions" | "StartNow" => Stage::Planned,
         "ListDraws" | "TracePaper" => Stage::Drawn,
-        "GetReport" | "ListReportChoices" => Stage::Closed,
         "EndEarly" | "GetTestAttendance" | "MakeTestSheets" | "ReplaceTestCode" => Stage::Open,
         "CloseExam" | "CloseTest" | "GetProgress" | "GetSitting" | "PreviewClosing" => Stage::Sat,
         "AdmitException" | "AnalyseItems" | "CheckClassTest" | "CorrectKey" | "CreateClassTest" | "GetEnding"
         | "GetResultProgress" | "ListArrivals" | "ListEditions" | "ListRules" | "PlanMakeUp" | "PreviewException"
         | "PreviewKey" | "PreviewRules" | "SetRules"
         | "ExplainResult" | "ExportExamResults" | "GetShownMarks" | "ListExamResults" | "ListMarkedSheets"
-        | "GetMarkList" | "ListExplanations" | "ShowMarks" | "SummariseExam" => Stage::Closed,
+        | "GetMarkList" | "GetReport" | "ListReportChoices" | "ListExplanations" | "ShowMarks" | "SummariseExam" => Stage::Closed,
         "GetMarkedQuestion" | "GetMarkingStatus" | "GetScript" | "GiveMark" => Stage::Essays,
         "DecideReview" | "ListReviews" => Stage::Disputed,
         "PreviewSharedKey" | "ShareKey" => Stage::MadeUp,

@@ -145,7 +145,7 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
 }
 
 /// Returns the name of the exam to which all of `sittings` belong, if there is one.
-fn common_exam(state: &State, sittings: impl Iterator<Item = protocol::ids::SittingId>) -> Option<&str> {
+fn common_exam(state: &State, sittings: impl Iterator<Item = SittingId>) -> Option<&str> {
     let mut exams = sittings.map(|id| state.sitting(id).and_then(Sitting::exam_name));
     let first = exams.next()?;
     first.filter(|_| exams.all(|other| other == first))

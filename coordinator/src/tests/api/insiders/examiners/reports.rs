@@ -1,11 +1,18 @@
 //! Who gets a report on which exams, and that it follows the marks. The crate `results` tests its arithmetic.
 
-use protocol::{ids::DistrictId, role::Role};
+use protocol::{
+    ids::{DistrictId, OptionId},
+    response::Response,
+    role::Role,
+};
 use serde_json::{Value, json};
 use state::Profile;
 
 use super::{
-    super::board::{Board, RIGHT, WRONG, refused},
+    super::{
+        board::{Board, RIGHT, WRONG, refused},
+        hall::{answered, submitted},
+    },
     ESHA, FARID, Held, QUIZ,
 };
 
@@ -118,6 +125,45 @@ async fn a_report_joins_the_tests_that_its_caller_may_see() {
     assert_eq!(
         table(&corrected),
         ["Gita Gore: 67 50 100", "Hari Hande: 33 0 100"]
+    );
+    board.stop().await;
+}
+
+/// For 1,000 tests, run `PARIKSHA_FULL=1 PARIKSHA_TESTS_VERBOSE=1 tests/run unit coordinator many_tests_of_forty`.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_report_covers_many_tests_of_forty() {
+    let is_full = std::env::var("PARIKSHA_FULL").is_ok_and(|value| value == "1");
+    let (count, board) = (if is_full { 1_000 } else { 3 }, Board::with_examiners().await);
+    let rows: Vec<_> = (1..=30)
+        .map(|no| format!("Unit {},A,Question #{no}#?,Yes,No", no % 5))
+        .collect();
+    let bank = super::banks::share(&board, &format!("unit,key,stem,a,b\n{}", rows.join("\n")), None).await;
+    for number in 0..count {
+        let mut body = Board::test_body(&format!("Training {number}"), &bank);
+        let people = (0..40).map(|index| json!({ "person": { "name": format!("Teacher {index}") } }));
+        body["people"]["list"] = people.collect();
+        let test = board.hold_with(ESHA, body).await;
+        for id in &test.people {
+            // Everybody is wrong in unit 0, and right in the others.
+            let given = |no: u16| Response::Choice(OptionId(if no.is_multiple_of(5) { 2 } else { 1 }));
+            let mut events = vec![board.started(test.sitting)];
+            events.extend((1..=30).map(|no| answered(no, no.into(), given(no), false)));
+            events.push(submitted());
+            board.record(0, (test.sitting, *id), events).await;
+        }
+        board.close_test(&test).await;
+    }
+    let begun = tokio::time::Instant::now();
+    let found = board
+        .get("asha", "report?bank=Training&groups=district")
+        .await
+        .unwrap();
+    println!("the report on {count} tests took {:?}", begun.elapsed());
+    let (report, total) = (&found["report"], &found["report"]["everybody"]["total"]);
+    assert_eq!(report["topics"][0], "Unit 0");
+    assert_eq!(
+        json!([total["percent"], total["people"], total["questions"]]),
+        json!([80.0, 40 * count, 30])
     );
     board.stop().await;
 }

@@ -114,6 +114,7 @@ fn bodies(operation: &str, own: &Target, named: &Target) -> Vec<Value> {
             let ticket = own.token.as_str().unwrap_or_default();
             json!({ "ticket": ticket, "marks": "2", "max": "10", "revision": 0 })
         }
+        "CloseTest" => json!({ "without_missing": true }),
         "HideExam" => json!({ "is_hidden": true }),
         "ImportPaper" => json!(QUIZ),
         "PlanMakeUp" => json!({ "candidates": [own.test.people[0]], "paper": named.spare, "opens": later() }),

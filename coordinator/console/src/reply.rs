@@ -67,7 +67,11 @@ impl Reply {
     }
 
     pub(crate) fn workbook(name: &str, bytes: Result<Vec<u8>, export::Error>) -> PageResult {
-        let chunks = std::iter::once(Ok(bytes.map_err(ServiceError::fault)?));
+        let bytes = bytes.map_err(|why| match why {
+            export::Error::TermTooLarge { .. } => ServiceError::bad_request(why.to_string()),
+            _ => ServiceError::fault(why),
+        })?;
+        let chunks = std::iter::once(Ok(bytes));
         Ok(Self::File(
             format!("{name}.xlsx"),
             Download::new(

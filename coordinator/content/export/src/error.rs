@@ -15,6 +15,8 @@ pub enum Error {
     /// There are more codes than this limit, so the workbook could not be read back to make admit cards.
     #[error("a workbook holds at most {0} access codes; write a .csv file")]
     TooManyCodes(usize),
+    #[error("{people} people in {tests} tests are too many for one workbook; choose fewer tests")]
+    TermTooLarge { people: usize, tests: usize },
     #[error("a row is longer than any should be")]
     RowTooLong,
     /// The CSV ends before its header line or within a row.

@@ -5,6 +5,7 @@
 
 mod builder;
 mod figures;
+mod known_sums;
 mod marks;
 mod notes;
 mod people;
@@ -13,6 +14,6 @@ pub mod topics;
 pub use self::{
     builder::{Builder, Member},
     figures::{ANSWERS_MIN, Figure, GROUPS_MAX, Group, Grouping, LeftOut, QUESTIONS_MIN, Report, ReportRow},
-    marks::{OwnTopic, PaperFacts, own_topics},
+    marks::{OwnTopic, PaperFacts, Shown, own_topics},
     people::{Listing, Matching, People},
 };

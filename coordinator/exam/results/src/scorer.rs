@@ -329,6 +329,12 @@ impl<'a> Form<'a> {
         self.parts.iter().flat_map(|part| &part.items).copied()
     }
 
+    /// Returns the items in the order of [`Self::items`], each with the index of its section.
+    pub(crate) fn items_with_sections(&self) -> impl Iterator<Item = (usize, ItemNo)> {
+        let sections = self.parts.iter().enumerate();
+        sections.flat_map(|(index, part)| part.items.iter().map(move |(no, _)| (index, *no)))
+    }
+
     /// Returns the marks of each of [`Self::items`], in the units of [`fine`]. No section is scaled up.
     pub(crate) fn item_marks(&self, attempt: &Attempt, marks: &[Mark]) -> impl Iterator<Item = i128> {
         let special = self.special_items(attempt, marks);

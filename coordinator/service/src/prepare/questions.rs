@@ -23,7 +23,10 @@ use std::{
 };
 
 use papers::ItemKey;
-use protocol::paper::{Item, Paper};
+use protocol::{
+    ids::{ItemNo, PaperRef},
+    paper::{Item, Paper},
+};
 
 use self::decisions::{Decision, Verdict};
 pub(crate) use self::{
@@ -33,14 +36,30 @@ pub(crate) use self::{
 };
 use crate::{Service, ServiceError, prepare::pools::Pool};
 
-/// Returns each question's fingerprint in the first of its paper's languages.
-pub(crate) fn first_prints(
-    service: &Service,
-    paper: protocol::ids::PaperRef,
-) -> BTreeMap<protocol::ids::ItemNo, u64> {
-    let mut all = BTreeMap::new();
+/// Gives each question one number, which is the same for questions that share their words in any language.
+#[derive(Default)]
+pub(crate) struct Identities(HashMap<u64, u64>);
+
+impl Identities {
+    /// Returns the number of each question of `paper`, and remembers its fingerprints for later papers.
+    pub(crate) fn of_paper(&mut self, service: &Service, paper: PaperRef) -> BTreeMap<ItemNo, u64> {
+        let each = prints_by_item(service, paper).into_iter().map(|(item, prints)| {
+            let known = prints.iter().find_map(|print| self.0.get(print));
+            let number = *known.unwrap_or(&prints[0]);
+            for print in prints {
+                self.0.entry(print).or_insert(number);
+            }
+            (item, number)
+        });
+        each.collect()
+    }
+}
+
+/// Returns each question's fingerprints, one for each of its languages.
+pub(crate) fn prints_by_item(service: &Service, paper: PaperRef) -> BTreeMap<ItemNo, Vec<u64>> {
+    let mut all = BTreeMap::<_, Vec<_>>::new();
     for print in index::of_paper(service, paper).iter() {
-        all.entry(print.item).or_insert(print.hash);
+        all.entry(print.item).or_default().push(print.hash);
     }
     all
 }

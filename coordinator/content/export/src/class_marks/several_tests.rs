@@ -21,6 +21,9 @@ pub const TERM_TESTS_MAX: usize = 200;
 /// Above this product of people and tests the workbook has no total, because each pair takes two formulas.
 const PAIRS_MAX: usize = 100_000;
 
+/// The maximum product of people and tests in a workbook. Each pair takes about 40 bytes while it is made.
+const CELLS_MAX: usize = 2_000_000;
+
 /// One person in all tests.
 struct Row<'a> {
     /// Their entry in the latest test, or in the latest that has their ID.
@@ -36,6 +39,12 @@ pub fn term(tests: &[MarkList], matching: Matching) -> Result<Vec<u8>, Error> {
     let mut tests: Vec<_> = tests.iter().collect();
     tests.sort_by_key(|test| test.opens);
     let rows = matched(&tests, matching);
+    if rows.len() * tests.len() > CELLS_MAX {
+        return Err(Error::TermTooLarge {
+            people: rows.len(),
+            tests: tests.len(),
+        });
+    }
     let maxima: Vec<_> = tests.iter().copied().map(usual_maximum).collect();
     let mut all = person_columns(&rows.iter().map(|row| row.person).collect::<Vec<_>>());
     let first = all.len();

@@ -167,3 +167,16 @@ fn a_total_counts_an_absence_as_nothing_and_scales_another_papers_marks() {
     assert_eq!(weights.row(3, 'D'), "Weight|1|1|1");
     assert_eq!(weights.row(7, 'B'), "The total is out of|100");
 }
+
+#[test]
+fn a_term_of_too_many_people_and_tests_is_refused() {
+    let test = |index: u32| {
+        let people: Vec<_> = (0..51)
+            .map(|one| person(1 + index * 51 + one, "1", "Asha", None))
+            .collect();
+        list("Quiz", index.into(), &people)
+    };
+    let tests: Vec<_> = (0..200).map(test).collect();
+    let why = term(&tests, Matching::ByNumberOrId).unwrap_err().to_string();
+    assert!(why.starts_with("10200 people in 200 tests are too many"), "{why}");
+}

@@ -39,6 +39,8 @@ pub struct Builder {
     all: Vec<(Group, Vec<Sat>)>,
     /// The groupings that were found, each with its groups. Districts come first, then batches, and then columns.
     groupings: Vec<Groups>,
+    /// The index of each column's grouping, by its folded header.
+    by_header: HashMap<String, usize>,
 }
 
 #[derive(Debug)]
@@ -99,6 +101,7 @@ impl Builder {
             groupings: [Grouping::DISTRICT, Grouping::BATCH]
                 .map(|name| Groups::new(name.into()))
                 .into(),
+            by_header: HashMap::new(),
         }
     }
 
@@ -154,8 +157,8 @@ impl Builder {
             ),
         ];
         for (header, value) in member.columns.iter().filter(|(_, value)| !value.is_empty()) {
-            let name = format!("{}{header}", Grouping::COLUMN_PREFIX);
-            let index = self.find_grouping(&name).unwrap_or_else(|| {
+            let index = *self.by_header.entry(fold(header)).or_insert_with(|| {
+                let name = format!("{}{header}", Grouping::COLUMN_PREFIX);
                 self.groupings.push(Groups::new(name));
                 self.groupings.len() - 1
             });

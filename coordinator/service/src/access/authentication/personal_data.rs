@@ -1,6 +1,8 @@
 //! Audits access to candidates' personal data. The log records who read it, but none of the data itself, because
 //! nothing can be erased from a hash chain.
 
+use std::collections::HashSet;
+
 use daemon::Clock;
 use ops_api::{Parameters, PersonalData, Spec};
 use state::{State, access::AccessCommand};
@@ -9,7 +11,7 @@ use super::records::Recorded;
 use crate::{Caller, ErrorKind, Service, ServiceError};
 
 /// The request parameters that identify whose data was read. No other parameter is included in a read's audit entry.
-const SUBJECTS: [&str; 16] = [
+const SUBJECTS: [&str; 17] = [
     "bank",
     "candidate",
     "district",
@@ -18,6 +20,7 @@ const SUBJECTS: [&str; 16] = [
     "exams",
     "false_leads",
     "file",
+    "groups",
     "list",
     "log",
     "number",
@@ -40,9 +43,10 @@ impl Service {
         let PersonalData::Shows(what) = spec.personal_data else {
             return;
         };
-        let (by, what) = (caller.audit_name(), describe(what, parameters));
+        let (by, subjects) = (caller.audit_name(), subjects(parameters));
         let words = parameters.0.iter().find(|(name, _)| name == SEARCH_WORDS);
-        let key = blake3::hash(format!("{by:?} {what:?} {words:?}").as_bytes());
+        let key = blake3::hash(format!("{by:?} {what:?} {subjects:?} {words:?}").as_bytes());
+        let what = describe(what, &subjects);
         if !self
             .limits
             .readings
@@ -83,18 +87,35 @@ pub(super) fn reason(spec: Spec, error: &ServiceError) -> String {
     })
 }
 
-fn describe(what: &str, parameters: &Parameters) -> String {
+/// Returns the parameters that say whose data was read. A list loses its empty and repeated entries, which could push the others
+/// out of the audit entry.
+fn subjects(parameters: &Parameters) -> Vec<String> {
     let named = parameters
         .0
         .iter()
         .filter(|(name, _)| SUBJECTS.contains(&name.as_str()));
-    let text = named.fold(what.to_owned(), |text, (name, value)| {
-        format!("{text}, {name} {value}")
+    let each = named.map(|(name, value)| {
+        let mut seen = HashSet::from([String::new()]);
+        let entries = value.split(',').map(str::trim);
+        let entries: Vec<_> = entries
+            .filter(|entry| seen.insert(entry.to_lowercase()))
+            .collect();
+        format!(", {name} {}", entries.join(",")).replace(char::is_control, "")
     });
-    text.chars()
-        .filter(|sign| !sign.is_control())
-        .take(SUBJECT_CHARS_MAX)
-        .collect()
+    each.collect()
+}
+
+/// If the subjects do not fit into the entry, each gets the same share of it.
+fn describe(what: &str, subjects: &[String]) -> String {
+    let room = SUBJECT_CHARS_MAX.saturating_sub(what.chars().count());
+    let needed: usize = subjects.iter().map(|one| one.chars().count()).sum();
+    let share = if needed > room {
+        room / subjects.len()
+    } else {
+        room
+    };
+    let cut = subjects.iter().flat_map(|one| one.chars().take(share));
+    what.chars().chain(cut).collect()
 }
 
 #[cfg(test)]
@@ -102,6 +123,19 @@ mod tests {
     use ops_api::{Operation, machines::districts::AddDistrict, prepare::sittings::ReopenAttempt};
 
     use super::*;
+
+    #[test]
+    fn padding_does_not_keep_an_exam_out_of_the_entry() {
+        let parameters = [
+            ("bank", "x".repeat(300)),
+            ("exams", format!("{}tet", "a, A,,".repeat(100))),
+            ("groups", "person".into()),
+        ];
+        let parameters = Parameters(parameters.map(|(name, value)| (name.into(), value)).into());
+        let entry = describe("marks", &subjects(&parameters));
+        assert!(entry.ends_with("x, exams a,tet, groups person"), "{entry}");
+        assert!(entry.len() <= SUBJECT_CHARS_MAX);
+    }
 
     #[test]
     fn a_refusal_names_a_candidate_by_number_only() {

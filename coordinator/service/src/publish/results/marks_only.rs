@@ -5,10 +5,9 @@ use std::io::Write;
 
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use ops_api::publish::results::{ExamResult, SectionResult};
-use papers::answer_key::ItemStatus;
 use portal_format::marks::{self, Head, OwnMarks, Published, Rank, SectionMarks};
 use protocol::{exam::ExamId, time::Instant};
-use results::{Scorer, report::OwnTopic};
+use results::report::Shown;
 use state::shown_marks::{MARKS_BYTES_MAX, MarksOnly};
 
 use super::{explanations, stored, topics, view::View};
@@ -36,38 +35,12 @@ pub(super) fn is_current(service: &Service, view: &View, shown: &MarksOnly) -> R
 }
 
 fn with_topics(service: &Service, view: &View) -> Result<Vec<OwnMarks>, ServiceError> {
-    let (mut all, mut scorer) = (marks_in(view), Scorer::new(&view.inputs));
-    let each = topics::of_each_candidate(service, view)?;
-    for ((own, topics), entry) in all.iter_mut().zip(each).zip(view.sheets.table.entries()) {
-        if let Some(attempt) = view
-            .inputs
-            .decisions
-            .counting(entry)
-            .filter(|_| !topics.is_empty())
-        {
-            let items = scorer
-                .items(entry, attempt)
-                .map_err(|why| ServiceError::conflict(why.0))?;
-            let counted = items
-                .iter()
-                .filter(|one| one.rule.key.standing != ItemStatus::Dropped);
-            own.topics = without_single_questions(topics, counted.count() as u32);
-        }
+    let mut all = marks_in(view);
+    let each = topics::of_each_candidate(service, view, Shown::MarksOnly)?;
+    for (own, topics) in all.iter_mut().zip(each) {
+        own.topics = topics;
     }
     Ok(all)
-}
-
-/// Leaves out the topics that would tell whether one answer was right, and so its key. Those are a topic of one question
-/// and, if only one of the paper's `questions` is outside the others, the smallest of them: the total would give it away.
-fn without_single_questions(mut topics: Vec<OwnTopic>, questions: u32) -> Vec<OwnTopic> {
-    topics.retain(|topic| topic.questions > 1);
-    let covered: u32 = topics.iter().map(|topic| topic.questions).sum();
-    if covered + 1 == questions
-        && let Some(smallest) = (0..topics.len()).min_by_key(|place| topics[*place].questions)
-    {
-        topics.remove(smallest);
-    }
-    topics
 }
 
 /// Returns each candidate's marks in `view`, with their ranks and without topics.
@@ -166,7 +139,7 @@ fn published(service: &Service, exam: ExamId, revision: Instant) -> Result<Publi
             continue;
         }
         let view = View::published(service, exam, &publication)?;
-        let each = topics::of_each_candidate(service, &view)?;
+        let each = topics::of_each_candidate(service, &view, Shown::WithKey)?;
         for (entry, own) in view.sheets.table.entries().iter().zip(each) {
             if !own.is_empty() {
                 all.topics.entry(entry.candidate).or_default().insert(number, own);
@@ -177,26 +150,4 @@ fn published(service: &Service, exam: ExamId, revision: Instant) -> Result<Publi
         }
     }
     Ok(all)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn neither_a_topic_nor_the_rest_of_the_total_is_a_single_question() {
-        let shown = |sizes: &[u32], questions: u32| -> Vec<u32> {
-            let topics = sizes.iter().map(|size| OwnTopic {
-                name: String::new(),
-                marks: results::OutOf::default(),
-                questions: *size,
-            });
-            let shown = without_single_questions(topics.collect(), questions);
-            shown.iter().map(|topic| topic.questions).collect()
-        };
-        assert_eq!(shown(&[3, 2], 5), [3, 2]);
-        assert_eq!(shown(&[3, 1, 2, 1], 7), [3, 2]);
-        assert_eq!(shown(&[3, 1, 2], 6), [3]);
-        assert_eq!(shown(&[3, 2], 6), [3]);
-    }
 }

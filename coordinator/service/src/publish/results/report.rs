@@ -18,7 +18,7 @@ use state::class_lists::ListRow;
 
 use self::choice::{Choice, Chosen};
 use super::{inputs, sheets::Sheets, topics, view::View};
-use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, prepare::questions};
+use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, prepare::questions::Identities};
 
 impl Handler for ListReportChoices {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -46,8 +46,9 @@ fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Exams
         Matching::ByNumberOrId
     };
     let mut builder = Builder::new(kind(&kinds, asked.topics.as_deref())?, matching);
+    let mut identities = Identities::default();
     for exam in &choice.exams {
-        add(service, &mut builder, &choice, exam)?;
+        add(service, (&mut builder, &mut identities), &choice, exam)?;
     }
     let grouping = asked.groups.as_deref().filter(|name| !name.is_empty());
     let report = if asked.gain == Some(true) {
@@ -104,7 +105,12 @@ fn kind<'a>(kinds: &Kinds, asked: Option<&'a str>) -> Result<&'a str, ServiceErr
     Err(ServiceError::bad_request(format!("{why}; {remedy}")))
 }
 
-fn add(service: &Service, builder: &mut Builder, choice: &Choice, exam: &Chosen) -> Result<(), ServiceError> {
+fn add(
+    service: &Service,
+    (builder, identities): (&mut Builder, &mut Identities),
+    choice: &Choice,
+    exam: &Chosen,
+) -> Result<(), ServiceError> {
     // Many small tests would push a large exam's sheets out of the cache.
     let sheets = if exam.is_test {
         Sheets::load_uncached(service, exam.id)?
@@ -115,7 +121,7 @@ fn add(service: &Service, builder: &mut Builder, choice: &Choice, exam: &Chosen)
     let view = View::new(sheets, inputs)?;
     let mut papers = topics::papers_of(service, &view)?;
     for (name, facts) in &mut papers {
-        facts.fingerprints = questions::first_prints(service, lookup::paper_ref(name)?);
+        facts.fingerprints = identities.of_paper(service, lookup::paper_ref(name)?);
     }
     let (entries, manifest) = (view.sheets.table.entries(), view.sheets.manifest());
     let lists: HashMap<_, _> = service.centre.read(|state| {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use exams::blueprint::Tags;
 use protocol::ids::{ItemNo, PaperRef};
-use results::report::{OwnTopic, PaperFacts, own_topics, topics::Kinds};
+use results::report::{OwnTopic, PaperFacts, Shown, own_topics, topics::Kinds};
 
 use super::view::View;
 use crate::{
@@ -46,14 +46,23 @@ pub(super) fn papers_of(
 }
 
 /// Returns each candidate's marks by topic, in the order of the table's entries. The topics are those that a report has by default.
-pub(super) fn of_each_candidate(service: &Service, view: &View) -> Result<Vec<Vec<OwnTopic>>, ServiceError> {
+pub(super) fn of_each_candidate(
+    service: &Service,
+    view: &View,
+    shown: Shown,
+) -> Result<Vec<Vec<OwnTopic>>, ServiceError> {
     let (papers, mut kinds) = (papers_of(service, view)?, Kinds::default());
     for tags in papers.values().flat_map(|paper| paper.tags.values()) {
         kinds.add(tags);
     }
     match kinds.usable().first() {
-        Some(kind) => own_topics((&view.sheets.table, &view.inputs, &view.results), &papers, kind)
-            .map_err(ServiceError::fault),
+        Some(kind) => own_topics(
+            (&view.sheets.table, &view.inputs, &view.results),
+            &papers,
+            kind,
+            shown,
+        )
+        .map_err(ServiceError::fault),
         None => Ok(vec![Vec::new(); view.results.rows.len()]),
     }
 }

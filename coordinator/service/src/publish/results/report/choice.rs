@@ -113,9 +113,9 @@ impl Choice {
                         .test(exam.id())
                         .is_none_or(|test| districts.contains(&test.district))
             });
-            let all = all.into_iter().map(|exam| Chosen::new(state, exam));
-            let in_time = all.filter(|exam| days.contains(&Day::of(Instant(exam.row.opens))));
-            Ok::<_, ServiceError>((in_time.collect::<Vec<_>>(), districts))
+            all.retain(|exam| days.contains(&Day::of(Instant(row(state, exam).opens))));
+            let chosen: Vec<_> = all.into_iter().map(|exam| Chosen::new(state, exam)).collect();
+            Ok::<_, ServiceError>((chosen, districts))
         })?;
         let sealed = exams.extract_if(.., |exam| exam.is_sealed).count();
         if let Some(title) = asked.bank.as_deref().filter(|title| !title.is_empty()) {
@@ -172,9 +172,12 @@ impl Chosen {
         let own = self
             .papers
             .iter()
-            .flat_map(|paper| questions::first_prints(service, *paper).into_values());
+            .flat_map(|paper| questions::prints_by_item(service, *paper).into_values());
         let own: HashSet<_> = own.collect();
-        2 * own.intersection(bank).count() > own.len()
+        let shared = own
+            .iter()
+            .filter(|prints| prints.iter().any(|print| bank.contains(print)));
+        2 * shared.count() > own.len()
     }
 }
 
@@ -234,7 +237,7 @@ fn bank(service: &Service, caller: &Caller, title: &str) -> Result<HashSet<u64>,
     }
     let papers = banks.into_iter().flat_map(|(_, papers)| papers);
     Ok(papers
-        .flat_map(|paper| questions::first_prints(service, paper).into_values())
+        .flat_map(|paper| questions::prints_by_item(service, paper).into_values().flatten())
         .collect())
 }
 

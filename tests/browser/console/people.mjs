@@ -42,7 +42,7 @@ const ALLOWED = [
   [/requests|people|results|term|exams\//u, "officer auditor"],
   [/today|readiness|exams|venues|sittings|machines/u, WATCHERS],
 ];
-const ROUTES = [...readFileSync("../../../coordinator/console/src/routes.rs", "utf8").matchAll(/(Get|Post|Upload|Roster) "(.+)", (?:\w+::)+(\w+)/gu)];
+const ROUTES = [...readFileSync(new URL("../../../coordinator/console/src/routes.rs", import.meta.url), "utf8").matchAll(/(Get|Post|Upload|Roster) "(.+)", (?:\w+::)+(\w+)/gu)];
 const may = (role, request) => ALLOWED.find(([pattern]) => pattern.test(request))[1].includes(role);
 
 const codeStep = () => Math.floor(Date.now() / CODE_MS);

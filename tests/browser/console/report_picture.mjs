@@ -26,7 +26,7 @@ const asTrainer = (...words) => ctl("--token-file", path("trainer.token"), ...wo
 const roll = (...seed) => createHash("sha256").update(seed.join()).digest().readUInt32BE() % 100;
 
 async function hold(district, name, share, flags) {
-  await asTrainer("test", "create", "--name", name, "--district", district.toLowerCase(), "--opens=now", ...flags);
+  await asTrainer("test", "create", "--name", name, "--district", district, "--opens=now", ...flags);
   const [{ sitting }] = (await asTrainer("test", "show", name)).batches;
   for (const [index, slip] of (await asTrainer("test", "slips", name)).entries()) {
     const teacher = new Candidate(nodeOf(district), slip.number, slip.access_code);
@@ -34,10 +34,12 @@ async function hold(district, name, share, flags) {
     await teacher.begin(sitting, TOPIC_OF.map((topic, item) => ({ choice: isRight(topic, item) ? 1 : 2 })));
     await teacher.handIn();
   }
-  await eventually(async () => assert.equal((await asTrainer("test", "show", name)).ending.step, "done"));
+  // The test closes by itself. An empty system has no portal to show the marks on.
+  await eventually(async () => assert.equal((await asTrainer("test", "show", name)).ending.step, "show"));
 }
 
 test("report", () => withDevices(async ({ device }) => {
+  for (const name of DISTRICTS) await ctl("district", "rename", name.toLowerCase(), name);
   await ctl("account", "add", "Trainer", "--examiner");
   const desk = await activate(device, "Trainer", (await ctl("account", "invitation", "Trainer")).code);
   execFileSync(PROGRAM, ["ctl", "--token-file", path("trainer.token"), "login", "Trainer"], { input: `${PASSWORD}\n` });

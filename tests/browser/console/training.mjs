@@ -146,7 +146,7 @@ async function looksAround(examiner) {
   await examiner.go("Report");
   await examiner.fill({ "Show the gain": true });
   await examiner.follow("Show the report");
-  assert.match(await examiner.page.locator(".report .everybody").innerText(), /100 %\*\s+\+75 from 25\s+2 people, 2 qu/u);
+  assert.match(await examiner.page.locator(".report .everybody").innerText(), /100 %\*\s+was 25 %, \+75\s+2 people, 2 qu/u);
   await examiner.look("report");
   assert.match(await examiner.download("Download the report"), /report\.xlsx$/u);
 }

@@ -30,6 +30,11 @@ pub fn workbook(found: &ExamsReport) -> Result<Vec<u8>, Error> {
         (figure.percent, shaded(figure))
     })?;
     if report.has_gain {
+        table(workbook.add_worksheet().set_name("Before")?, report, |figure| {
+            let mut before = *figure;
+            before.percent = figure.before.unwrap_or_default();
+            (before.percent, shaded(&before))
+        })?;
         let gain = |figure: &Figure| (figure.gain().unwrap_or_default(), number(figure, "+0;-0;0"));
         table(workbook.add_worksheet().set_name("Gain in points")?, report, gain)?;
     }
@@ -181,7 +186,10 @@ fn about(sheet: &mut Worksheet, found: &ExamsReport) -> Result<(), XlsxError> {
             [&exam.title, &exam.name, &exam.district, &day(Instant(exam.opens))],
         )?;
     }
-    let general = "This report is computed from the present marks, and is not signed.".to_owned();
+    let mut general = "This report is computed from the present marks, and is not signed.".to_owned();
+    if found.report.has_gain {
+        general += " Before is the first of these tests that lists a person, and after is the last.";
+    }
     sheet
         .write_column(
             found.exams.len() as u32 + 2,

@@ -81,9 +81,9 @@ fn cell(figure: Figure) -> String {
     let percent = figure.percent.round() as i64;
     let gain = figure
         .before
-        .map(|before| format!(" ({:+})", percent - before.round() as i64));
+        .map(|before| format!(", was {}", before.round() as i64));
     format!(
-        "{percent} %{star}{}\n{} × {}",
+        "{percent} %{star}{}\n{} p., {} qu.",
         gain.unwrap_or_default(),
         figure.people,
         figure.questions
@@ -94,7 +94,12 @@ fn text(found: &ExamsReport) -> String {
     let (report, exams) = (&found.report, counted(found.exams.len(), "test", "tests"));
     let mut lines = Vec::new();
     if report.everybody.is_none() {
-        lines.push(format!("Nobody counts in {exams}."));
+        lines.push(match found.exams.len() {
+            0 => "No closed test fits this choice.".into(),
+            1 if report.has_gain => "A gain needs two tests: name the earlier and the later one.".into(),
+            _ if report.has_gain => format!("Nobody has marks in two of these {exams}."),
+            _ => format!("Nobody has marks in {exams}."),
+        });
     } else {
         let header: Vec<_> = [report.grouping.label(), "weakest"]
             .into_iter()
@@ -116,13 +121,13 @@ fn text(found: &ExamsReport) -> String {
                 .collect()
         });
         let gain = if report.has_gain {
-            ", with the gain in points since each person's first test"
+            ", in each person's last test and their first"
         } else {
             ""
         };
         lines.push(output::table(&header, rows));
         lines.push(format!(
-            "The share of the marks in {exams}{gain}. Below it: people × questions."
+            "The share of the marks in {exams}{gain}. Below it are the people (p.) and questions (qu.) behind it."
         ));
         lines.push(about_star());
     }

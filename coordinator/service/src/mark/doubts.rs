@@ -152,8 +152,12 @@ impl Finding {
         })
     }
 
-    /// Returns the doubt with the question's words, for a caller who may read the key.
+    /// Returns the doubt with the question's words, for a caller who may read the key. A key that most candidates gave is
+    /// left to the question analysis, because in a class its negative correlation is nearly always chance.
     pub(crate) fn doubtful_key(&self) -> Option<DoubtfulKey> {
+        if self.evidence.has_majority_for_key() {
+            return None;
+        }
         let (sitting, item) = *self.copies.first()?;
         Some(DoubtfulKey {
             sitting,

@@ -162,7 +162,17 @@ fn gain(figure: &Figure) -> Option<Text> {
 fn headline(found: &ExamsReport) -> Option<Text> {
     let everybody = found.report.everybody.as_ref()?;
     let figure = everybody.topics[everybody.weakest?]?;
-    let text = t("report.weakest_is").with("topic", found.report.weakest_of(everybody)?);
+    let is_lowest = everybody
+        .topics
+        .iter()
+        .flatten()
+        .all(|other| other.percent >= figure.percent);
+    let text = if is_lowest {
+        t("report.weakest_is")
+    } else {
+        t("report.weakest_of_ranked_is")
+    };
+    let text = text.with("topic", found.report.weakest_of(everybody)?);
     Some(text.with("percent", percent(&figure)))
 }
 

@@ -1,4 +1,4 @@
-//! What the answers to one question say about its key. Two rules doubt a key, and each is a one-sided test at 5 %.
+//! What the answers to one question say about its key. Two rules doubt a key.
 //!
 //! The correlation needs many candidates, and finds nothing if everybody misses the key. The majority works in a small
 //! class, but cannot tell a wrong key from a mistake that most candidates share. `docs/reference/scoring.md` says how
@@ -18,6 +18,10 @@ pub(super) const CRITICAL_Z: f64 = 1.645;
 /// The smallest clear majority. Four tosses of a coin still come out alike in more than 5 % of the cases.
 const MAJORITY_MIN: u32 = 5;
 
+/// A clear majority is at least this many times those who gave the key. A hard question's key keeps its strong candidates, while a
+/// wrong key is only one more distractor.
+const MAJORITY_RATIO: u32 = 3;
+
 /// A longer typed answer is no spelling of a short answer, and is not kept.
 const TYPED_CHARS_MAX: usize = 200;
 
@@ -25,6 +29,7 @@ const TYPED_CHARS_MAX: usize = 200;
 #[derive(Debug, Clone, Default)]
 pub struct KeyEvidence {
     answered: u32,
+    right: u32,
     /// How many candidates gave each wrong answer, for the first [`LABELS_MAX`] distinct answers.
     wrong: BTreeMap<Response, u32>,
     /// The sum of each sitting's item-rest correlation times its degrees of freedom.
@@ -46,6 +51,7 @@ impl KeyEvidence {
             }
         };
         self.answered += candidates;
+        self.right += if is_wrong { 0 } else { candidates };
         if is_wrong && let Some(answer) = normalised(response) {
             self.count_wrong(answer, candidates);
         }
@@ -67,6 +73,7 @@ impl KeyEvidence {
     /// this copy of the question, whose options may have another order, or returns `None` if it cannot.
     pub fn add(&mut self, other: &Self, translate: impl Fn(&Response) -> Option<Response>) {
         self.answered += other.answered;
+        self.right += other.right;
         self.weighted_correlations += other.weighted_correlations;
         self.degrees_of_freedom += other.degrees_of_freedom;
         for (answer, candidates) in &other.wrong {
@@ -92,13 +99,19 @@ impl KeyEvidence {
         all
     }
 
-    /// Returns the wrong answer that significantly more than half of those who answered gave, and how many they are.
-    /// That takes 5 of 5, 8 of 10, 20 of 30, or 165 of 300.
+    /// Returns the wrong answer that has a clear majority, and how many gave it. They are more than half of those who answered,
+    /// at least five, and at least three times those who gave the key.
     pub fn majority(&self) -> Option<(&Response, u32)> {
         let (answer, count) = self.wrong.iter().max_by_key(|(_, count)| **count)?;
-        let answered = f64::from(self.answered);
-        let lead = 2.0 * f64::from(*count) - answered;
-        (*count >= MAJORITY_MIN && lead > CRITICAL_Z * answered.sqrt()).then_some((answer, *count))
+        let least = MAJORITY_MIN
+            .max(self.answered / 2 + 1)
+            .max(self.right.saturating_mul(MAJORITY_RATIO));
+        (*count >= least).then_some((answer, *count))
+    }
+
+    /// Returns whether more than half of those who answered gave the key.
+    pub fn has_majority_for_key(&self) -> bool {
+        self.right > self.answered / 2
     }
 
     /// Returns whether weak candidates did significantly better than strong ones. Candidates are compared only within

@@ -220,7 +220,7 @@ pub(crate) struct Settings {
     /// All its further examiners from now on; "" for none
     #[arg(long, value_name = "NAMES", value_delimiter = ',')]
     pub(super) colleagues: Option<Vec<String>>,
-    /// Whether the console's lists leave it out
+    /// Whether the console's lists leave it out, and reports that do not name it
     #[arg(long, value_name = "yes|no", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
     pub(super) hidden: Option<bool>,
 }

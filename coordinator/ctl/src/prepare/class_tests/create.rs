@@ -25,8 +25,22 @@ use crate::{
 };
 
 pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let mut body = request(&options, output)?;
+    let (listed, file) = people(&options, &Electives::new())?;
+    let remarks = &file.remarks;
+    warn_of(output, "several people have the same name", &remarks.namesakes);
+    warn_of(
+        output,
+        "left out, because it stands below the list",
+        &remarks.footer,
+    );
+    warn_of(
+        output,
+        "taken, though perhaps a heading or a signature",
+        &remarks.doubted,
+    );
+    let mut body = request(&options, listed)?;
     let plan = client.call(CheckClassTest { body: body.clone() }).await?;
+    warn_of(output, "not read", &file.not_read(&plan));
     plan.warnings.iter().for_each(|warning| output.warn(warning));
     for doubt in &plan.doubts {
         output.warn(&format!(
@@ -71,11 +85,13 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
     Ok(())
 }
 
-fn request(options: &CreateOptions, output: &Output) -> Result<NewClassTest, Failure> {
-    let (people, remarks) = people(options, &Electives::new())?;
-    for remark in &remarks {
-        output.warn(remark);
+fn warn_of(output: &Output, what: &str, all: &[impl std::borrow::Borrow<str>]) {
+    if !all.is_empty() {
+        output.warn(&format!("{what}: {}", all.join(", ")));
     }
+}
+
+fn request(options: &CreateOptions, people: ClassPeople) -> Result<NewClassTest, Failure> {
     let questions = if !options.bank.is_empty() {
         Some(ClassQuestions::Papers(options.bank.clone()))
     } else if options.file.is_empty() {
@@ -117,18 +133,16 @@ fn request(options: &CreateOptions, output: &Output) -> Result<NewClassTest, Fai
     })
 }
 
-/// Returns who sits the test, and the remarks about their list.
-fn people(options: &CreateOptions, offered: &Electives) -> Result<(ClassPeople, Vec<String>), Failure> {
+/// Returns who sits the test, and what else their list says.
+fn people(options: &CreateOptions, offered: &Electives) -> Result<(ClassPeople, ClassFile), Failure> {
     let Some(path) = &options.names else {
         return Ok((
             ClassPeople::Earlier(options.again.clone().unwrap_or_default()),
-            Vec::new(),
+            ClassFile::default(),
         ));
     };
     let columns = options.names_columns.iter().cloned().collect();
-    let ClassFile {
-        mut names, remarks, ..
-    } = read_list(
+    let mut file = read_list(
         path,
         &Options {
             columns,
@@ -136,6 +150,7 @@ fn people(options: &CreateOptions, offered: &Electives) -> Result<(ClassPeople, 
         },
         offered,
     )?;
+    let mut names = std::mem::take(&mut file.names);
     for name in &mut names {
         name.keeps = match options.keep_name.as_deref() {
             Some("known") => Some(KeptName::Known),
@@ -143,15 +158,7 @@ fn people(options: &CreateOptions, offered: &Electives) -> Result<(ClassPeople, 
             None => None,
         };
     }
-    let remarks = [
-        ("not read", &remarks.skipped),
-        ("several people have the same name", &remarks.namesakes),
-        ("left out, because it stands below the list", &remarks.footer),
-        ("taken, though perhaps a heading or a signature", &remarks.doubted),
-    ];
-    let remarks = remarks.into_iter().filter(|(_, all)| !all.is_empty());
-    let remarks = remarks.map(|(what, all)| format!("{what}: {}", all.join(", ")));
-    Ok((ClassPeople::List(names), remarks.collect()))
+    Ok((ClassPeople::List(names), file))
 }
 
 pub(super) fn read_list(path: &Path, options: &Options, offered: &Electives) -> Result<ClassFile, Failure> {

@@ -47,7 +47,11 @@ pub(super) fn list(list: &TestList) -> String {
                 .first()
                 .map(|first| times::shown(first.opens))
                 .unwrap_or_default(),
-            one.registered.to_string(),
+            // The number is 0 for an account that may not know it.
+            Some(one.registered)
+                .filter(|count| *count > 0)
+                .map(|count| count.to_string())
+                .unwrap_or_default(),
             state.to_owned(),
         ]
     };

@@ -1,5 +1,6 @@
 //! Collects each person's marks by topic, exam by exam, and then groups them.
 
+mod rows;
 mod sums;
 
 use std::collections::{BTreeMap, HashMap};
@@ -7,15 +8,19 @@ use std::collections::{BTreeMap, HashMap};
 use exams::fold;
 use protocol::ids::SittingId;
 
-use self::sums::{Counted, Sums};
+use self::sums::Counted;
 use super::{
-    GROUPS_MAX, Group, Grouping, LeftOut, Listing, Matching, PaperFacts, People, Report,
+    Group, Grouping, LeftOut, Listing, Matching, PaperFacts, People, Report,
     marks::{Columns, Marks, Summer, TOTAL},
 };
 use crate::{Error, Inputs, Results, Status, Table};
 
 /// The maximum number of entries in all exams of one report. Each takes about 300 bytes.
 const ENTRIES_MAX: usize = 1_000_000;
+
+/// The indices of the two groupings that every report has.
+const DISTRICTS: usize = 0;
+const BATCHES: usize = 1;
 
 /// Who one entry of an exam is, and in which groups.
 #[derive(Debug)]
@@ -148,12 +153,12 @@ impl Builder {
         let (district, (sitting, batch)) = (member.listing.district, member.batch);
         let mut all = vec![
             (
-                0,
-                self.groupings[0].index_of(district.to_owned(), || named(district)),
+                DISTRICTS as u32,
+                self.groupings[DISTRICTS].index_of(district.to_owned(), || named(district)),
             ),
             (
-                1,
-                self.groupings[1].index_of(sitting.to_string(), || batch.clone()),
+                BATCHES as u32,
+                self.groupings[BATCHES].index_of(sitting.to_string(), || batch.clone()),
             ),
         ];
         for (header, value) in member.columns.iter().filter(|(_, value)| !value.is_empty()) {
@@ -168,16 +173,6 @@ impl Builder {
             ));
         }
         all.into()
-    }
-
-    fn find_grouping(&self, name: &str) -> Option<usize> {
-        let name = fold(name);
-        let with = |text: fn(&Grouping) -> &str| {
-            self.groupings
-                .iter()
-                .position(|one| fold(text(&one.grouping)) == name)
-        };
-        with(|one| &one.0).or_else(|| with(Grouping::label))
     }
 
     /// Returns the report of all marks in all exams. Without a `grouping`, it takes the first of district, batch and person that
@@ -200,8 +195,13 @@ impl Builder {
                 }
             }
         }
+        let people = counted.chunk_by(|one, next| one.1.person == next.1.person);
+        let again = people.filter(
+            |own| matches!(own, [(_, first), .., (_, last)] if self.columns.overlap(first.after, last.after)),
+        );
         Ok(Report {
             left_out,
+            counted_again: again.count() as u32,
             ..self.report(grouping, &counted)?
         })
     }
@@ -209,7 +209,8 @@ impl Builder {
     /// Returns the report that compares the first exam that lists a person with the last. People belong to the groups of their last
     /// exam.
     pub fn gains(&self, grouping: Option<&str>) -> Result<Report, Error> {
-        let (mut left_out, mut counted, mut with_other_questions) = (LeftOut::default(), Vec::new(), 0);
+        let (mut left_out, mut counted) = (LeftOut::default(), Vec::new());
+        let (mut with_other_questions, mut with_unrelated_exams) = (0, 0);
         let questions = |marks: &Marks| &self.columns.layouts[marks.layout].parts[TOTAL].fingerprints;
         for (person, (_, own)) in self.all.iter().enumerate() {
             let Some((first, last)) = own.first().zip(own.last()) else {
@@ -222,7 +223,10 @@ impl Builder {
                 (Err(_), Ok(_)) => left_out.only_after += 1,
                 (Ok(_), Ok(_)) if own.len() == 1 => left_out.listed_once += 1,
                 (Ok(before), Ok(after)) => {
-                    with_other_questions += u32::from(questions(before) != questions(after));
+                    if questions(before) != questions(after) {
+                        with_other_questions += 1;
+                        with_unrelated_exams += u32::from(!self.columns.overlap(before, after));
+                    }
                     counted.push((
                         last,
                         Counted {
@@ -238,85 +242,8 @@ impl Builder {
             has_gain: true,
             left_out,
             with_other_questions,
+            with_unrelated_exams,
             ..self.report(grouping, &counted)?
         })
-    }
-
-    /// `counted` is sorted by person.
-    fn report(&self, asked: Option<&str>, counted: &[(&Sat, Counted<'_>)]) -> Result<Report, Error> {
-        let person = Grouping(Grouping::PERSON.into());
-        let mut groupings: Vec<_> = self.groupings.iter().map(|one| one.grouping.clone()).collect();
-        groupings.push(person.clone());
-        let chosen = match asked {
-            None => self.usual_grouping(counted),
-            Some(Grouping::PERSON) => None,
-            Some(name) => Some(self.find_grouping(name).ok_or_else(|| {
-                let known: Vec<_> = groupings.iter().map(Grouping::label).collect();
-                Error(format!(
-                    "people cannot be grouped by `{name}`; choose one of: {}",
-                    known.join(", ")
-                ))
-            })?),
-        };
-        let (mut everybody, mut groups) = (Sums::default(), BTreeMap::<Option<usize>, Sums>::new());
-        for (sat, one) in counted {
-            let key = chosen.map_or(Some(one.person), |grouping| sat.group_in(grouping));
-            everybody.add(&self.columns, one);
-            groups.entry(key).or_default().add(&self.columns, one);
-            if groups.len() > GROUPS_MAX {
-                return Err(Error(format!(
-                    "that makes more than {GROUPS_MAX} groups; choose larger groups, or fewer exams or districts"
-                )));
-            }
-        }
-        let rows = groups.into_iter().filter_map(|(key, sums)| {
-            let mut row = sums.row(&self.columns)?;
-            match (chosen, key) {
-                (Some(grouping), Some(index)) => row.group = self.groupings[grouping].names[index].clone(),
-                (None, Some(person)) => {
-                    (row.group, row.is_joined_by_name) =
-                        (self.all[person].0.clone(), self.people.is_joined_by_name(person));
-                }
-                (_, None) => {}
-            }
-            Some(row)
-        });
-        let people = || {
-            counted
-                .chunk_by(|one, next| one.1.person == next.1.person)
-                .map(|own| own[0].1.person)
-        };
-        let mut report = Report {
-            kind: self.kind.clone(),
-            topics: self.columns.names[1..].to_vec(),
-            grouping: chosen.map_or(person, |index| groupings[index].clone()),
-            groupings,
-            everybody: everybody.row(&self.columns),
-            groups: rows.collect(),
-            joined_by_name: people().filter(|one| self.people.is_joined_by_name(*one)).count() as u32,
-            with_other_name: people().filter(|one| self.people.has_other_name(*one)).count() as u32,
-            ..Report::default()
-        };
-        report.rank();
-        Ok(report)
-    }
-
-    /// Returns the index of a grouping, or `None` for single people.
-    fn usual_grouping(&self, counted: &[(&Sat, Counted<'_>)]) -> Option<usize> {
-        let divides = |grouping: &usize| {
-            let first = counted.first().and_then(|(sat, _)| sat.group_in(*grouping));
-            self.groupings[*grouping].names.len() <= GROUPS_MAX
-                && counted.iter().any(|(sat, _)| sat.group_in(*grouping) != first)
-        };
-        (0..2)
-            .find(divides)
-            .or((self.all.len() > GROUPS_MAX).then_some(0))
-    }
-}
-
-impl Sat {
-    fn group_in(&self, grouping: usize) -> Option<usize> {
-        let found = self.groups.iter().find(|(own, _)| *own as usize == grouping);
-        found.map(|(_, group)| *group as usize)
     }
 }

@@ -34,6 +34,10 @@ pub struct Report {
     pub left_out: LeftOut,
     /// The number of people whose first and last exam had different questions.
     pub with_other_questions: u32,
+    /// The number of those people whose two exams have neither a question nor a topic in common.
+    pub with_unrelated_exams: u32,
+    /// Without a gain, the number of people whose first and last marks are on the same topic or question. All their exams count.
+    pub counted_again: u32,
     /// The number of people whose entries were joined only by name and roll number.
     pub joined_by_name: u32,
     /// The number of people whose entries were joined by an ID although their names differ.
@@ -50,7 +54,8 @@ pub struct Grouping(pub String);
 pub struct Group {
     /// Empty for everybody, and for the people who have no value in the column.
     pub name: String,
-    /// What tells groups of the same name apart: a person's ID or roll number, or a batch's district and day.
+    /// What tells groups of the same name apart: a person's ID or roll number, or a batch's day. If the report has several
+    /// districts, it also has the group's.
     pub detail: String,
 }
 

@@ -125,6 +125,14 @@ impl Columns {
         all
     }
 
+    /// Returns whether two attempts have a question or a named topic in common.
+    pub(super) fn overlap(&self, one: &Marks, other: &Marks) -> bool {
+        let (own, others) = (&self.layouts[one.layout].parts, &self.layouts[other.layout].parts);
+        let mut topics = own.iter().filter(|part| !self.names[part.column].is_empty());
+        topics.any(|part| others.iter().any(|theirs| theirs.column == part.column))
+            || !own[TOTAL].fingerprints.is_disjoint(&others[TOTAL].fingerprints)
+    }
+
     fn add_layout(&mut self, form: &Form<'_>, paper: Option<&PaperFacts>) -> usize {
         let (mut parts, mut parts_of, mut sections) = (vec![Part::default()], Vec::new(), Vec::new());
         for (section, no) in form.items_with_sections() {

@@ -19,9 +19,19 @@ impl Report {
         let mut notes = Vec::from_iter((!some.is_empty()).then(|| format!("Left out: {}.", some.join("; "))));
         let doubts = [
             (
-                self.with_other_questions,
+                self.with_unrelated_exams,
+                "The first and the last test have no question or topic in common",
+                "so their gain says little. Choose the tests by their bank, or one by one",
+            ),
+            (
+                self.with_other_questions - self.with_unrelated_exams,
                 "The questions before and after differ",
                 "so a gain may come from easier questions",
+            ),
+            (
+                self.counted_again,
+                "Earlier and later marks on the same topics are added up",
+                "so ask for the gain to see what they know now",
             ),
             (
                 self.joined_by_name,

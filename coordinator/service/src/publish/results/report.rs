@@ -45,7 +45,8 @@ fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Exams
     } else {
         Matching::ByNumberOrId
     };
-    let mut builder = Builder::new(kind(&kinds, asked.topics.as_deref())?, matching);
+    let topics = asked.topics.as_deref().map(exams::fold);
+    let mut builder = Builder::new(kind(&kinds, topics.as_deref())?, matching);
     let mut identities = Identities::default();
     for exam in &choice.exams {
         add(service, (&mut builder, &mut identities), &choice, exam)?;
@@ -178,6 +179,7 @@ fn batches(view: &View, exam: &Chosen, choice: &Choice) -> BTreeMap<SittingId, G
         .sittings
         .iter()
         .filter(|(_, facts)| facts.is_shift());
+    let own_count = own.clone().count();
     let named = own.map(|(id, _)| {
         let title = view.sheets.table.title(*id).unwrap_or_default();
         let mut group = Group {
@@ -191,7 +193,9 @@ fn batches(view: &View, exam: &Chosen, choice: &Choice) -> BTreeMap<SittingId, G
                 .filter(|part| !part.is_empty())
                 .collect::<Vec<_>>()
                 .join(", ");
-            if !title.contains(&exam.row.title) {
+            if own_count == 1 {
+                group.name.clone_from(&exam.row.title);
+            } else if !title.contains(&exam.row.title) {
                 group.name = format!("{}: {title}", exam.row.title);
             }
         }

@@ -103,10 +103,10 @@ fn simulated_classes_find_wrong_keys_and_seldom_doubt_hard_questions() {
     let cases = [
         ("right key, everybody guesses",   0,  0,   0,  0,  0.0..=8.0,    0.0..=8.0),
         ("right key, hard",                0,  0,  20,  0,  0.0..=5.0,    0.0..=1.0),
-        ("right key, a strong distractor", 0,  0,  33, 40,  0.0..=6.0,    0.0..=1.0),
-        ("right key, a shared mistake",    0,  0,  33, 60,  0.0..=25.0,   0.0..=90.0),
+        ("right key, a strong distractor", 0,  0,  33, 40,  0.0..=10.0,   0.0..=1.0),
+        ("right key, a shared mistake",    0,  0,  33, 60,  0.0..=30.0,   0.0..=10.0),
         ("wrong key, easy",                2, 50,  50,  0, 95.0..=100.0, 99.0..=100.0),
-        ("wrong key, ordinary",            2,  0, 100,  0, 60.0..=100.0, 99.0..=100.0),
+        ("wrong key, ordinary",            2,  0, 100,  0, 85.0..=100.0, 99.0..=100.0),
         ("wrong key, hard",                2,  0,  20,  0,  5.0..=100.0,  5.0..=100.0),
     ];
     for (name, key, base, slope, lure, of_30, of_300) in cases {
@@ -123,31 +123,30 @@ fn simulated_classes_find_wrong_keys_and_seldom_doubt_hard_questions() {
 }
 
 #[test]
-fn a_majority_is_clear_only_beyond_chance() {
-    for (alike, answered) in [(22, 29), (20, 20), (5, 5), (8, 10), (20, 30), (165, 300)] {
-        assert!(
-            has_majority(&against_the_key(alike, answered)),
-            "{alike} of {answered}"
-        );
+fn a_clear_majority_is_more_than_half_and_far_ahead_of_the_key() {
+    let is_clear = |[alike, right, others]: [u32; 3]| {
+        let mut evidence = against_the_key(alike, alike + right);
+        evidence.count(Verdict::Wrong, &Response::Choice(OptionId(3)), others);
+        has_majority(&evidence)
+    };
+    for counts in [[22, 7, 0], [20, 0, 0], [5, 0, 0], [17, 2, 9], [16, 5, 9]] {
+        assert!(is_clear(counts), "{counts:?}");
     }
-    for (alike, answered) in [(0, 0), (2, 3), (4, 4), (7, 10), (19, 30), (164, 300)] {
-        assert!(
-            !has_majority(&against_the_key(alike, answered)),
-            "{alike} of {answered}"
-        );
+    for counts in [[0, 0, 0], [4, 0, 0], [20, 7, 0], [15, 1, 14], [165, 100, 35]] {
+        assert!(!is_clear(counts), "{counts:?}");
     }
 }
 
 #[test]
 fn batches_show_together_what_none_shows_alone() {
-    let mut batch = against_the_key(7, 10);
-    batch.add_correlation(-0.4, 10);
+    let mut batch = against_the_key(4, 5);
+    batch.add_correlation(-0.6, 5);
     assert!(!has_majority(&batch) && !batch.favours_weak());
     let mut all = KeyEvidence::default();
     for _ in 0..3 {
         all.add(&batch, |answer| Some(answer.clone()));
     }
-    assert_eq!(all.majority(), Some((&Response::Choice(OptionId(2)), 21)));
+    assert_eq!(all.majority(), Some((&Response::Choice(OptionId(2)), 12)));
     assert!(all.favours_weak());
 }
 

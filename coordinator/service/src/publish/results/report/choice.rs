@@ -16,7 +16,7 @@ use protocol::{
 use state::{State, exam::Exam};
 
 use crate::{
-    Caller, Service, ServiceError, lookup,
+    Caller, Service, ServiceError,
     prepare::{questions, shared_banks},
     query,
 };
@@ -103,6 +103,11 @@ impl Choice {
     pub(super) fn new(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Self, ServiceError> {
         let days = parse_day(asked.first_day.as_deref())?.unwrap_or(Day(i64::MIN))
             ..=parse_day(asked.last_day.as_deref())?.unwrap_or(Day(i64::MAX));
+        if days.is_empty() {
+            return Err(ServiceError::bad_request(
+                "the last day is before the first; swap them",
+            ));
+        }
         let (mut exams, districts) = service.centre.read(|state| {
             let districts = listed(asked.districts.as_deref()).map(|name| district(state, caller, name));
             let districts = districts.collect::<Result<BTreeSet<_>, _>>()?;
@@ -195,7 +200,10 @@ fn exams<'a>(state: &'a State, caller: &Caller, asked: &GetReport) -> Result<Vec
     for name in listed(asked.exams.as_deref()) {
         let id = ExamId::of(&name.to_ascii_lowercase());
         if state.exam(id).is_none() || !may_report(state, caller, id) {
-            return Err(lookup::unknown_exam(name));
+            return Err(ServiceError::not_found(format!(
+                "there is no exam or test {} among yours; check its short name",
+                name.escape_debug()
+            )));
         }
         if !is_closed(state, id) {
             return Err(ServiceError::conflict(format!(
@@ -219,16 +227,19 @@ fn district(state: &State, caller: &Caller, name: &str) -> Result<DistrictId, Se
     let found = districts(state, caller).find(|(_, row)| fold(&row.name) == fold(name));
     found.map(|(id, _)| id).ok_or_else(|| {
         ServiceError::not_found(format!(
-            "there is no district {}; check its spelling",
+            "there is no district {} among yours; check its spelling",
             name.escape_debug()
         ))
     })
 }
 
-/// Returns the fingerprints of all banks that have this title.
+/// Returns the fingerprints of all banks that have this title, or this paper.
 fn bank(service: &Service, caller: &Caller, title: &str) -> Result<HashSet<u64>, ServiceError> {
     let mut banks = service.centre.read(|state| shared_banks::readable(state, caller));
-    banks.retain(|(own, _)| fold(own) == fold(title));
+    let paper = title.parse::<PaperRef>().ok();
+    banks.retain(|(own, papers)| {
+        fold(own) == fold(title) || paper.is_some_and(|paper| papers.contains(&paper))
+    });
     if banks.is_empty() {
         return Err(ServiceError::not_found(format!(
             "there is no bank {}; give its title",

@@ -90,11 +90,13 @@ async fn a_report_joins_the_tests_that_its_caller_may_see() {
         assert_eq!((&total["before"], &total["people"]), (&json!(16.6667), &json!(2)));
         assert_eq!(gain["notes"], json!([]));
     }
+    let pooled = report("own", "bank=Training&topics=Topic").await.unwrap();
+    assert_eq!(pooled["report"]["counted_again"], 2);
     let changed = report(ESHA, "gain=true").await.unwrap();
     assert!(
         changed["notes"]
             .to_string()
-            .contains("questions before and after differ for 2 people")
+            .contains("no question or topic in common for 2 people")
     );
     assert_eq!(changed["exams"][1]["name"], other.name.as_str());
 

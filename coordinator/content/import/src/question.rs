@@ -8,4 +8,5 @@ pub(crate) mod explanation;
 pub(crate) mod keep_order;
 pub(crate) mod limits;
 pub(crate) mod questions;
+pub(crate) mod remains;
 pub(crate) mod tags;

@@ -20,6 +20,7 @@ use super::{
     draft::{Delivered, Draft, Seen, delivered},
     explanation,
     limits::PICTURES_BYTES_MAX,
+    remains::Remains,
     tags::{self, Tags},
 };
 use crate::{
@@ -99,6 +100,8 @@ pub(crate) struct Questions {
     pub(crate) layout: FileLayout,
     pub(crate) tags: BTreeMap<ItemNo, Tags>,
     pub(crate) explanations: BTreeMap<ItemNo, Text>,
+    /// What could be read of the questions that were refused before they became drafts.
+    pub(crate) remains: Vec<Remains>,
     /// The names of the pictures that each item shows.
     shown: BTreeMap<ItemNo, Vec<String>>,
     delivered: Vec<Delivered>,

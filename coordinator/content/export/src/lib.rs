@@ -6,6 +6,7 @@ pub mod access_codes;
 pub mod analysis;
 pub mod cards;
 pub mod class_marks;
+pub mod corrections;
 mod csv_stream;
 pub mod declared;
 mod error;

@@ -1,7 +1,7 @@
 //! CSV as a workbook, for people who open it in Excel or LibreOffice.
 
 mod marker;
-mod wrapping;
+pub(crate) mod wrapping;
 
 use csv::StringRecord;
 use ops_api::{MarkedQuestion, tables::Column};

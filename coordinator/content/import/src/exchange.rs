@@ -7,3 +7,4 @@ pub mod moodle;
 mod number_range;
 pub mod package;
 pub mod qti12;
+pub(crate) mod remains;

@@ -226,6 +226,14 @@ pub(crate) enum Problem {
         "has a sign that programs make of (C) or (R) while one types (`{0}`); undo that (Ctrl+Z) if the letter is meant"
     )]
     SignInstead(String),
+    #[error("{0} (correct the row, and then empty its cell in the column `Problem`)")]
+    StillMarked(String),
+    #[error("still has a note `[not written: …]`; put what is missing in its place")]
+    NotWritten,
+    #[error(
+        "names a picture that does not lie on the cell; insert it there as PNG or JPEG, or delete `[picture …]`"
+    )]
+    PictureNotOnCell,
     // Data that was damaged before the import, and files that are malformed or too large.
     #[error(
         "is question marks alone: the text was lost when the file was saved; save the workbook as `CSV UTF-8`, or import the workbook itself"

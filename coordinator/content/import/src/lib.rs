@@ -11,6 +11,7 @@
 //! | a paper typed in Word or as plain text | the private modules `word` and `document` |
 //! | any of these, with the format detected | [`paper`] imports it, and [`report`] only checks it |
 //! | any of these as a question bank, with tags | [`bank`] |
+//! | any of these as one table, for its author to correct | [`corrections`] |
 //! | a roster | [`roster`] |
 //! | an exam's list of applicants; venues and their halls | [`roster::applications`], [`roster::venues`] |
 //! | corrections of an answer key | [`key_correction`] |
@@ -24,6 +25,7 @@
 pub mod blueprint;
 #[cfg(test)]
 mod clerk_tests;
+pub mod corrections;
 mod documents;
 mod exchange;
 mod fault;

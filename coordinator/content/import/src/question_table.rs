@@ -3,7 +3,8 @@
 
 pub(crate) mod columns;
 pub mod csv;
-mod item;
+pub(crate) mod idle_columns;
+pub(crate) mod item;
 pub mod key_correction;
 mod key_names;
 mod key_text;

@@ -15,14 +15,14 @@ const DIGIT: usize = 10;
 
 /// The part of a text that goes into one row.
 #[derive(Debug, PartialEq)]
-pub(super) struct Piece<'a> {
-    pub(super) text: &'a str,
-    pub(super) height_points: f64,
+pub(crate) struct Piece<'a> {
+    pub(crate) text: &'a str,
+    pub(crate) height_points: f64,
 }
 
 /// Splits `text` into rows for a column of `column_width`. Returns at least one piece, and the pieces concatenate to
 /// `text`.
-pub(super) fn pieces(text: &str, column_width: u16) -> Vec<Piece<'_>> {
+pub(crate) fn pieces(text: &str, column_width: u16) -> Vec<Piece<'_>> {
     let starts = line_starts(text, usize::from(column_width) * DIGIT);
     let ends = starts.iter().skip(LINES_PER_ROW).step_by(LINES_PER_ROW);
     let piece = |(lines, end): (&[usize], usize)| {

@@ -3,6 +3,8 @@
 //! escaped. A question's options may have lower-case letters if none of them has a capital. A paragraph below the answer
 //! that begins with `Explanation:` is the question's feedback.
 
+mod remains;
+
 use super::gift;
 use crate::{
     draft::{Draft, DraftOption, Fraction, Interaction, Markup, Passage, Passages},
@@ -10,6 +12,7 @@ use crate::{
     fault::excerpt,
     files::text_file,
     markup::raw_text::Topic,
+    question::{explanation, remains::Remains},
     text::numbering,
 };
 
@@ -65,6 +68,15 @@ struct Reading<'a> {
 
 /// Parses an Aiken file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
+    read_with_remains(bytes, language, &mut Vec::new())
+}
+
+/// Like [`read`], but also adds what can be read of each refused question to `left`.
+pub(crate) fn read_with_remains(
+    bytes: &[u8],
+    language: &str,
+    left: &mut Vec<Remains>,
+) -> Result<Drafts, Refusal> {
     let text = text_file::text(bytes)?;
     let blocks = blocks(&text)?;
     let stems: Vec<String> = blocks
@@ -87,7 +99,15 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
             if is_last && index > 0 {
                 reading.fault = Some((reading.line, Reason::AfterUnanswered(questions[index - 1][0].0)));
             }
-            let draft = reading.finish(stem, block.answer.filter(|_| is_last), language);
+            let answer = block.answer.filter(|_| is_last);
+            let draft = reading.finish(stem, answer, language);
+            if let Err(refusal) = &draft {
+                let mut parts = remains::of_question(lines, answer, language);
+                if let Some(text) = block.explanation.as_ref().filter(|_| is_last) {
+                    explanation::add(&mut parts.explanation, language, text);
+                }
+                left.push(parts.refused(refusal.why.clone(), None));
+            }
             drafts.add(draft.map(|draft| Draft {
                 feedback: block.explanation.clone(),
                 ..draft

@@ -14,6 +14,7 @@ mod answers;
 mod blocks;
 mod formulas;
 mod numbers;
+mod remains;
 mod rich;
 mod starts;
 
@@ -22,6 +23,7 @@ use crate::{
     drafts::{Drafts, Reason, Refusal, refused_question},
     files::text_file,
     markup::raw_text::Topic,
+    question::remains::Remains,
     text::numbering,
 };
 use blocks::{Block, Entry};
@@ -33,6 +35,15 @@ const GAP: &str = "_____";
 
 /// Parses a GIFT file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
+    read_with_remains(bytes, language, &mut Vec::new())
+}
+
+/// Like [`read`], but also adds what can be read of each refused question to `left`.
+pub(crate) fn read_with_remains(
+    bytes: &[u8],
+    language: &str,
+    left: &mut Vec<Remains>,
+) -> Result<Drafts, Refusal> {
     let text = text_file::text(bytes)?;
     text_file::check_markup(bytes)?;
     let mut drafts = Drafts::default();
@@ -40,7 +51,7 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     for entry in blocks::entries(&text) {
         match entry {
             Entry::Category(name) => category = Some(name),
-            Entry::Question(block) => add(&mut drafts, &block, category.as_deref(), language)?,
+            Entry::Question(block) => add(&mut drafts, &block, category.as_deref(), language, left)?,
         }
     }
     take_numbers_off(&mut drafts.drafts);
@@ -52,7 +63,16 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
 }
 
 /// Adds the question in `block` to `drafts`. If the block contains several questions, refuses each of them.
-fn add(drafts: &mut Drafts, block: &Block, category: Option<&str>, language: &str) -> Result<(), Refusal> {
+fn add(
+    drafts: &mut Drafts,
+    block: &Block,
+    category: Option<&str>,
+    language: &str,
+    left: &mut Vec<Remains>,
+) -> Result<(), Refusal> {
+    let mut keep = |range, reason: &Reason| {
+        left.push(remains::of_question(block, range, language).refused(reason.to_string(), category));
+    };
     let later = starts::later_starts(&block.text);
     if later.is_empty() {
         drafts.check_room()?;
@@ -60,13 +80,18 @@ fn add(drafts: &mut Drafts, block: &Block, category: Option<&str>, language: &st
             category: category.map(str::to_owned),
             ..draft
         });
+        if let Err((_, reason)) = &draft {
+            keep(0..block.text.len(), reason);
+        }
         let refused = |(place, reason)| refused_question(block.line_at(place), &block.name_at(0), &reason);
         drafts.add(draft.map_err(refused));
         return Ok(());
     }
     let reason = Reason::NoBlankLine(block.line_at(0), block.line_at(block.text.len()));
-    for start in std::iter::once(0).chain(later) {
+    let ends = later.iter().copied().chain([block.text.len()]);
+    for (start, end) in std::iter::once(0).chain(later.iter().copied()).zip(ends) {
         drafts.check_room()?;
+        keep(start..end, &reason);
         drafts.add(Err(refused_question(
             block.line_at(start),
             &block.name_at(start),

@@ -3,6 +3,7 @@
 //! with an error that names it. Embedded files are kept, because texts may show them as pictures.
 
 mod answers;
+mod remains;
 mod texts;
 mod unread;
 
@@ -18,12 +19,22 @@ use crate::{
     drafts::{Drafts, Reason, Refusal, refused_file, refused_question},
     fault::excerpt,
     files::text_file,
+    question::remains::Remains,
 };
 
 const TAGS_MAX: usize = 50;
 
 /// Parses a Moodle XML file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
+    read_with_remains(bytes, language, &mut Vec::new())
+}
+
+/// Like [`read`], but also adds what can be read of each refused question to `left`.
+pub(crate) fn read_with_remains(
+    bytes: &[u8],
+    language: &str,
+    left: &mut Vec<Remains>,
+) -> Result<Drafts, Refusal> {
     text_file::check_markup(bytes)?;
     let root =
         xml::parse_with_entities(bytes, crate::markup::entities::characters).map_err(|error| Refusal {
@@ -52,6 +63,11 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
             category: category.clone(),
             ..draft
         });
+        if let Err(reason) = &draft {
+            left.push(
+                remains::of_question(element, language).refused(reason.to_string(), category.as_deref()),
+            );
+        }
         drafts.add(draft.map_err(|reason| refused_question(u64::from(element.line), &name, &reason)));
     }
     keep_first_versions(&mut drafts.drafts);

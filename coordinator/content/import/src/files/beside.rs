@@ -4,7 +4,11 @@ use std::collections::BTreeMap;
 
 use qti::archive::Archive;
 
-use crate::draft::{AttachedFile, Draft, Passage};
+use crate::{
+    draft::{AttachedFile, Draft, Passage},
+    question::remains::Remains,
+    sanitise::Image,
+};
 
 /// Looks up a file by the name that a question uses for it: a plain name, or a path below the folder of the questions'
 /// file. Only the QTI 1.2 reader asks for `../name`, because its packages keep their pictures there.
@@ -43,27 +47,44 @@ pub(crate) fn nothing(_: &str) -> Option<Vec<u8>> {
 /// Attaches to each draft the pictures that it refers to but does not embed. A picture that many drafts show is stored
 /// only once.
 pub(crate) fn attach<'a>(drafts: impl IntoIterator<Item = &'a mut Draft>, beside: Beside<'_>) {
-    let mut found: BTreeMap<String, Option<AttachedFile>> = BTreeMap::new();
+    let mut found = Found::new();
     for draft in drafts {
         let shown = draft.shown();
-        let names = shown
-            .iter()
-            .flat_map(|(_, texts)| texts.values())
-            .flat_map(Passage::images)
-            .map(|image| image.name.replace("%20", " "));
-        for name in names.filter(|name| !name.is_empty()) {
-            if draft.files.iter().any(|file| file.name == name) {
-                continue;
-            }
-            let file = found.entry(name).or_insert_with_key(|name| {
-                let content = beside(name)?;
-                Some(AttachedFile {
-                    name: name.clone(),
-                    bytes: content.len(),
-                    content: content.into(),
-                })
-            });
-            draft.files.extend(file.clone());
+        let texts = shown.iter().flat_map(|(_, texts)| texts.values());
+        add(
+            texts.flat_map(Passage::images).collect(),
+            &mut draft.files,
+            &mut found,
+            beside,
+        );
+    }
+}
+
+/// Like [`attach`], but for what is left of refused questions.
+pub(crate) fn attach_to_remains(all: &mut [Remains], beside: Beside<'_>) {
+    let mut found = Found::new();
+    for remains in all {
+        let images = remains.texts().flat_map(Passage::images).collect();
+        add(images, &mut remains.files, &mut found, beside);
+    }
+}
+
+/// The result of each lookup so far, by name.
+type Found = BTreeMap<String, Option<AttachedFile>>;
+
+fn add(images: Vec<Image>, files: &mut Vec<AttachedFile>, found: &mut Found, beside: Beside<'_>) {
+    for name in images.into_iter().map(|image| image.name.replace("%20", " ")) {
+        if name.is_empty() || files.iter().any(|file| file.name == name) {
+            continue;
         }
+        let file = found.entry(name).or_insert_with_key(|name| {
+            let content = beside(name)?;
+            Some(AttachedFile {
+                name: name.clone(),
+                bytes: content.len(),
+                content: content.into(),
+            })
+        });
+        files.extend(file.clone());
     }
 }

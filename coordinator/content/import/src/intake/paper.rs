@@ -14,6 +14,7 @@ use super::{
     report::drafts_of,
 };
 use crate::{
+    aiken,
     beside::{self, Beside, held_beside},
     check::{self, Severity},
     csv::{self, Imported, PartlyImported},
@@ -21,10 +22,13 @@ use crate::{
     drafts::{Drafts, Refusal},
     exported_paper,
     fault::{ImportErrors, Problem, RowError},
+    gift, moodle,
     options::Options,
     package::paper_partly,
+    qti12,
     question::{
         questions::{Collected, Questions},
+        remains::Remains,
         tags,
     },
 };
@@ -44,7 +48,7 @@ pub struct Source<'a> {
     pub title: &'a str,
 }
 
-pub(super) enum Content {
+pub(crate) enum Content {
     Questions(Box<Collected>),
     /// A finished paper, from a format that describes whole papers.
     Paper(Box<PartlyImported>),
@@ -103,7 +107,7 @@ pub fn read_with_decisions(
 }
 
 /// Reads a file of any format. A table may have at most `rows_max` questions.
-pub(super) fn content(
+pub(crate) fn content(
     source: Source<'_>,
     beside: Beside<'_>,
     options: &Options,
@@ -137,7 +141,12 @@ pub(super) fn content(
             if let Ok(drafts) = &mut read {
                 format.attach(&mut drafts.drafts, beside);
             }
-            of_drafts(read, &source).map(Content::from)
+            let mut all = of_drafts(read, &source)?;
+            if !all.questions.errors.is_empty() {
+                all.questions.remains = remains_of(format, &source);
+                beside::attach_to_remains(&mut all.questions.remains, beside);
+            }
+            Ok(all.into())
         }
         Format::QtiItem => of_qti(&Package::single(source.name, source.bytes), &source).map(Content::from),
         Format::Exported => Ok(PartlyImported {
@@ -178,6 +187,18 @@ fn check_language(language: &str) -> Result<(), ImportErrors> {
 
 fn whole(why: &str) -> ImportErrors {
     ImportErrors::only(0, &Problem::Message(why.to_owned()))
+}
+
+/// Reads a file again for what is left of its refused questions, which [`Drafts`] cannot carry.
+fn remains_of(format: Format, source: &Source<'_>) -> Vec<Remains> {
+    let read = match format {
+        Format::Gift => gift::read_with_remains,
+        Format::Aiken => aiken::read_with_remains,
+        Format::MoodleXml => moodle::read_with_remains,
+        _ => qti12::read_with_remains,
+    };
+    let mut remains = Vec::new();
+    read(source.bytes, source.language, &mut remains).map_or_else(|_| Vec::new(), |_| remains)
 }
 
 fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Collected, ImportErrors> {

@@ -3,6 +3,7 @@
 //! conversion is a [`FormulaError`].
 
 mod alphabet;
+pub(crate) mod as_tex;
 mod error;
 pub mod latex;
 pub(crate) mod linear;

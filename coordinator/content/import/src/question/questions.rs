@@ -102,9 +102,11 @@ pub(crate) struct Questions {
     pub(crate) explanations: BTreeMap<ItemNo, Text>,
     /// What could be read of the questions that were refused before they became drafts.
     pub(crate) remains: Vec<Remains>,
+    /// Every draft that was given to [`Self::take`], with the reasons why it was refused.
+    pub(crate) drafts: Vec<(ItemNo, Draft, Vec<String>)>,
     /// The names of the pictures that each item shows.
     shown: BTreeMap<ItemNo, Vec<String>>,
-    delivered: Vec<Delivered>,
+    pub(crate) delivered: Vec<Delivered>,
     /// The pictures of all items, deduplicated by name.
     pictures: BTreeMap<String, Picture>,
     seen: Seen,
@@ -141,6 +143,14 @@ impl Questions {
     /// Converts `draft` to an item and returns it. If the draft is refused or left out, returns `None`, with the reason
     /// in `errors`.
     pub(crate) fn take(&mut self, draft: &Draft, no: ItemNo) -> Option<&Item> {
+        let is_left_out = self.left_out.contains(&draft.line);
+        let found = self.errors.errors.iter().filter(|error| error.line == draft.line);
+        let problems = if is_left_out {
+            found.map(|error| error.problem.clone()).collect()
+        } else {
+            Vec::new()
+        };
+        self.drafts.push((no, draft.clone(), problems));
         let elective = draft.elective.as_deref().map(str::parse::<Elective>).transpose();
         let elective = elective
             .map_err(|why| self.refuse(draft, &why.to_string()))
@@ -190,6 +200,9 @@ impl Questions {
         let name: Vec<&str> = name.split_whitespace().take(8).collect();
         let problem = Problem::Message(format!("question `{}`: {why}", name.join(" ")));
         self.errors.add(draft.line, "", &problem);
+        if let Some((_, _, problems)) = self.drafts.last_mut() {
+            problems.push(why.to_owned());
+        }
     }
 
     /// Builds the paper from the collected items. The title is in the first of `languages`. `minimums` are the minimum

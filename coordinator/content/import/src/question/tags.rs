@@ -39,3 +39,16 @@ pub(crate) fn levels(category: &str) -> Vec<String> {
     let path = named_path(category).replace("//", "\0");
     path.split('/').map(|level| level.replace('\0', "/")).collect()
 }
+
+/// Parses tags written as `kind: value`, one on each line. A line that names no known kind is a plain tag.
+pub(crate) fn of_lines(cell: &str) -> Tags {
+    const KINDS: &str = "unit topic difficulty level outcome bloom sheet section tag";
+    let of_line = |line: &str| {
+        let named = line
+            .split_once(':')
+            .filter(|(kind, _)| KINDS.split(' ').any(|own| own == *kind));
+        let (kind, value) = named.unwrap_or(("tag", line));
+        of_kind(kind, [value])
+    };
+    cell.lines().flat_map(of_line).collect()
+}

@@ -28,6 +28,7 @@
 //! names. Texts may show pictures and tables ([`super::item`]). A file without a header is recognised too if its rows
 //! are `question,A,B,C,D,letter`. Each is then a single-choice question with one mark and no penalty.
 
+pub(crate) mod marked;
 mod minimums;
 mod reader;
 mod script;
@@ -96,6 +97,8 @@ pub(crate) fn collect(
     questions.section_names = read.section_names;
     questions.layout.numbers = read.section_numbers;
     beside::attach(read.rows.values_mut().map(|row| &mut row.draft), beside);
+    questions.remains = read.remains;
+    beside::attach_to_remains(&mut questions.remains, beside);
     let found = check::of_table(read.rows.values().map(|row| &row.draft));
     questions
         .warnings
@@ -116,7 +119,7 @@ pub(crate) fn collect(
         questions,
         languages: read.languages,
         minimums: read.minimums,
-        ..Collected::default()
+        instructions: read.instructions,
     })
 }
 

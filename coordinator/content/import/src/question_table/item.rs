@@ -5,7 +5,8 @@ mod elective;
 pub(crate) mod keys;
 mod option;
 mod pairs;
-mod rich;
+pub(crate) mod remains;
+pub(crate) mod rich;
 mod texts;
 
 use std::sync::Arc;
@@ -19,7 +20,12 @@ use crate::{
     draft::{AttachedFile, Draft, Interaction, Markup, Passage, Passages},
     fault::{ImportErrors, Problem, excerpt},
     markup::raw_text::Topic,
-    question::{explanation, limits::SECTION_CHARS_MAX, tags::Tags},
+    question::{
+        explanation,
+        limits::SECTION_CHARS_MAX,
+        remains::NOT_WRITTEN,
+        tags::{self, Tags},
+    },
     tables::{names::compared, table::Row},
     text::numbering,
 };
@@ -173,13 +179,15 @@ pub(crate) fn read(
         no: no?,
         draft,
         section_names,
-        tags: columns
-            .classifiers
-            .iter()
-            .flat_map(|(place, column)| column.tags(row.cell(*place)))
-            .collect(),
+        tags: tags_in(row, columns),
         explanation: explanation_in(row, columns),
     })
+}
+
+/// Returns the tags of the columns that classify the row.
+fn tags_in(row: &Row, columns: &Columns) -> Tags {
+    let classified = (columns.classifiers.iter()).flat_map(|(place, column)| column.tags(row.cell(*place)));
+    classified.chain(tags::of_lines(&row.filed)).collect()
 }
 
 fn explanation_in(row: &Row, columns: &Columns) -> Text {
@@ -278,12 +286,26 @@ impl Reading<'_> {
     /// column is ignored.
     fn check(&mut self) -> bool {
         let (row, columns) = (self.row, self.columns);
+        if !row.problem.is_empty() {
+            self.fault("", &Problem::StillMarked(row.problem.replace('\n', "; ")));
+            return false;
+        }
         if !row.check(self.diagnostics.errors, |place| columns.name_at(place)) {
             return false;
         }
         let before = self.diagnostics.errors.count();
         for problem in &row.drawn {
             self.fault("", problem);
+        }
+        for (place, _) in row
+            .cells
+            .iter()
+            .enumerate()
+            .filter(|(_, cell)| cell.contains(NOT_WRITTEN))
+        {
+            if let Some(name) = columns.name_at(place) {
+                self.fault(name, &Problem::NotWritten);
+            }
         }
         let held = row.cells.len();
         let named = columns.count;
@@ -329,7 +351,7 @@ impl Reading<'_> {
 
     fn kind(&mut self) -> Option<Kind> {
         let text = self.cell(self.columns.place(Plain::Kind)).to_owned();
-        let known = Kind::named(&text);
+        let known = keys::kind_of(self.row, self.columns);
         if known.is_none() {
             let expected = "a kind of question; write choice, choices, number, text, order, match or long";
             self.fault("kind", &Problem::not_a(&text, expected));

@@ -30,6 +30,7 @@ pub(crate) use batches::Batches;
 pub(crate) use lost::{
     accidental_date, accidental_short_date, has_lost_letters, is_shortened_number, legacy_font,
 };
+pub(crate) use signs::{lowered, raised};
 pub(crate) use text::{decoded, has_columns, read as read_text};
 pub(crate) use workbook::read as read_workbook;
 
@@ -37,7 +38,7 @@ pub(crate) use workbook::read as read_workbook;
 pub const IMPORT_BYTES_MAX: usize = 32 * 1024 * 1024;
 
 /// The maximum length of any cell. Each importer has smaller limits for its own columns.
-const CELL_CHARS_MAX: usize = 20_000;
+pub(crate) const CELL_CHARS_MAX: usize = 20_000;
 
 /// The maximum number of cells in one row. A paper in nine languages with 26 options each needs 273, and one in 16
 /// languages with 14 options needs 284.
@@ -85,12 +86,18 @@ pub(crate) struct Row {
     /// The faults of the row's drawn objects that are not usable pictures, such as text boxes. They count only in
     /// tables of questions.
     pub(crate) drawn: Vec<Problem>,
+    /// In a workbook of corrections, why the row is still refused.
+    pub(crate) problem: String,
+    /// In a workbook of corrections, the cell with the row's tags of other kinds.
+    pub(crate) filed: String,
 }
 
 /// A picture that is anchored to a cell.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct AnchoredPicture {
     pub(crate) column: usize,
+    /// The distance from the cell's left edge, in the drawing's units.
+    pub(crate) left: u32,
     /// A generated name that is unique within the sheet.
     pub(crate) name: String,
     /// The alternative text, for candidates who cannot see the picture.
@@ -189,6 +196,10 @@ pub(crate) struct Table {
     pub(crate) spans: Vec<(u64, std::ops::Range<usize>)>,
     /// The faults of objects on the sheet that are anchored to no cell. They count only in tables of questions.
     unplaced: Vec<Problem>,
+    /// Whether this is a workbook of corrections, whose sheet's name says nothing about its questions.
+    pub(crate) is_for_corrections: bool,
+    /// In a workbook of corrections, the paper's opening instructions by language.
+    pub(crate) instructions: BTreeMap<String, String>,
     pub(crate) errors: ImportErrors,
 }
 

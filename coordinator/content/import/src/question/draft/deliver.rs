@@ -17,6 +17,7 @@ use protocol::{
 use rust_decimal::Decimal;
 
 pub(crate) use content::{Seen, file_named};
+pub(crate) use keys::true_and_false;
 use qti::{markup::Loss, picture::NotAPicture};
 
 use self::{content::Writer, keys::Rule};
@@ -246,7 +247,7 @@ fn answered(draft: &Draft, writer: &mut Writer<'_>) -> Result<(ItemKind, Rule), 
         }
         Interaction::TrueFalse { is_true, .. } => {
             let key = Key::Choice(OptionId(if *is_true { 1 } else { 2 }));
-            plain(ItemKind::Choice(keys::true_and_false(&draft.stem)?), key)
+            plain(ItemKind::Choice(true_and_false(&draft.stem)?), key)
         }
         Interaction::Number(accepted) => plain(ItemKind::Number, keys::of_numbers(accepted)?),
         Interaction::ShortText {

@@ -2,16 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::ids::ItemNo;
+use protocol::{ids::ItemNo, paper::Text};
 use qti::marks::Marks;
 
-use super::{minimums, script, sheet, unread};
+use super::{marked, minimums, script, sheet, unread};
 use crate::{
     fault::{ImportErrors, Problem},
     mapping::{ColumnMapping, SHEETS_AS_SECTIONS},
-    question::questions::SectionNames,
+    question::{questions::SectionNames, remains::Remains},
     question_table::{
         columns::{Columns, Plain, alphabet, bare_option},
+        idle_columns,
         item::{self, Diagnostics, ItemRow, KeyEvidence},
         section_names, section_numbers,
     },
@@ -35,6 +36,8 @@ pub(super) struct Read {
     pub(super) warnings: ImportErrors,
     /// The warnings to show with each question, mostly about its own row.
     pub(super) remarks: BTreeMap<ItemNo, Vec<String>>,
+    pub(super) remains: Vec<Remains>,
+    pub(super) instructions: Text,
 }
 
 impl Read {
@@ -65,6 +68,7 @@ impl Read {
                     .or_insert_with(|| no.0.to_string());
             }
         }
+        self.remains.extend(next.remains);
         self.minimums.extend(next.minimums);
         self.section_names.extend(next.section_names);
         for (all, own) in [
@@ -110,6 +114,7 @@ pub(crate) fn tables_of(
     }
     for table in &mut tables {
         table.pad_header(mapping.last_position());
+        marked::take(table);
     }
     Ok((tables, others))
 }
@@ -194,8 +199,9 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
     let mut errors = table.errors.clone();
     let keys = KeyEvidence::of(&table.rows[first..], &columns);
     let mut rows = BTreeMap::new();
-    let mut taken = Vec::new();
+    let (mut taken, mut remains) = (Vec::new(), Vec::new());
     for (place, row) in (1..).zip(&table.rows[first..]) {
+        let before = errors.errors.len();
         let diagnostics = Diagnostics {
             errors: &mut errors,
             warnings: &mut warnings,
@@ -204,6 +210,14 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
             sheet::add_tags(&table, &mut read.tags);
             taken.push(row);
             keep(read, &mut rows, &mut errors);
+        }
+        if let found @ [_, ..] = &errors.errors[before..] {
+            let mut parts = item::remains::of_row(row, found, &columns, &keys);
+            if parts.number.is_empty() {
+                parts.number = place.to_string();
+            }
+            sheet::add_tags(&table, &mut parts.filed);
+            remains.push(parts);
         }
     }
     let minimums = minimums::of_drafts(rows.values().map(|row| &row.draft), &mut errors);
@@ -221,6 +235,8 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
     table.place(&mut errors, |name| columns.place_of(name));
     table.place(&mut warnings, |name| columns.place_of(name));
     Ok(Read {
+        instructions: marked::instructions(&table, &columns.languages()),
+        remains,
         languages: columns.languages(),
         remarks: remarks_by_item(&rows, &columns, &warnings),
         main: columns.main,
@@ -374,9 +390,10 @@ fn columns_of(
     language: &str,
     mapping: &ColumnMapping,
 ) -> Result<(Columns, usize), ImportErrors> {
-    let (first, _) = table.first()?;
+    let (first, rows) = table.first()?;
     if Columns::is_intended_header(first, mapping) {
-        return Ok((Columns::of_header(first, language, mapping)?, 1));
+        let header = idle_columns::header(first, rows, mapping);
+        return Ok((Columns::of_header(&header, language)?, 1));
     }
     if Columns::is_headerless_question(first) {
         return Ok((Columns::six(language), 0));

@@ -113,6 +113,9 @@ pub(super) fn are_parts(tables: &[Table]) -> bool {
 
 /// Adds the sheet's name to a question's tags (`own`), and also the sheet's syllabus unit unless the question has one.
 pub(super) fn add_tags(table: &Table, own: &mut Tags) {
+    if table.is_for_corrections {
+        return;
+    }
     if own.iter().all(|(kind, _)| kind != "unit") {
         own.extend(tags::of_kind("unit", table.sheet.as_deref().and_then(unit_in)));
     }

@@ -1,24 +1,93 @@
 //! Converts the pictures and tables in a cell to HTML. A picture is named as `[map.png: the rivers of Pune]` or
-//! anchored to the cell. A table's lines begin and end with `|`.
+//! anchored to the cell. An anchored picture is shown below the text, or where the text says `[picture 1: the rivers]`. A
+//! table's lines begin and end with `|`.
 
 use crate::{beside::is_picture, tables::table::AnchoredPicture};
+
+/// The prefix of a cell that is written in HTML, as in GIFT.
+pub(crate) const HTML: &str = "[html]";
 
 /// Converts a cell to HTML. Returns `None` if it is plain text.
 pub(super) fn html(text: &str, formatted: Option<&str>, laid: &[&AnchoredPicture]) -> Option<String> {
     if formatted.is_none() && laid.is_empty() && !text.contains(['|', '[']) {
         return None;
     }
-    let lines: Vec<String> = match formatted {
-        Some(html) => html.split("<br>").map(with_pictures).collect(),
-        None => text.lines().map(|line| with_pictures(&escaped(line))).collect(),
+    let mut pictures = Laid::new(laid);
+    let written = text.strip_prefix(HTML);
+    let mut shown = |line: &str| with_pictures(line, &mut pictures);
+    let mut html = match (written, formatted) {
+        (Some(html), _) => shown(html),
+        (None, Some(html)) => with_tables(&html.split("<br>").map(shown).collect::<Vec<_>>()),
+        (None, None) => with_tables(&text.lines().map(|line| shown(&escaped(line))).collect::<Vec<_>>()),
     };
-    let mut html = with_tables(&lines);
-    for picture in laid {
+    for picture in pictures.unplaced {
         let (name, words) = (escaped(&picture.name), escaped(&picture.words));
         html.extend(["<br>", &image(&name, &words)]);
     }
-    let is_plain = formatted.is_none() && !html.contains("<img ") && !html.contains("<table>");
+    let is_plain = written.or(formatted).is_none() && !html.contains("<img ") && !html.contains("<table>");
     (!is_plain).then_some(html)
+}
+
+/// The pictures that are anchored to a cell.
+struct Laid<'a> {
+    /// The order in which the text counts them, which is from left to right.
+    counted: Vec<&'a AnchoredPicture>,
+    /// The pictures that the text has not named so far.
+    unplaced: Vec<&'a AnchoredPicture>,
+}
+
+impl<'a> Laid<'a> {
+    fn new(laid: &[&'a AnchoredPicture]) -> Self {
+        let mut counted = laid.to_vec();
+        counted.sort_by_key(|picture| (picture.column != laid[0].column, picture.left));
+        Self {
+            counted,
+            unplaced: laid.to_vec(),
+        }
+    }
+
+    /// Returns the `img` element for the words in square brackets, if they name a picture.
+    fn image(&mut self, inside: &str) -> Option<String> {
+        let (name, words) = inside.split_once(':').unwrap_or((inside, ""));
+        let words = words.trim().replace('"', "&quot;");
+        let Some((number, size)) = numbered(inside) else {
+            return is_picture(name.trim()).then(|| image(name.trim(), &words));
+        };
+        let picture = *self.counted.get(number - 1)?;
+        self.unplaced.retain(|other| other.name != picture.name);
+        let words = if words.is_empty() {
+            escaped(&picture.words)
+        } else {
+            words
+        };
+        Some(format!(
+            "<img src=\"{}\" alt=\"{words}\"{size}>",
+            escaped(&picture.name)
+        ))
+    }
+}
+
+/// Parses `picture 2: words` or `picture 2, 240x120: words`. Returns the number, and the size as attributes of HTML.
+fn numbered(inside: &str) -> Option<(usize, String)> {
+    let (head, _) = inside.strip_prefix("picture ")?.split_once(':')?;
+    let (number, size) = head.split_once(',').unwrap_or((head, "x"));
+    let (width, height) = size.trim().split_once('x')?;
+    let mut attributes = String::new();
+    for (name, side) in [(" width=", width), (" height=", height)] {
+        if !side.is_empty() {
+            attributes.extend([name, "\"", &side.parse::<u16>().ok()?.to_string(), "\""]);
+        }
+    }
+    Some((
+        number.trim().parse().ok().filter(|number| *number > 0)?,
+        attributes,
+    ))
+}
+
+/// Returns whether `text` names an anchored picture beyond the `laid` ones that its cell has.
+pub(super) fn lacks_picture(text: &str, laid: usize) -> bool {
+    let mut named = text.split('[').skip(1).filter_map(numbered);
+    named.any(|(number, _)| number > laid)
 }
 
 /// Returns whether `text` mentions a picture's file name without the brackets that would show it.
@@ -45,18 +114,16 @@ fn image(name: &str, words: &str) -> String {
 }
 
 /// Replaces each `[name: description]` in `line` with an `img` element.
-fn with_pictures(line: &str) -> String {
+fn with_pictures(line: &str, laid: &mut Laid<'_>) -> String {
     let mut shown = String::with_capacity(line.len());
     let mut rest = line;
     while let Some((before, after)) = rest.split_once('[') {
-        let named = after.split_once(']').and_then(|(inside, after)| {
-            let (name, words) = inside.split_once(':').unwrap_or((inside, ""));
-            is_picture(name.trim()).then_some((name.trim(), words.trim(), after))
-        });
+        let named = after
+            .split_once(']')
+            .and_then(|(inside, after)| Some((laid.image(inside)?, after)));
         shown.push_str(before);
-        rest = if let Some((name, words, after)) = named {
-            let words = words.replace('"', "&quot;");
-            shown.push_str(&image(name, &words));
+        rest = if let Some((image, after)) = named {
+            shown.push_str(&image);
             after
         } else {
             shown.push('[');

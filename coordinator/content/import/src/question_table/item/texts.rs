@@ -207,7 +207,7 @@ impl<'a> Reading<'a> {
 
     /// Returns the pictures anchored to the cell of a stem or passage in `language`, or else to the main language's
     /// cell. Pictures that are on no text cell belong to the stem.
-    fn laid(&self, language: &str, base: &str, column_of: ColumnOf) -> Vec<&'a AnchoredPicture> {
+    pub(super) fn laid(&self, language: &str, base: &str, column_of: ColumnOf) -> Vec<&'a AnchoredPicture> {
         let (row, columns) = (self.row, self.columns);
         let of = |language: &str| columns.texts.get(language).and_then(column_of);
         let mut laid = row.first_pictures([of(language), of(&columns.main)]);
@@ -218,7 +218,7 @@ impl<'a> Reading<'a> {
         laid
     }
 
-    fn passage(
+    pub(super) fn passage(
         &mut self,
         name: &str,
         column: Option<usize>,
@@ -229,6 +229,9 @@ impl<'a> Reading<'a> {
         // The option's label was stripped from `text`, so strip it from the formatted version too.
         let letter = self.cell(column).strip_suffix(&text).unwrap_or_default();
         let formatted = formatted.map(|html| html.strip_prefix(letter).unwrap_or(html));
+        if rich::lacks_picture(&text, laid.len()) {
+            self.fault(name, &Problem::PictureNotOnCell);
+        }
         if rich::only_names_a_picture(&text) {
             self.doubt(name, &Problem::PictureOnlyNamed);
         }
@@ -256,6 +259,10 @@ impl<'a> Reading<'a> {
 
     /// Like [`Self::bounded`], but for a text that may contain formulas. Those are checked when they are typeset.
     fn with_formulas(&mut self, name: &str, column: Option<usize>, max: usize) -> String {
+        if self.cell(column).starts_with(rich::HTML) {
+            // The text within the markup is checked when it is converted.
+            return self.cell(column).to_owned();
+        }
         let text = self.limited(name, column, max);
         if text.chars().count() <= max {
             self.check_raw(name, &crate::markup::tex::without_formulas(&text));

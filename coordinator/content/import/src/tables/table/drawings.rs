@@ -39,6 +39,8 @@ pub(super) struct Drawing {
     /// The last row that the object covers. It equals `row` if the drawing does not say.
     pub(super) last_row: u32,
     pub(super) column: usize,
+    /// The distance from the cell's left edge.
+    pub(super) left: u32,
     pub(super) what: DrawingKind,
 }
 
@@ -264,6 +266,7 @@ fn of(
         row,
         last_row,
         column,
+        left: place("colOff").unwrap_or(0),
         what,
     };
     Some((drawn, offset))

@@ -298,18 +298,11 @@ fn element(sign: char) -> Option<&'static str> {
 
 /// Converts a superscript or subscript run to Unicode characters, if all of its characters have such a form.
 fn shifted(text: &str, signs: &[&str]) -> Option<String> {
-    let letters: &[(char, char)] = match signs {
-        ["sup"] => &ABOVE,
-        ["sub"] => &BELOW,
-        _ => return None,
-    };
-    let shifted = |letter| {
-        letters
-            .iter()
-            .find(|(on_line, _)| *on_line == letter)
-            .map(|(_, other)| *other)
-    };
-    text.chars().map(shifted).collect()
+    match signs {
+        ["sup"] => text.chars().map(raised).collect(),
+        ["sub"] => text.chars().map(lowered).collect(),
+        _ => None,
+    }
 }
 
 fn escaped(text: &str) -> String {
@@ -318,4 +311,20 @@ fn escaped(text: &str) -> String {
         .replace('<', "&lt;")
         .replace('>', "&gt;");
     text.replace("\r\n", "<br>").replace('\n', "<br>")
+}
+
+/// Returns the character that a superscript `letter` is read as, if Unicode has one.
+pub(crate) fn raised(letter: char) -> Option<char> {
+    ABOVE
+        .iter()
+        .find(|(own, _)| *own == letter)
+        .map(|(_, other)| *other)
+}
+
+/// Returns the character that a subscript `letter` is read as, if Unicode has one.
+pub(crate) fn lowered(letter: char) -> Option<char> {
+    BELOW
+        .iter()
+        .find(|(own, _)| *own == letter)
+        .map(|(_, other)| *other)
 }

@@ -241,6 +241,7 @@ impl Table {
                 } => {
                     let laid = AnchoredPicture {
                         column: one.column,
+                        left: one.left,
                         name: format!("picture-{number}-on-{cell}.{ending}"),
                         words,
                         content,

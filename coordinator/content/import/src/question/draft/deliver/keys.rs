@@ -146,7 +146,7 @@ pub(super) fn of_texts(accepted: &[AcceptedText], is_case_sensitive: bool) -> Re
     }))
 }
 
-pub(super) fn true_and_false(stem: &Passages) -> Result<Vec<Choice>, Undeliverable> {
+pub(crate) fn true_and_false(stem: &Passages) -> Result<Vec<Choice>, Undeliverable> {
     let (mut yes, mut no) = (Text::new(), Text::new());
     for language in stem.keys() {
         let (right, wrong) = match language.as_str() {

@@ -88,6 +88,7 @@ impl Objects {
                 row,
                 last_row,
                 column,
+                left: 0,
                 what: DrawingKind::Other(problem),
             });
         }

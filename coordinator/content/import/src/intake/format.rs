@@ -19,6 +19,9 @@ pub const HEAD_BYTES: usize = 64 * 1024;
 
 const MOODLE_BACKUP: &str = "this is a Moodle backup, which is not read; in Moodle, open the question bank, choose Export, and save it as Moodle XML";
 
+const TYPED_EXAMPLE: &str =
+    "write questions like `1. Which river?`, `(a) Tapi`, `(b) Godavari`, `Ans: b`, each on a line";
+
 /// A file format for questions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -89,6 +92,20 @@ impl Format {
     /// documents. Callers need it if they send a file without its name.
     pub fn language_of(self, name: &str) -> Option<&'static str> {
         document::language_of(name).filter(|_| self.is_document())
+    }
+
+    /// Returns a remark to show beside a file's errors if this format was only guessed from its text, because the errors
+    /// may then be those of the wrong format.
+    pub fn remark_on_guess(self, name: &str) -> Option<String> {
+        let ending = name.rsplit_once('.').map_or("txt", |(_, ending)| ending);
+        let is_guess =
+            matches!(self, Self::Csv | Self::Gift | Self::Aiken) && ending.eq_ignore_ascii_case("txt");
+        is_guess.then(|| {
+            format!(
+                "the file's name does not say its format, and {} is a guess; if it is a typed paper, {TYPED_EXAMPLE}",
+                self.name()
+            )
+        })
     }
 
     /// Returns the format's name for display.
@@ -224,9 +241,11 @@ pub fn recognise(name: &str, head: &[u8]) -> Recognised {
         "dat" if root_name(head).is_some_and(|root| root == "questestinterop") => xml(head),
         "txt" | "" => by_content(head, &ending),
         "zip" | "xlsx" => Recognised::Unknown(format!(
-            "the name ends in .{ending} but the file is none; it was cut off or renamed"
+            "the name ends in .{ending} but the file is none; it may have been cut off or renamed"
         )),
-        other => Recognised::Other(format!("files whose names end in .{other} hold no questions")),
+        other => Recognised::Other(format!(
+            "files whose names end in .{other} are taken to hold no questions"
+        )),
     }
 }
 
@@ -274,7 +293,8 @@ fn by_content(head: &[u8], ending: &str) -> Recognised {
     }
     let Ok(text) = text_of(head) else {
         return Recognised::Unknown(
-            "its name says nothing of its format, and it is not UTF-8 text".to_owned(),
+            "it is not UTF-8 text; if it is text, open it in Notepad, choose Save As, and save it with the encoding UTF-8"
+                .to_owned(),
         );
     };
     let has_answers = |line: &str| {
@@ -290,10 +310,9 @@ fn by_content(head: &[u8], ending: &str) -> Recognised {
     } else if text.lines().any(has_answers) {
         Recognised::Questions(Format::Gift)
     } else {
-        Recognised::Unknown(
-            "neither its name nor its text says which format it has; end the name in .csv, .gift or .xml, or write questions like `1. Which river?`, `(a) Tapi`, `(b) Godavari`, `Ans: b`, each on a line"
-                .to_owned(),
-        )
+        Recognised::Unknown(format!(
+            "neither its name nor its text says which format it has; end the name in .csv, .gift or .xml, or {TYPED_EXAMPLE}"
+        ))
     }
 }
 
@@ -377,6 +396,14 @@ mod tests {
     }
 
     #[test]
+    fn a_format_that_the_name_does_not_give_is_called_a_guess() {
+        let remark = Format::Gift.remark_on_guess("code.TXT").unwrap();
+        assert!(remark.contains("GIFT is a guess"), "{remark}");
+        assert_eq!(Format::Gift.remark_on_guess("code.gift"), None);
+        assert_eq!(Format::Text.remark_on_guess("paper.txt"), None);
+    }
+
+    #[test]
     fn what_is_something_else_or_cannot_be_told_says_so() {
         assert!(matches!(recognised("a.png", b""), Recognised::Other(_)));
         for (name, head, why) in [
@@ -385,6 +412,7 @@ mod tests {
             ("a.zip", b"nothing", ".zip"),
             ("LICENSE", b"You may {", "neither its name"),
             ("a.txt", b"\xff\xfe\x00", "not UTF-8"),
+            ("a.txt", b"1. Let\x92s see", "Save As"),
         ] {
             let Recognised::Unknown(reason) = recognised(name, head) else {
                 panic!("{name}")

@@ -8,7 +8,10 @@ use crate::{
     csv,
     fault::excerpt,
     mapping::{ColumnMapping, SKIP},
-    question_table::columns::{Columns, classifier::Classifier, explanation_language},
+    question_table::{
+        columns::{Columns, classifier::Classifier, explanation_language},
+        idle_columns,
+    },
     roster,
     tables::{
         header::{self, Header},
@@ -18,6 +21,10 @@ use crate::{
 };
 
 const SAMPLES_MAX: usize = 3;
+/// The sample of a cell that has a picture and no text.
+const PICTURE: &str = "(a picture)";
+/// A column with a greater number is unlikely to be the marks of single questions.
+const LIKELY_MARKS_MAX: f64 = 20.0;
 
 /// One column of a table.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,6 +38,21 @@ pub struct Column {
     pub name: Option<String>,
     /// Excerpts of the column's first non-empty values.
     pub samples: Vec<String>,
+}
+
+/// Returns the position of each unknown column of a paper that may be its marks: the paper has no column of marks, and
+/// the samples are small numbers.
+pub fn possible_marks(columns: &[Column]) -> Vec<usize> {
+    let has_marks = columns.iter().any(|one| one.name.as_deref() == Some("marks"));
+    let is_amount = |sample: &String| {
+        let number = crate::digits::plain(sample).parse::<f64>();
+        number.is_ok_and(|number| number > 0.0 && number <= LIKELY_MARKS_MAX)
+    };
+    let unknown = columns.iter().filter(|one| one.name.is_none() && !has_marks);
+    unknown
+        .filter(|one| !one.samples.is_empty() && one.samples.iter().all(is_amount))
+        .map(|one| one.position)
+        .collect()
 }
 
 /// Returns the columns of a table of questions, which may be in an archive with its pictures. `None` for other files.
@@ -58,7 +80,7 @@ fn paper_table(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<
         let (first, rows) = table.first().ok()?;
         let is_header = Columns::is_intended_header(first, mapping)
             || (header::may_be_one(first) && !Columns::is_headerless_question(first));
-        is_header.then(|| paper_columns(&Columns::header(first, mapping), rows))
+        is_header.then(|| paper_columns(&idle_columns::header(first, rows, mapping), rows))
     });
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
 }
@@ -126,10 +148,10 @@ fn columns_with(header: &Header<'_>, rows: &[Row], repeatable: &[&str]) -> Vec<C
             .names
             .get(place)
             .and_then(|name| name.clone().or(cell.is_empty().then(|| SKIP.to_owned())));
-        let values = rows
-            .iter()
-            .map(|row| row.cell(place))
-            .filter(|value| !value.is_empty());
+        let values = rows.iter().filter_map(|row| match row.cell(place) {
+            "" => row.pictures_on(place).next().map(|_| PICTURE),
+            text => Some(text),
+        });
         Column {
             position: place + 1,
             header: cell.to_owned(),

@@ -134,17 +134,13 @@ impl Columns {
     }
 
     /// Parses the header. Columns that name no language are in `language`.
-    pub(crate) fn of_header(
-        row: &Row,
-        language: &str,
-        mapping: &ColumnMapping,
-    ) -> Result<Self, ImportErrors> {
+    pub(crate) fn of_header(header: &Header<'_>, language: &str) -> Result<Self, ImportErrors> {
+        let row = header.row;
         let mut columns = Self {
             count: row.cells.len(),
             unnamed: language.to_owned(),
             ..Self::default()
         };
-        let header = Self::header(row, mapping);
         let mut errors = header.check(NAMES);
         columns.needless = header
             .skipped()

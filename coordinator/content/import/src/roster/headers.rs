@@ -7,7 +7,7 @@ use crate::{
     mapping::{ColumnMapping, SKIP},
     tables::{
         header::{self, Header},
-        kind::{COUNTING, Kind},
+        kind::{COUNTING, Kind, with_other_names},
         names::Usual,
         table::Row,
         vocabulary::{Rule, Synonyms, Vocabulary, words},
@@ -129,12 +129,12 @@ pub(crate) fn of_row<'a>(row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a>
     // A lone `Elective 2` column would replace all of a candidate's electives, so it stays unknown and the user is
     // asked.
     let are_electives_numbered = row.cells.iter().filter(|cell| is_numbered_elective(cell)).count() > 1;
-    Header::new(row, mapping, |cell| {
+    with_other_names(Header::new(row, mapping, |cell| {
         if are_electives_numbered && is_numbered_elective(cell) {
             return Some(ELECTIVES.to_owned());
         }
         KIND.read_as(cell)
-    })
+    }))
 }
 
 /// Returns whether `row` is a header: most of its cells are known names, or it has a number and a name among a form's

@@ -21,11 +21,14 @@ const QUOTED_CHARS_MAX: usize = 60;
 const LISTED_MAX: usize = 40;
 
 /// A header row, with the importer's canonical name for each of its cells.
+#[derive(Clone)]
 pub(crate) struct Header<'a> {
     pub(crate) row: &'a Row,
     pub(crate) mapping: &'a ColumnMapping,
     /// The name of each column: `None` if it is unknown or empty, and [`SKIP`] if it is not read.
     pub(crate) names: Vec<Option<String>>,
+    /// The indices of the columns that are skipped because they contain nothing.
+    empty: Vec<usize>,
 }
 
 impl<'a> Header<'a> {
@@ -44,7 +47,32 @@ impl<'a> Header<'a> {
                 .or_else(|| (mapping.has(SKIP_UNKNOWN) || mapping::is_remark(cell)).then(|| SKIP.to_owned())),
         };
         let names = row.cells.iter().enumerate().map(name).collect();
-        Self { row, mapping, names }
+        Self {
+            row,
+            mapping,
+            names,
+            empty: Vec::new(),
+        }
+    }
+
+    /// Skips each column that is empty in all `rows`, if it is unknown or another column has the same meaning.
+    pub(crate) fn skip_empty(&mut self, rows: &[Row]) {
+        // From right to left, so that the first of two empty columns with one meaning stays.
+        for place in (0..self.names.len()).rev().filter(|_| !rows.is_empty()) {
+            let is_needed = self.names[place].as_deref().is_some_and(|name| {
+                name == SKIP || self.read().filter(|(_, other)| *other == name).count() == 1
+            });
+            let is_empty = |row: &Row| {
+                row.cell(place).is_empty()
+                    && row.pictures_on(place).next().is_none()
+                    && row.faults.iter().all(|(own, _)| *own != place)
+            };
+            if !is_needed && self.is_named(place) && self.given(place).is_none() && rows.iter().all(is_empty)
+            {
+                self.names[place] = Some(SKIP.to_owned());
+                self.empty.push(place);
+            }
+        }
     }
 
     /// Returns the name that the user's mapping gives to the column at index `place`.
@@ -57,12 +85,13 @@ impl<'a> Header<'a> {
         names.filter_map(|(place, name)| Some((place, name.as_deref().filter(|name| *name != SKIP)?)))
     }
 
-    /// Returns the headers of the columns that are skipped although the user did not name them.
+    /// Returns the headers of the columns that are skipped although the user did not name them, except empty ones.
     pub(crate) fn skipped(&self) -> impl Iterator<Item = &String> {
         let is_skipped =
             |place: &usize| self.names[*place].as_deref() == Some(SKIP) && self.given(*place).is_none();
         (0..self.names.len())
             .filter(is_skipped)
+            .filter(|place| !self.empty.contains(place))
             .map(|place| &self.row.cells[place])
     }
 

@@ -15,6 +15,9 @@ use crate::fault::{ImportErrors, Problem};
 /// The name for columns of serial numbers. They are skipped without being reported.
 pub(crate) const COUNTING: &str = "counting";
 
+/// The headers for all of a name except the surname, in the singular and without spaces.
+const OTHER_NAMES: [&str; 3] = ["othername", "forename", "restofname"];
+
 /// How one kind of table names its columns.
 pub(crate) struct Kind {
     /// The list of valid column names, for error messages.
@@ -37,7 +40,7 @@ pub(crate) struct Layout {
 
 impl Kind {
     pub(crate) fn header<'a>(&self, row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a> {
-        Header::new(row, mapping, |cell| self.read_as(cell))
+        with_other_names(Header::new(row, mapping, |cell| self.read_as(cell)))
     }
 
     /// Returns the canonical name for the header `cell`, [`SKIP`] if it is not read, or `None` if it is unknown.
@@ -117,6 +120,22 @@ impl Kind {
             exact.or_else(|| self.vocabulary.name_of(&words(text)))
         })
     }
+}
+
+/// Reads a column such as `Other names` as the part of the name that the columns beside `Surname` lack. Without a
+/// surname it stays unread, because it may then list aliases.
+pub(crate) fn with_other_names(mut header: Header<'_>) -> Header<'_> {
+    let has = |wanted: &str| header.read().any(|(_, name)| name == wanted);
+    let lacking = ["first_name", "middle_name"].into_iter().find(|part| !has(part));
+    let lacking = lacking.filter(|_| has("last_name") && !has("name"));
+    let found = (0..header.names.len()).find(|place| {
+        let own = words(header.row.cell(*place)).concat();
+        header.given(*place).is_none() && OTHER_NAMES.contains(&own.trim_end_matches('s'))
+    });
+    if let Some((place, part)) = found.zip(lacking) {
+        header.names[place] = Some(part.to_owned());
+    }
+    header
 }
 
 impl Layout {

@@ -11,6 +11,7 @@ use super::{FileReport, Outcome, package_with_options, report_with_options};
 use crate::{
     ImportErrors, Options,
     beside::Beside,
+    check::{Finding, Severity},
     decisions::Decisions,
     documents::document::ONLY_KEYS,
     format::{Format, HEAD_BYTES, Recognised, recognise},
@@ -133,6 +134,16 @@ pub fn check_with_decisions(
         let language = format.language_of(&name).unwrap_or(language);
         let mut report = report_with_options(format, &bytes, language, siblings.read, options, decisions);
         report.check_references(siblings.exists);
+        if let Some(problem) = format
+            .remark_on_guess(&name)
+            .filter(|_| !report.refused.is_empty())
+        {
+            report.findings.push(Finding {
+                severity: Severity::Warns,
+                line: 0,
+                problem,
+            });
+        }
         return alone(report);
     }
     let within = |(name, report)| at(path.join(name), report);

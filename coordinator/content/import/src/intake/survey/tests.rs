@@ -221,3 +221,30 @@ proptest! {
         prop_assert!(read.paper == plain.paper && read.key == plain.key);
     }
 }
+
+#[test]
+fn a_category_is_a_tag_an_empty_column_is_not_asked_about_and_small_numbers_may_be_marks() {
+    let survey = |table: &str| paper(Format::Csv, table.as_bytes(), &ColumnMapping::default()).unwrap();
+    let table = "stem,a,b,key,Category,Image,Weightage,Zxq\nWhich?,Tapi,Mula,B,Rivers,,2,1998";
+    let columns = survey(table);
+    let names: Vec<_> = columns[4..].iter().map(|one| one.name.as_deref()).collect();
+    assert_eq!(names, [Some("tags"), Some(SKIP), None, None]);
+    assert_eq!(possible_marks(&columns), [7]);
+    assert!(possible_marks(&survey(&table.replace("Zxq", "Marks"))).is_empty());
+}
+
+#[test]
+fn other_names_are_the_part_of_a_name_that_is_lacking_beside_a_surname() {
+    for (header, part) in [
+        ("OTHER NAMES,SURNAME,Roll No", Some("first_name")),
+        ("Forename(s),Surname,Roll No", Some("first_name")),
+        ("Other Name,Surname,First Name", Some("middle_name")),
+        ("Other Names,Name,Roll No", Some(SKIP)),
+    ] {
+        let table = format!("{header}\nTara,Naik,1");
+        for survey in [roster, applications] {
+            let columns = survey(table.as_bytes(), &ColumnMapping::default()).unwrap();
+            assert_eq!(columns[0].name.as_deref(), part, "{header}");
+        }
+    }
+}

@@ -11,7 +11,7 @@ use crate::{
 /// difficulty.
 const KINDS: [(&str, &str); 4] = [
     ("unit", "unit module chapter lesson घटक प्रकरण धडा अध्याय इकाई"),
-    ("topic", "topic subtopic उपघटक"),
+    ("topic", "topic subtopic category categories subcategory उपघटक"),
     ("difficulty", "difficulty complexity काठिण्य कठिनाई"),
     (
         "level",

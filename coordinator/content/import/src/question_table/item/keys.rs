@@ -71,8 +71,7 @@ impl KeyEvidence {
         let (mut doubtful, mut fit_both) = (Vec::new(), 0);
         let mut counts_from_one = false;
         for row in rows.iter().filter(|row| !row.is_hidden) {
-            let kind = columns.place(Plain::Kind).map_or("", |column| row.cell(column));
-            let Some(kind) = Kind::named(kind).filter(|kind| kind.has_options_in_key()) else {
+            let Some(kind) = kind_of(row, columns).filter(|kind| kind.has_options_in_key()) else {
                 continue;
             };
             for column in [Plain::Key, Plain::Also] {
@@ -151,6 +150,11 @@ impl KeyEvidence {
                 Ok(position.letters())
             }
             (Some(KeyStyle::Texts), _, Some(text)) => Ok(text.letters()),
+            (None, Some((position, notation)), None)
+                if kind == Kind::Choices && !are_mostly_texts && notation.is_like_headers(columns) =>
+            {
+                Ok(position.letters())
+            }
             (Some(KeyStyle::Positions), None, _) | (_, Some((_, Notation::Labelled)), _) => as_written(),
             (Some(KeyStyle::Texts), _, None) => Err(KeyFault::NotAText(key)),
             (None, _, None) if are_mostly_texts => Err(KeyFault::NotAText(key)),
@@ -181,6 +185,21 @@ impl KeyEvidence {
             self.position_lines.is_empty().then_some(KeyStyle::Texts)
         }
     }
+}
+
+/// Returns the row's kind, or `None` if its cell `kind` is invalid. A row that states no kind has one right option,
+/// unless its key lists several.
+pub(super) fn kind_of(row: &Row, columns: &Columns) -> Option<Kind> {
+    let stated = columns.place(Plain::Kind).map_or("", |column| row.cell(column));
+    if stated.is_empty() && readings::lists_several(row, columns) {
+        return Some(Kind::Choices);
+    }
+    Kind::named(stated)
+}
+
+/// Returns whether the row's key names any of its options, in any reading.
+pub(crate) fn names_options(row: &Row, columns: &Columns) -> bool {
+    Readings::of(row, columns, Kind::Choices, Plain::Key).fits()
 }
 
 fn ambiguous(key: String, position: &Selection, text: &Selection) -> KeyFault {

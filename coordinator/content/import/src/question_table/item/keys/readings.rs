@@ -9,7 +9,7 @@ use crate::{
         columns::{Columns, DEVANAGARI, KeyStyle, Plain, bare_option, letter},
         item::{Kind, option},
     },
-    tables::table::Row,
+    tables::{table::Row, vocabulary::words},
 };
 
 const ROMAN: [&str; 12] = [
@@ -97,7 +97,51 @@ impl Selection {
     }
 }
 
+impl Notation {
+    /// Returns whether positions in this notation are letters, or the numbers that the table's header gives to options.
+    pub(super) fn is_like_headers(self, columns: &Columns) -> bool {
+        match self {
+            Self::Labelled => true,
+            Self::Bare(numerals) | Self::Punctuated(numerals) => match numerals {
+                Numerals::Latin | Numerals::Devanagari => true,
+                Numerals::Digits => columns.are_options_numbered,
+                Numerals::Roman => false,
+            },
+        }
+    }
+}
+
+/// Returns whether the key can only be a list of options that must all be chosen, such as `B, D`. These are not: `B/D`,
+/// which may accept either; `12`, which may be a number; a list of all options, which may be an order; and a list of the
+/// statements that an option such as `B and D only` refers to.
+pub(super) fn lists_several(row: &Row, columns: &Columns) -> bool {
+    let cell = columns.place(Plain::Key).map_or("", |column| row.cell(column));
+    let is_list = cell.contains([',', ';', '&']) || cell.to_lowercase().contains(" and ");
+    if !is_list || cell.contains(['/', '%']) || Readings::of(row, columns, Kind::Choice, Plain::Key).fits() {
+        return false;
+    }
+    let Readings {
+        position, text, both, ..
+    } = Readings::of(row, columns, Kind::Choices, Plain::Key);
+    let position = position.filter(|(_, notation)| notation.is_like_headers(columns));
+    let named = both.or(text).or(position.map(|(named, _)| named));
+    let options = option_texts(row, columns);
+    let mut labels = words(cell);
+    labels.retain(|word| word != "and");
+    let refers_to_all = |text: &String| {
+        let own = words(text);
+        labels.iter().all(|label| own.contains(label))
+    };
+    named.is_some_and(|named| (2..options.len()).contains(&named.0.len()))
+        && !options.iter().flatten().any(refers_to_all)
+}
+
 impl Readings {
+    /// Returns whether the key names options in any reading.
+    pub(super) fn fits(&self) -> bool {
+        self.position.is_some() || self.text.is_some() || self.both.is_some()
+    }
+
     pub(super) fn of(row: &Row, columns: &Columns, kind: Kind, column: Plain) -> Self {
         let cell = columns.place(column).map_or("", |column| row.cell(column));
         let splits = splits(cell, kind != Kind::Choice || column == Plain::Also);

@@ -243,3 +243,36 @@ fn keys_that_count_from_zero_are_never_read_one_off() {
     let errors = keys(NUMBERED, &[rows[0], rows[1], "p,q,r,s,4"]).unwrap_err();
     assert_eq!(errors.matches("column key").count(), 1, "{errors}");
 }
+
+#[test]
+fn a_list_of_options_without_a_kind_means_that_all_must_be_chosen() {
+    let stated = keys("stem,a,b,c,d,key,kind", &["Tapi,Mula,Pune,Koyna,B;D,choices"]).unwrap();
+    for (header, key) in [
+        (LETTERED, "B, D"),
+        (LETTERED, "b;d"),
+        (LETTERED, "(B) and (D)"),
+        (LETTERED, "B & D"),
+        (LETTERED, "Option B, Option D"),
+        (LETTERED, "Mula, Koyna"),
+        (NUMBERED, "2, 4"),
+        (WITH_KIND, "B,D"),
+    ] {
+        let row = format!("Tapi,Mula,Pune,Koyna,\"{key}\"");
+        assert_eq!(keys(header, &[&row]).as_ref(), Ok(&stated), "{key}");
+    }
+}
+
+#[test]
+fn a_list_that_may_mean_something_else_is_still_refused() {
+    for (header, row) in [
+        (LETTERED, "Tapi,Mula,Pune,Koyna,B/D"),
+        (LETTERED, "Tapi,Mula,Pune,Koyna,B or D"),
+        (LETTERED, "Tapi,Mula,Pune,Koyna,B;D;A;C"),
+        (LETTERED, "Tapi,Mula,Pune,Koyna,2;4"),
+        (LETTERED, "A only,B only,A and B only,Neither,A;B"),
+        (NUMBERED, "10,11,13,14,12"),
+        (WITH_KIND, "Tapi,Mula,Pune,Koyna,B;D,choice"),
+    ] {
+        assert!(keys(header, &[row]).is_err(), "{row}");
+    }
+}

@@ -1,5 +1,7 @@
 //! A summary of an imported paper, for the person who looks it over before it is published.
 
+mod tally;
+
 use std::collections::BTreeMap;
 
 use papers::answer_key::{AnswerKey, words};
@@ -7,6 +9,7 @@ use protocol::paper::{Item, ItemKind, KindOf, PaperOrder};
 use rust_decimal::Decimal;
 use serde::Serialize;
 
+pub use self::tally::Tally;
 use crate::{csv::Imported, format::Format};
 
 const FIRST_SHOWN: usize = 3;

@@ -46,8 +46,8 @@ pub(super) fn advice(marked: &[u32], sheet: &Sheet) -> String {
             .to_owned()
     } else {
         format!(
-            "{} red: {}. Correct each and then empty its cell in column A, or delete the row.\n\
-             Then save this workbook as .xlsx, and give it instead of your file.",
+            "{} red (on this sheet: {}). Correct each and then empty its cell under Problem, or delete the row.\n\
+             A problem may speak of your file, but you correct it here. Then save this workbook as .xlsx, and give it instead of your file.",
             counted(marked.len(), "row is", "rows are"),
             first_few(marked, ROWS_NAMED_MAX)
         )
@@ -163,7 +163,7 @@ fn write_head(
         .set_align(FormatAlign::VerticalCenter)
         .set_font_size(12);
     sheet.merge_range(0, 0, 0, last, advice, &note)?;
-    sheet.set_row_height(0, 50)?.set_row_height(HEADER, 32)?;
+    sheet.set_row_height(0, 54)?.set_row_height(HEADER, 32)?;
     sheet.set_freeze_panes(HEADER + 1, 2)?;
     sheet.set_landscape().set_print_fit_to_pages(1, 0);
     Ok(())

@@ -135,8 +135,8 @@ fn every_column_and_kind_of_the_templates_goes_round() {
     );
 }
 
-#[test]
-fn a_refused_row_has_its_words_and_is_taken_once_it_is_corrected_and_its_problem_is_emptied() {
+/// Returns a file of each format whose last question is refused. That asks `Which river?`, with Tapi and Mula.
+fn faulty_files() -> [(&'static str, String); 8] {
     let good = "Which town?\nA. Pune\nB. Wai\nANSWER: A\n\n";
     let moodle = |second: &str| {
         let answer = |share, text| format!("<answer fraction='{share}'><text>{text}</text></answer>");
@@ -157,7 +157,7 @@ fn a_refused_row_has_its_words_and_is_taken_once_it_is_corrected_and_its_problem
         label("Tapi"),
         label("Mula")
     );
-    for (name, file) in [
+    [
         (
             "a.csv",
             "stem,a,b,key\nWhich town?,Pune,Wai,A\nWhich river?,Tapi,Mula,Z".to_owned(),
@@ -181,7 +181,12 @@ fn a_refused_row_has_its_words_and_is_taken_once_it_is_corrected_and_its_problem
         ("a.xml", moodle("multichoice")),
         ("a.xml", moodle("ddwtos")),
         ("a.xml", qti12),
-    ] {
+    ]
+}
+
+#[test]
+fn a_refused_row_has_its_words_and_is_taken_once_it_is_corrected_and_its_problem_is_emptied() {
+    for (name, file) in faulty_files() {
         let made = written(name, file.as_bytes());
         assert_eq!(made.marked, 1, "{file}");
         let (mut rows, last) = (cells(&made.bytes), made.rows);
@@ -353,4 +358,29 @@ fn the_sheets_of_a_workbook_keep_their_order_and_their_tags() {
     let mut rows = goes_round("a.xlsx", &book.save_to_buffer().unwrap(), 1);
     assert_eq!(cell(&mut rows, 1, "Question"), "First of Unit 1?");
     assert_eq!(cell(&mut rows, 3, "Question"), "First of Unit 2?");
+}
+
+#[test]
+fn an_exported_paper_goes_round() {
+    let template = imported("t.csv", import::template::TABLE.as_bytes())
+        .parts
+        .remove(0)
+        .imported;
+    let file = serde_json::to_vec(&import::exported_paper::ExportedPaper::new(
+        template.paper.clone(),
+        Some(template.key),
+    ))
+    .unwrap();
+    let made = written("paper.json", &file);
+    assert_eq!((made.rows, made.marked), (template.paper.items.len(), 0));
+    let keys = |read: bank::Bank| -> Vec<_> {
+        questions(&read)
+            .into_iter()
+            .map(|(item, key, _)| (item.stem, item.is_fixed, key))
+            .collect()
+    };
+    assert_eq!(
+        keys(imported("c.xlsx", &made.bytes)),
+        keys(imported("paper.json", &file))
+    );
 }

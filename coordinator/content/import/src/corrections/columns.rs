@@ -145,10 +145,12 @@ impl Builder<'_> {
 
     fn add_texts(&mut self, language: &str) {
         let cell = |entry: &Entry, texts: Option<&Passages>| {
-            let is_foreign = (entry.parts.cells.get("Only")).is_some_and(|only| only != language);
+            // A text that everybody reads in one language is written only in that language's column.
+            let only = entry.parts.cells.get("Only").filter(|only| *only != language);
+            let original = only.and_then(|only| texts?.get(only));
             let text = texts
                 .and_then(|texts| texts.get(language))
-                .filter(|_| !is_foreign);
+                .filter(|text| Some(*text) != original);
             text.map(|text| Cell::of_passage(text, &entry.parts.files, &entry.writing))
                 .unwrap_or_default()
         };

@@ -4,15 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::ids::ItemNo;
 use qti::marks::Marks;
+use rust_decimal::Decimal;
 
 use super::{Entry, Sheet, same::Question};
 use crate::{
     RowError,
-    draft::{ChoicesRule, Draft, DraftOption, Fraction, Interaction, Passage, Passages, true_and_false},
+    draft::{
+        AcceptedNumber, ChoicesRule, Draft, DraftOption, Fraction, Interaction, Passage, Passages,
+        true_and_false,
+    },
     question::{
         explanation,
         questions::{Collected, Questions},
-        remains::{Remains, letters, listed_key, pair},
+        remains::{Remains, letters, listed_key, missing, pair},
         tags,
     },
 };
@@ -142,17 +146,11 @@ fn parts(draft: &Draft, no: ItemNo, questions: &Questions) -> Remains {
 
 fn add_answers(draft: &Draft, parts: &mut Remains) {
     let texts = |options: &[DraftOption]| options.iter().map(|option| option.text.clone()).collect();
-    let shares = |options: &[DraftOption]| -> Vec<_> {
-        let named = options
-            .iter()
-            .enumerate()
-            .filter(|(_, one)| one.fraction != Fraction::NONE);
-        let named = named.map(|(place, one)| (letters([place]), one.fraction.percent()));
-        named.collect()
-    };
     let language = draft.stem.keys().next().cloned().unwrap_or_default();
     let one = |text: &Passage| Passages::from([(language.clone(), text.clone())]);
     (parts.kind, parts.options, parts.key) = match &draft.interaction {
+        // Without a key it is not known how many options are right, so the key that is typed decides.
+        Interaction::Choices(options, _) if shares(options).is_empty() => ("", texts(options), String::new()),
         Interaction::Choice(options) => ("choice", texts(options), listed_key("choice", shares(options))),
         Interaction::Choices(options, ChoicesRule::SumOfFractions) => {
             ("choices", texts(options), listed_key("choices", shares(options)))
@@ -174,17 +172,11 @@ fn add_answers(draft: &Draft, parts: &mut Remains) {
                 if *is_true { "A" } else { "B" }.to_owned(),
             )
         }
-        Interaction::Number(accepted) => {
-            let ranges = accepted.iter().map(|number| {
-                let range = match number.range.bounds() {
-                    Some((from, to)) if from == to => from.to_string(),
-                    Some((from, to)) => format!("{from}..{to}"),
-                    None => "?".to_owned(),
-                };
-                (range, number.fraction.percent())
-            });
-            ("number", Vec::new(), listed_key("number", ranges))
-        }
+        Interaction::Number(accepted) => (
+            "number",
+            Vec::new(),
+            listed_key("number", accepted.iter().map(range)),
+        ),
         Interaction::ShortText {
             accepted,
             is_case_sensitive,
@@ -212,4 +204,24 @@ fn add_answers(draft: &Draft, parts: &mut Remains) {
         Interaction::ExtendedText => ("long", Vec::new(), String::new()),
         Interaction::Description => ("", Vec::new(), String::new()),
     };
+}
+
+/// Returns the letter and the percentage of each option that brings or costs marks.
+fn shares(options: &[DraftOption]) -> Vec<(String, Decimal)> {
+    let named = options
+        .iter()
+        .enumerate()
+        .filter(|(_, one)| one.fraction != Fraction::NONE);
+    named
+        .map(|(place, one)| (letters([place]), one.fraction.percent()))
+        .collect()
+}
+
+fn range(number: &AcceptedNumber) -> (String, Decimal) {
+    let range = match number.range.bounds() {
+        Some((from, to)) if from == to => from.to_string(),
+        Some((from, to)) => format!("{from}..{to}"),
+        None => missing("a number with too many digits"),
+    };
+    (range, number.fraction.percent())
 }

@@ -62,7 +62,10 @@ pub(super) fn of_nodes(nodes: &[Node]) -> Vec<Piece<'_>> {
 }
 
 fn trim_end(pieces: &mut Vec<Piece<'_>>) {
-    let is_blank = |piece: &mut Piece<'_>| matches!(piece, Piece::Break | Piece::Letter(' ', Style(0)));
+    let is_blank = |piece: &mut Piece<'_>| match piece {
+        Piece::Letter(' ', style) => !style.has(Style::UNDERLINE),
+        other => *other == Piece::Break,
+    };
     while pieces.pop_if(is_blank).is_some() {}
 }
 
@@ -90,7 +93,7 @@ fn add<'a>(nodes: &'a [Node], style: Style, pieces: &mut Vec<Piece<'a>>) {
                         pieces.push(Piece::Letter(letter, style));
                     } else if is_within_line(pieces) && !matches!(pieces.last(), Some(Piece::Letter(' ', _)))
                     {
-                        pieces.push(Piece::Letter(' ', Style(style.0 & Style::UNDERLINE.0)));
+                        pieces.push(Piece::Letter(' ', style));
                     }
                 }
             }

@@ -45,7 +45,7 @@ impl Question {
                 is_same_text((&one.stem, &one.body), (&two.stem, &two.body)),
             ),
             ("passage", looks(&none, &self.about) == looks(&none, &other.about)),
-            ("way of answering", is_same_kind(&one.kind, &two.kind)),
+            ("way of answering", is_same_kind(one, two)),
             ("rules for marks", self.is_scored_like(other)),
             // Options that refer to each other keep their order in a table, even if QTI would shuffle them.
             ("order of options", !one.is_fixed || two.is_fixed),
@@ -116,11 +116,12 @@ fn matched(kind: &Match, pairs: &BTreeSet<(OptionId, OptionId)>) -> Vec<(OptionI
         .collect()
 }
 
-fn is_same_kind(one: &ItemKind, two: &ItemKind) -> bool {
+fn is_same_kind(item: &Item, other: &Item) -> bool {
     let are_same = |own: &[Choice], others: &[Choice]| {
         own.len() == others.len()
             && own.iter().zip(others).all(|(one, two)| {
-                (one.id, one.is_fixed, one.uses_max) == (two.id, two.is_fixed, two.uses_max)
+                (one.id, one.uses_max) == (two.id, two.uses_max)
+                    && (item.is_fixed || one.is_fixed == two.is_fixed)
                     && is_same_text((&one.text, &one.body), (&two.text, &two.body))
             })
     };
@@ -128,7 +129,7 @@ fn is_same_kind(one: &ItemKind, two: &ItemKind) -> bool {
         let look = |one: &Choice| (looks(&one.text, &one.body), one.uses_max);
         kind.columns.iter().map(look).collect()
     };
-    match (one, two) {
+    match (&item.kind, &other.kind) {
         (ItemKind::Choice(own), ItemKind::Choice(others))
         | (ItemKind::Choices(own), ItemKind::Choices(others)) => are_same(own, others),
         (ItemKind::Order(own), ItemKind::Order(others)) => {
@@ -139,7 +140,7 @@ fn is_same_kind(one: &ItemKind, two: &ItemKind) -> bool {
         }
         // The size of the field for an essay is no part of the question.
         (ItemKind::Text(own), ItemKind::Text(others)) if own.lines > 1 => others.lines > 1,
-        _ => one == two,
+        (own, others) => own == others,
     }
 }
 
@@ -165,6 +166,7 @@ fn look(nodes: &[Node]) -> String {
     for piece in pieces::of_nodes(nodes) {
         // The table reader turns a raised 2 into `²`.
         let letter = match piece {
+            Piece::Letter(' ', style) => Some(if style.has(Style::UNDERLINE) { '\u{1}' } else { ' ' }),
             Piece::Letter(letter, Style::SUPERSCRIPT) => raised(letter),
             Piece::Letter(letter, Style::SUBSCRIPT) => lowered(letter),
             Piece::Letter(letter, style) if style == Style::default() => Some(letter),

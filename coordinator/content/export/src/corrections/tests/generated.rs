@@ -106,7 +106,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(100))]
 
     #[test]
-    fn every_row_gives_the_files_question_or_is_refused(
+    fn the_workbook_gives_the_files_questions_and_refuses_the_others(
         name in select(&["a.csv", "a.gift", "a.xml", "a.aiken", "a.txt"][..]),
         mut all in vec(question(), 1..6),
     ) {
@@ -127,7 +127,6 @@ proptest! {
         for question in &after {
             prop_assert!(earlier.any(|own| own == question), "{:?}\n{}", question, file);
         }
-        // Only a text with an arrow may be beyond a table, in which the arrow separates the sides of a pair.
-        prop_assert!(after.len() == before.len() || file.contains("->"), "{}", file);
+        prop_assert_eq!(after.len(), before.len(), "{}", file);
     }
 }

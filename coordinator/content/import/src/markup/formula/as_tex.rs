@@ -103,6 +103,7 @@ fn shape(element: &Element) -> String {
         }
         "math" | "mrow" | "mstyle" | "mspace" => return parts.concat(),
         "msqrt" | "mtd" => return format!("\u{2}{}{}\u{3}", element.tag, parts.concat()),
+        "msup" if parts.last().is_some_and(|power| power == "′") => return parts.concat(),
         "munder" if has_limits() => "msub",
         "munderover" if has_limits() => "msubsup",
         "mfrac" if is_set(element, "linethickness", "0") => "stack",

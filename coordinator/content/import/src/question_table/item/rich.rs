@@ -17,7 +17,7 @@ pub(super) fn html(text: &str, formatted: Option<&str>, laid: &[&AnchoredPicture
     let mut shown = |line: &str| with_pictures(line, &mut pictures);
     let mut html = match (written, formatted) {
         (Some(html), _) => shown(html),
-        (None, Some(html)) => with_tables(&html.split("<br>").map(shown).collect::<Vec<_>>()),
+        (None, Some(html)) => with_tables(&lines_of(html).iter().map(|line| shown(line)).collect::<Vec<_>>()),
         (None, None) => with_tables(&text.lines().map(|line| shown(&escaped(line))).collect::<Vec<_>>()),
     };
     for picture in pictures.unplaced {
@@ -26,6 +26,25 @@ pub(super) fn html(text: &str, formatted: Option<&str>, laid: &[&AnchoredPicture
     }
     let is_plain = written.or(formatted).is_none() && !html.contains("<img ") && !html.contains("<table>");
     (!is_plain).then_some(html)
+}
+
+/// Splits formatted text into lines. LibreOffice counts a line end to the formatting before it, so the closing tags that
+/// would hide the `|` of a table's row go back to the line above.
+fn lines_of(html: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for mut line in html.split("<br>") {
+        if let Some((before, _)) = line.split_once('|')
+            && before
+                .split_inclusive('>')
+                .all(|tag| tag.starts_with("</") && tag.ends_with('>'))
+            && let Some(above) = lines.last_mut()
+        {
+            above.push_str(before);
+            line = &line[before.len()..];
+        }
+        lines.push(line.to_owned());
+    }
+    lines
 }
 
 /// The pictures that are anchored to a cell.
@@ -222,6 +241,14 @@ mod tests {
         assert_eq!(
             html("Which river?", Some("Which <b>river</b>?"), &[&laid]).unwrap(),
             "Which <b>river</b>?<br><img src=\"laid-2.png\" alt=\"a map\">"
+        );
+    }
+
+    #[test]
+    fn a_table_below_a_formatted_line_keeps_its_first_row() {
+        assert_eq!(
+            html("x\n|a|\n|b|", Some("<i>x<br></i>|a|<br>|b|"), &[]).unwrap(),
+            "<i>x</i><br><table><tr><td>a</td></tr><tr><td>b</td></tr></table>"
         );
     }
 

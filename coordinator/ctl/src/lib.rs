@@ -103,9 +103,11 @@ fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Re
             machines::web_certificates::make_ca(domain, folder, output)
         }
         Command::Capacity(flags) => machines::capacity::run(flags.need()?, output),
-        Command::Paper(PaperCommand::Check { paths, flags }) => {
-            prepare::paper_check::run(paths, flags, output)
-        }
+        Command::Paper(PaperCommand::Check {
+            paths,
+            flags,
+            workbook,
+        }) => prepare::paper_check::run(paths, flags, workbook.as_deref(), output),
         Command::Paper(PaperCommand::Preview { files, format, flags }) => {
             prepare::paper_preview::run(files, *format, flags, page, output)
         }

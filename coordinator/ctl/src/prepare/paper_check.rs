@@ -1,8 +1,9 @@
 //! `parikshactl paper check` reports the quality of a file or folder of questions, before anything is imported. It
-//! works offline and changes nothing. Its reports list every question's faults, but the importer decides whether a
+//! works offline and changes no file. Its reports list every question's faults, but the importer decides whether a
 //! paper can be made ([`importable`]).
 
 mod importable;
+mod workbook;
 
 use std::{
     fs::File,
@@ -31,18 +32,37 @@ use crate::{
         import_flags::PaperFlags,
         papers::input::{self, Input},
     },
+    table_file,
 };
 
 /// At most this many problems are printed for one file. `--json` prints all of them.
 const REASONS_SHOWN_MAX: usize = 50;
 
-pub(crate) fn run(paths: &[PathBuf], flags: &PaperFlags, output: &Output) -> Result<(), Failure> {
+pub(crate) fn run(
+    paths: &[PathBuf],
+    flags: &PaperFlags,
+    out: Option<&Path>,
+    output: &Output,
+) -> Result<(), Failure> {
+    if out.is_some_and(|out| !table_file::is_wanted(out)) {
+        return Err(Failure::Usage(
+            "--workbook needs a name that ends in .xlsx".to_owned(),
+        ));
+    }
     let checked = match paths {
         [path] => checked(path, flags, output)?,
         _ => together(Path::new(""), &input::read_all(paths, None)?, flags)?,
     };
     output.show(&checked, text)?;
     let bad = checked.files.iter().filter(|file| !file.report.is_good()).count();
+    let is_in_part = bad > 0 && workbook::tell_counts(paths, &checked, flags, output);
+    match out {
+        Some(out) => workbook::write(paths, flags, out, output)?,
+        None if is_in_part => output.note(
+            "to correct the others in a spreadsheet, check the file with --workbook corrections.xlsx; to go on without them, import it with --partial",
+        ),
+        None => {}
+    }
     if bad > 0 {
         return Err(Failure::Check(bad));
     }

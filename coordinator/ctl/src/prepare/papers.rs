@@ -171,6 +171,7 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
         ))
     })?;
     let language = input.language(&flags).to_owned();
+    let taken = partial.then(|| input.taken_in_part(&flags, &|_| None));
     let (format, body) = paper_file::joined(Some(id), input.bytes.into(), &flags.decisions());
     let work = client.call(ImportPaper {
         for_test: None,
@@ -191,6 +192,9 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
         counted(imported.skipped.len(), "line was", "lines were")
     );
     output.left_out(&heading, &imported.skipped);
+    if let Some(taken) = taken.flatten() {
+        output.note(&format!("only {taken} could be taken"));
+    }
     output.list("look at these:", &imported.warnings);
     if !imported.further.is_empty() {
         output.note("the file is too long for one paper, so it was sealed in parts; draw papers from them with: parikshactl paper draw");

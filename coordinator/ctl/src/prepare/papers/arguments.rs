@@ -65,6 +65,9 @@ pub(crate) enum PaperCommand {
         /// A file, a folder with everything below it, or the files of one paper
         #[arg(value_name = "PATH", required = true)]
         paths: Vec<PathBuf>,
+        /// Also write all questions into this new .xlsx file, the refused ones marked with their reason, to correct and import
+        #[arg(long, value_name = "FILE")]
+        workbook: Option<PathBuf>,
         #[command(flatten)]
         flags: PaperFlags,
     },

@@ -59,6 +59,11 @@ pub(super) fn run(input: &Input, options: &ImportOptions<'_>, output: &Output) -
         skipped: input_errors(partly.errors),
     };
     output.left_out("would be left out:", &dry_run.skipped);
+    if options.partial
+        && let Some(taken) = input.taken_in_part(options.flags, &|_| None)
+    {
+        output.note(&format!("only {taken} would be taken"));
+    }
     output.list("look at these:", &dry_run.warnings);
     output.show(&dry_run, |dry_run| {
         let parts: Vec<_> = [&dry_run.summary]

@@ -10,11 +10,15 @@ use import::{
     ImportErrors,
     bank::{self, Bank},
     beside::Beside,
+    corrections::Sheet,
     folder::packed,
     format::{Format, HEAD_BYTES, Recognised, recognise},
     paper::Source,
+    review::review,
+    summary::Tally,
 };
 use ops_api::UPLOAD_BYTES_MAX;
+use papers::plural::counted;
 
 use crate::{
     failure::Failure,
@@ -43,14 +47,40 @@ impl Input {
         title: &str,
         beside: Beside<'_>,
     ) -> Result<Bank, ImportErrors> {
-        let source = Source {
+        bank::read_with_files(
+            self.source(flags, title),
+            beside,
+            &flags.options(),
+            &flags.decisions(),
+        )
+    }
+
+    pub(crate) fn source<'a>(&'a self, flags: &'a PaperFlags, title: &'a str) -> Source<'a> {
+        Source {
             name: "",
             bytes: &self.bytes,
             format: Some(self.format),
             language: self.language(flags),
             title,
+        }
+    }
+
+    /// Returns words such as `97 of 100 questions`, if an import would leave out some questions.
+    pub(crate) fn taken_in_part(&self, flags: &PaperFlags, beside: Beside<'_>) -> Option<String> {
+        let source = self.source(flags, "counted");
+        let (parts, errors) = match self.import(flags, source.title, beside) {
+            Ok(read) => (read.parts, read.errors),
+            // If there are rows to correct, the file is not refused as a whole: each of its questions is.
+            Err(errors) => {
+                Sheet::read(source, beside, &flags.options(), &flags.decisions()).ok()?;
+                (Vec::new(), errors)
+            }
         };
-        bank::read_with_files(source, beside, &flags.options(), &flags.decisions())
+        let review = review(source, &flags.options(), &flags.decisions());
+        let tally = Tally::new(&parts, &errors, review.as_ref());
+        let more = if tally.may_be_more { "at least " } else { "" };
+        let total = counted(tally.total(), "question", "questions");
+        (tally.left_out > 0).then(|| format!("{} of {more}{total}", tally.taken))
     }
 
     /// Returns the questions that `paper preview` or `paper proof` can show, with the errors of the others.

@@ -93,6 +93,7 @@ pub(super) async fn run(command: BankCommand, client: &Client, output: &Output) 
 async fn share(client: &Client, options: ShareOptions, output: &Output) -> Result<(), Failure> {
     let (input, flags) = (input::read_all(&options.files, options.format)?, &options.flags);
     let language = input.language(flags).to_owned();
+    let taken = options.partial.then(|| input.taken_in_part(flags, &|_| None));
     let (format, body) = paper_file::joined(input.format.id(), input.bytes.into(), &flags.decisions());
     let work = client.call(UploadSharedBank {
         title: Some(options.title.clone()),
@@ -111,6 +112,9 @@ async fn share(client: &Client, options: ShareOptions, output: &Output) -> Resul
         counted(uploaded.skipped.len(), "line was", "lines were")
     );
     output.left_out(&heading, &uploaded.skipped);
+    if let Some(taken) = taken.flatten() {
+        output.note(&format!("only {taken} could be taken"));
+    }
     output.list("look at these:", &uploaded.warnings);
     let approver = Approver::new(client, output).yes(options.yes);
     approver.confirm(&format!(

@@ -22,6 +22,7 @@ mod question;
 mod repeats;
 mod respell;
 mod sections;
+mod serials;
 mod shape;
 mod source;
 mod strays;
@@ -152,7 +153,7 @@ impl File<'_> {
         let blocks = if is_key {
             blocks
         } else {
-            respell::all(tables::flatten(blocks))
+            respell::all(tables::flatten(serials::drop_repeated(blocks)))
         };
         let (mut source, blocks) = Source::new(blocks, budget.decisions, &mut budget.met);
         if is_key {

@@ -192,13 +192,14 @@ impl<'a> DocumentSet<'a> {
         options: &Options,
         decisions: &Decisions,
     ) -> Result<Collected, ImportErrors> {
-        let joined = self
+        let mut joined = self
             .read(language, options, decisions)
             .map_err(|note| ImportErrors {
                 errors: vec![self.error(note)],
                 more: 0,
             })?;
         let mut questions = questions(&joined);
+        questions.remains = std::mem::take(&mut joined.remains);
         for (list, own) in [
             (&mut questions.errors, &joined.errors),
             (&mut questions.warnings, &joined.warnings),

@@ -3,8 +3,11 @@
 
 use quick_xml::escape::{escape, partial_escape};
 
-use super::{Block, Line, Object, Style, lines};
-use crate::draft::{Markup, Passage};
+use super::{Block, Line, Object, Style, lines, text_of};
+use crate::{
+    draft::{Markup, PASSAGE_CHARS_MAX, Passage},
+    question::remains::missing,
+};
 
 const TAGS: [(Style, &str); 5] = [
     (Style::BOLD, "b"),
@@ -35,6 +38,26 @@ pub(crate) fn passage(blocks: &[Block], hidden: Style) -> Result<Passage, String
         Passage::new(Markup::Html, &html)
     };
     passage.map_err(|fault| fault.to_string())
+}
+
+/// Like [`passage`], but gives what can be read of any blocks. A note stands where something cannot be shown.
+pub(crate) fn despite_losses(blocks: &[Block], hidden: Style) -> Passage {
+    let mut blocks = blocks.to_vec();
+    for block in &mut blocks {
+        block.for_each_line(&mut |line| {
+            if let Some(loss) = line.loss.take() {
+                line.push(&format!(" {}", missing(&loss)), Style::default());
+            }
+        });
+    }
+    passage(&blocks, hidden).unwrap_or_else(|why| {
+        let text = text_of(&blocks);
+        let start = text
+            .chars()
+            .filter(|one| !one.is_control())
+            .take(PASSAGE_CHARS_MAX / 2);
+        Passage::of_cell(format!("{} {}", String::from_iter(start), missing(&why)))
+    })
 }
 
 fn tags(style: Style) -> impl DoubleEndedIterator<Item = &'static str> {

@@ -1,6 +1,7 @@
 //! Joins the documents of a paper's languages. Sections are matched by position, because their headings are translated,
 //! and questions by number.
 
+mod remains;
 mod row;
 
 use std::collections::BTreeMap;
@@ -18,9 +19,9 @@ use super::{
 use crate::{
     Options,
     documents::blocks::{Style, html, text_of},
-    draft::Draft,
+    draft::{Draft, Passages},
     drafts::{DRAFTS_MAX, Reason},
-    question::explanation,
+    question::{explanation, remains::Remains},
 };
 
 /// The maximum total size of all texts. A passage is counted once for each of its questions.
@@ -32,6 +33,8 @@ const TEXT_BYTES_MAX: usize = 32 * 1024 * 1024;
 pub(crate) struct Joined {
     pub(crate) drafts: Vec<Draft>,
     pub(crate) origins: Vec<Origin>,
+    /// What could be read of each refused question.
+    pub(crate) remains: Vec<Remains>,
     pub(crate) languages: Vec<String>,
     pub(crate) instructions: Text,
     pub(crate) errors: Vec<Note>,
@@ -100,7 +103,14 @@ pub(super) fn join(
         let (assigned, surplus) = list.assign(&names, &numbers);
         joined.surplus(surplus, *file, list);
         for (index, key) in assigned {
-            rows[index].keys.push(key);
+            let row = &mut rows[index];
+            let last = numbers.last().map_or(0, |(_, number)| *number);
+            let is_counted = row.members.iter().any(|member| member.question.is_counted);
+            row.keys.push(if is_counted {
+                list.for_counted(key, last)
+            } else {
+                key
+            });
         }
     }
     joined.languages = versions.iter().map(|version| version.language.clone()).collect();
@@ -110,11 +120,29 @@ pub(super) fn join(
     joined.instructions = instructed
         .map(|one| (one.language.clone(), one.document.instructions.clone()))
         .collect();
-    let mut bytes = 0;
+    add_questions(&mut rows, &groups, options, joined)
+}
+
+fn size<'a>(texts: impl Iterator<Item = &'a Passages>) -> usize {
+    texts
+        .flat_map(Passages::values)
+        .map(|text| text.written().len())
+        .sum()
+}
+
+/// Adds each row to `joined`, as a draft or as an error.
+fn add_questions(
+    rows: &mut [Row<'_>],
+    groups: &[Group<'_>],
+    options: &Options,
+    mut joined: Joined,
+) -> Result<Joined, Note> {
+    let (mut bytes, mut refused_bytes, mut refused) = (0, 0, None);
     for (index, row) in rows.iter_mut().enumerate() {
         row.members.iter_mut().for_each(|member| member.index = index);
         let group = &groups[row.group];
         let origin = origin(row, group, options);
+        let refusal_above = refused.take();
         if origin.is_left_out {
             joined
                 .warnings
@@ -125,15 +153,19 @@ pub(super) fn join(
                 .and_then(|()| row.draft(&joined.languages, &mut joined.warnings, options))
             {
                 Ok(draft) => {
-                    let shown = draft.shown();
-                    bytes += shown
-                        .iter()
-                        .flat_map(|(_, texts)| texts.values())
-                        .map(|text| text.written().len())
-                        .sum::<usize>();
+                    bytes += size(draft.shown().iter().map(|(_, texts)| texts));
+                    joined.warnings.extend(row.doubt_about_beginning(refusal_above));
                     joined.drafts.push(draft);
                 }
-                Err(note) => joined.errors.push(note),
+                Err(note) => {
+                    if refused_bytes < TEXT_BYTES_MAX {
+                        let remains = remains::remains(row, &origin, &note, &joined.languages, options);
+                        refused_bytes += size(remains.options.iter().chain([&remains.about, &remains.stem]));
+                        joined.remains.push(remains);
+                    }
+                    refused = Some(row.number);
+                    joined.errors.push(note);
+                }
             }
         }
         joined.origins.push(origin);

@@ -1,10 +1,13 @@
 //! Interprets a question's key. A key identifies an option by its label, its text or its emphasis. For a question
 //! without options it is a number, true or false, or the text that fills a blank.
 
+mod reason;
+
 use std::{collections::BTreeSet, fmt};
 
 use qti::{marks::Marks, number::Number};
 
+pub(super) use self::reason::reasons;
 use super::{
     kinds::lone_name,
     labels::{self, Label, Name, Sequence, name_at},
@@ -97,7 +100,7 @@ impl fmt::Display for Answer {
     }
 }
 
-fn comparable(text: &str) -> String {
+pub(super) fn comparable(text: &str) -> String {
     let words: Vec<&str> = text
         .trim_end_matches(['.', '।', '۔'])
         .split_whitespace()
@@ -412,7 +415,9 @@ impl Split {
         }
         let named = text
             .or(own.is_none_or(|place| !exists(&place)).then_some(key))
-            .and_then(by_text);
+            .and_then(|text| {
+                by_text(text).or_else(|| by_text(text.strip_prefix(['-', '–', '—'])?.strip_prefix(' ')?))
+            });
         match (by_label, named) {
             (Some(one), Some(other)) if one != other => Err(ambiguous(one, other)),
             (Some(_), None)

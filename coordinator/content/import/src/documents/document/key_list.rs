@@ -6,6 +6,7 @@ use super::{
     kinds::{Heading, Kind, key_in, lone_name},
     labels::{Label, Name, name_at},
     note::Note,
+    serials::holds_cells_of_questions,
     tables::is_number_header,
     words::{self, after_word, is_separator},
 };
@@ -207,6 +208,7 @@ impl KeyList {
     pub(super) fn is_file(blocks: &[Block]) -> bool {
         let is_of_question = |block: &Block| match Kind::of(block) {
             Kind::Labelled(label) => label.name.number().is_none() && !is_bare(block),
+            Kind::Table => matches!(block, Block::Table(rows) if holds_cells_of_questions(rows)),
             kind => {
                 kind == Kind::Key && !is_bare(block)
                     || block
@@ -291,6 +293,28 @@ impl KeyList {
             }
         }
         Ok(())
+    }
+
+    /// Returns whether the list has a key for a number above `number`.
+    pub(super) fn goes_beyond(&self, number: u16) -> bool {
+        self.entries.iter().any(|entry| entry.number > number)
+    }
+
+    /// Returns `key` for a question whose number was only counted, unless the list does not end with the `last`
+    /// number. One lost question would then give each one below it the key of another.
+    pub(super) fn for_counted(&self, key: Written, last: u16) -> Written {
+        let own = self
+            .entries
+            .iter()
+            .map(|entry| entry.number)
+            .max()
+            .unwrap_or(last);
+        if own == last || self.is_confirmed {
+            return key;
+        }
+        Err(format!(
+            "it has no number, and the answer key has {own} keys for {last} questions; number the questions, or give each its key"
+        ))
     }
 
     /// Matches the keys to `questions`, which are (section index, number) pairs. `names` has the headings of each

@@ -123,7 +123,7 @@ impl Kind {
     }
 }
 
-fn is_caption_like(text: &str) -> bool {
+pub(super) fn is_caption_like(text: &str) -> bool {
     text.chars().nth(SECTION_CHARS_MAX).is_none()
         && !text.ends_with(['.', '?', '!', ',', '।', '۔', '؟'])
         && !text.contains(OBJECT)
@@ -146,7 +146,7 @@ fn is_print_only(text: &str) -> bool {
     })
 }
 
-fn is_section(text: &str) -> bool {
+pub(super) fn is_section(text: &str) -> bool {
     after_word(text, words::SECTION).is_some_and(|rest| {
         let named = name_at(
             rest.trim_start_matches(|character| is_separator(character) || "('‘\"“".contains(character)),

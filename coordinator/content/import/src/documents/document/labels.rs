@@ -230,6 +230,20 @@ impl Label {
     }
 }
 
+/// Returns the length of a word for question that begins `text` without a number, as in `Q. Which` or `Question:`.
+pub(super) fn question_word(text: &str) -> Option<usize> {
+    let after = after_word(text, words::ONE_QUESTION)?;
+    let marks = [".)", ".:", ":-", ".", ")", ":", "ः", "۔", "।", "- ", "– "];
+    let rest = marks.iter().find_map(|mark| after.strip_prefix(mark))?;
+    // A small `q.` labels an entry of a list, and `Q.E.D.` labels nothing.
+    let is_other = text.starts_with('q')
+        || rest.starts_with(words::is_letter) && rest.chars().nth(1) == Some('.')
+        || Label::with_question_word(text).is_some()
+        || after_word(rest.trim_start(), words::NUMBER)
+            .is_some_and(|rest| rest.chars().all(words::is_separator));
+    (!is_other).then_some(text.len() - rest.len())
+}
+
 /// Returns the labels that follow a blank within a line, with their byte offsets.
 pub(super) fn within(text: &str) -> impl Iterator<Item = (usize, Label)> {
     let (mut is_in_brackets, mut is_after_blank) = (false, false);

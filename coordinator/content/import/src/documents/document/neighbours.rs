@@ -14,6 +14,9 @@ use crate::documents::{
     decisions::Decision,
 };
 
+/// The number of other questions whose labels are compared with those of one question.
+const NEAR: usize = 4;
+
 /// Compares each question with its neighbours. `questions` must be all questions of one document, in order.
 pub(super) fn compare(questions: &mut [&mut Question]) {
     // Only a question with a single list shows how the document labels its options.
@@ -28,6 +31,10 @@ pub(super) fn compare(questions: &mut [&mut Question]) {
             Some((at, Label::at(&split.options.first()?.label.text)?))
         })
         .collect();
+    let firsts: Vec<Option<Label>> = questions
+        .iter()
+        .map(|question| Label::at(&question.split.as_ref()?.options.first()?.label.text))
+        .collect();
     for (at, question) in questions.iter_mut().enumerate() {
         let next = plain.partition_point(|(other, _)| *other < at);
         let neighbours = &plain[next.saturating_sub(1)..plain.len().min(next + 1)];
@@ -36,6 +43,11 @@ pub(super) fn compare(questions: &mut [&mut Question]) {
                 .iter()
                 .any(|(_, other)| other.name == label.name && other.is_like(*label))
         };
+        // Such a list may be the statements of a question that has lost its options.
+        if plain.get(next).is_some_and(|(own, _)| *own == at) && is_odd(&firsts, at) {
+            let why = "its options are labelled unlike those of its neighbours; check that they are not its statements";
+            question.warnings.push(why.to_owned());
+        }
         if let Some(split) = question.split.as_ref().filter(|_| question.decided.is_none())
             && let Some(first) = split.options.first()
             && Label::at(&first.label.text).is_some_and(|own| !is_usual(&own))
@@ -60,6 +72,25 @@ pub(super) fn compare(questions: &mut [&mut Question]) {
             }
         }
     }
+}
+
+/// Returns whether most of the nearest other questions label their options in one way, and question `at` in another.
+/// `firsts` has the label of each question's first option.
+fn is_odd(firsts: &[Option<Label>], at: usize) -> bool {
+    let is_same = |one: &Label, other: &Label| one.name == other.name && one.is_like(*other);
+    let start = at
+        .saturating_sub(NEAR / 2)
+        .min(firsts.len().saturating_sub(NEAR + 1));
+    let near = (start..firsts.len()).filter(|other| *other != at).take(NEAR);
+    let others: Vec<Label> = near.filter_map(|other| firsts[other]).collect();
+    let is_usual = |one: &&Label| {
+        let count = others.iter().filter(|other| is_same(one, other)).count();
+        count > 1 && count * 2 > others.len()
+    };
+    let usual = others.iter().find(is_usual);
+    firsts[at]
+        .zip(usual)
+        .is_some_and(|(own, usual)| !is_same(&own, usual))
 }
 
 /// Returns the first label of each list in the stem.

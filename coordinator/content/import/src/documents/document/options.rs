@@ -97,6 +97,9 @@ pub(super) fn split(mut body: Vec<Block>) -> Result<Split, String> {
     if !body.iter().skip(1).filter_map(label_of).any(Label::is_first) {
         break_before_options(&mut body);
     }
+    if begins_with_options(&body) {
+        body.insert(0, Block::Line(Line::default()));
+    }
     let firsts = body
         .iter()
         .enumerate()
@@ -143,6 +146,20 @@ pub(super) fn split(mut body: Vec<Block>) -> Result<Split, String> {
     fault
         .or(astray)
         .map_or_else(|| Ok(Split::without_options(body)), Err)
+}
+
+/// Returns whether the question's only list begins directly behind its number, as in `1. (A) He goes.` The second
+/// label must begin a line, or a third must follow, because a text may begin with initials or name its parts.
+fn begins_with_options(body: &[Block]) -> bool {
+    let Some(first) = body.first().and_then(label_of).filter(|label| label.is_first()) else {
+        return false;
+    };
+    let is_list = |sequence| {
+        let found = candidates(body, first, sequence);
+        let has = |place| found.iter().any(|one| one.place == place);
+        has(1) && (has(2) || found.iter().any(|one| one.place == 1 && one.position.start == 0))
+    };
+    !body.iter().skip(1).filter_map(label_of).any(Label::is_first) && first.name.begins().any(is_list)
 }
 
 /// Replaces tables of options with their lines. Works backwards from the end of `body`, and stops at the first block

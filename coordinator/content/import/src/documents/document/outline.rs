@@ -3,6 +3,7 @@
 
 mod headings;
 mod key_lists;
+mod question_word;
 mod unnumbered;
 
 use std::{cell::OnceCell, ops::Range};
@@ -32,6 +33,8 @@ pub(super) struct Outline<'a> {
     pub(super) kinds: Vec<Kind>,
     /// For each block, whether it is a table of options, or has options after its text.
     holds_options: Vec<bool>,
+    /// For each block, whether it begins a question with `Q.` and no number.
+    pub(super) is_numberless: Vec<bool>,
     /// A cache of the last label on each block's line, because many lines look ahead to the same block.
     last_labels: Vec<OnceCell<Label>>,
 }
@@ -43,7 +46,7 @@ fn follows(label: Label, before: Label) -> bool {
         .is_some_and(|number| label.name == Name::Number(number.saturating_add(1)))
 }
 
-fn continues(label: Label, before: Label) -> bool {
+pub(super) fn continues(label: Label, before: Label) -> bool {
     follows(label, before) && label.is_like(before)
 }
 
@@ -58,9 +61,11 @@ impl<'a> Outline<'a> {
         let mut outline = Self {
             blocks,
             kinds: blocks.iter().map(Kind::of).collect(),
+            is_numberless: vec![false; blocks.len()],
             last_labels: vec![OnceCell::new(); blocks.len()],
             holds_options: blocks.iter().map(holds_options).collect(),
         };
+        outline.label_question_words();
         outline.check_headings();
         outline
     }
@@ -113,13 +118,14 @@ impl<'a> Outline<'a> {
         // `run` is the (block index, piece index) at which the current run of passed-over numbers began. `missed` is a
         // passed-over block that turned out to be a question.
         let (mut run, mut missed) = ((0, 0), None);
-        let (mut at, mut awaits_key) = (0, false);
+        let (mut at, mut awaits_key, counts) = (0, false, self.is_numberless.contains(&true));
         let end = self.trailing_keys().unwrap_or(self.kinds.len());
         while at < end {
             let is_said = self.is_said(at, &Decision::Question);
             let mut next = at + 1;
             match self.kinds[at] {
                 Kind::Labelled(label) if label.name.number().is_some() => {
+                    let label = self.with_due_number(at, label, last);
                     let is_in_list = passed.is_some_and(|passed| continues(label, passed));
                     let is_next = last.is_some_and(|last| follows(label, last));
                     if !is_said && missed != Some(at) && !self.begins_question(at, label, last, passed) {
@@ -150,7 +156,7 @@ impl<'a> Outline<'a> {
                     next = self.question_end(at, own, end);
                     pieces.push(Piece::Question(None, at..next));
                     (passed, awaits_key) = (None, true);
-                    last = if self.is_before_gap(at, last) {
+                    last = if counts || self.is_before_gap(at, last) {
                         Some(own)
                     } else {
                         last
@@ -165,6 +171,18 @@ impl<'a> Outline<'a> {
         }
         pieces.extend((end < self.kinds.len()).then_some(Piece::Keys(end..self.kinds.len())));
         pieces
+    }
+
+    /// Gives a `Q.` without a number the one that follows `last`.
+    fn with_due_number(&self, at: usize, label: Label, last: Option<Label>) -> Label {
+        let due = self.is_numberless[at].then(|| unnumbered::after(last).name);
+        let name = due.unwrap_or(label.name);
+        Label { name, ..label }
+    }
+
+    /// Returns the label of an option that directly follows the question's number, as in `1. (A) He goes.`
+    fn label_behind(&self, at: usize, label: Label) -> Option<Label> {
+        Label::at(self.text(at).get(label.length..)?.trim_start()).filter(|own| own.is_first())
     }
 
     fn begins_question(&self, at: usize, label: Label, last: Option<Label>, passed: Option<Label>) -> bool {
@@ -230,6 +248,14 @@ impl<'a> Outline<'a> {
         let is_in_list = passed.is_some_and(|passed| continues(label, passed));
         let verdict = |(next, kind)| match kind {
             Kind::Labelled(other) if other.name.number().is_none() => Some(true),
+            Kind::Labelled(other)
+                if !other.is_like(label)
+                    && self
+                        .label_behind(at, label)
+                        .is_some_and(|first| continues(other, first)) =>
+            {
+                Some(true)
+            }
             // In a numbered list of instructions, the `1.` after the last entry is question 1, not that entry's first
             // option.
             Kind::Labelled(other) => Some(
@@ -276,6 +302,12 @@ impl<'a> Outline<'a> {
         let mut has_list = self.holds_options[start];
         // `inner` is the latest label within the question, and `first` is the first label of its latest list.
         let (mut inner, mut first): (Option<Label>, Option<Label>) = (None, None);
+        if let Some(behind) = self
+            .label_behind(start, own)
+            .filter(|behind| behind.name.number().is_some())
+        {
+            inner = Some(behind).filter(|behind| !behind.is_like(own));
+        }
         for at in start + 1..end {
             let is_below_options = || match self.next_label(at) {
                 next if has_list => next.is_none() || self.is_above_question(at),
@@ -340,7 +372,7 @@ impl<'a> Outline<'a> {
     fn is_next_question(&self, at: usize, label: Label, own: Label, inner: Option<Label>) -> bool {
         if label.punctuation == Punctuation::QuestionWord {
             // In a list labelled P, Q, R, the line `Q. 1857` is not a question.
-            return inner.is_none_or(|inner| inner.name != Name::Letter("p"));
+            return self.is_numberless[at] || inner.is_none_or(|inner| inner.name != Name::Letter("p"));
         }
         if matches!(label.name, Name::Letter(_) | Name::Number(1)) {
             return false;

@@ -8,14 +8,14 @@ use super::{
     key::Answer,
     key_list::Written,
     kinds::key_in,
-    labels::Label,
+    labels::{self, Label, Punctuation},
     options::{Choice, Split},
     words::{self, after_word},
 };
 use crate::{
     Options,
     documents::{
-        blocks::{Block, Line, Style, html, lines, styles, text_of},
+        blocks::{Block, Line, Style, html, is_blank, lines, styles, text_of},
         decisions::Decision,
     },
     draft::{AttachedFile, Passage, option_name},
@@ -35,6 +35,10 @@ pub(super) struct Question {
     /// The index of the question's first line in its `Source`.
     pub(super) at: usize,
     pub(super) split: Option<Split>,
+    /// All blocks of a question whose text and options could not be told apart.
+    pub(super) unsplit: Vec<Block>,
+    /// The key below such a question, as it is written.
+    pub(super) unused_key: Option<String>,
     pub(super) passage: Option<Rc<Stimulus>>,
     /// The keys as written below the question and in lists of keys. They must all agree.
     pub(super) keys: Vec<Written>,
@@ -48,6 +52,12 @@ pub(super) struct Question {
     pub(super) explanation: Vec<Block>,
     /// Whether the question has no number although other questions do.
     pub(super) is_unnumbered: bool,
+    /// Whether the setter said that a question begins here, which ends all doubts about its beginning.
+    pub(super) is_confirmed: bool,
+    /// The quoted text without a label that was left out directly above the question, and may be its beginning.
+    pub(super) dropped_above: Option<String>,
+    /// Whether its number was counted, because it has none or only `Q.`, among questions that begin with `Q.`
+    pub(super) is_counted: bool,
     pub(super) is_left_out: bool,
     pub(super) marks: Option<String>,
     pub(super) fault: Option<String>,
@@ -57,7 +67,11 @@ pub(super) struct Question {
 /// A passage, converted once for all its questions.
 pub(super) struct Stimulus {
     text: Result<Passage, String>,
-    files: Vec<AttachedFile>,
+    /// What can be read of a passage that cannot be shown.
+    rest: Option<Passage>,
+    /// Whether the passage has blanks, so that it cannot serve as the text of each of its questions.
+    has_blanks: bool,
+    pub(super) files: Vec<AttachedFile>,
 }
 
 /// The parts of a question that candidates see.
@@ -68,7 +82,7 @@ pub(super) struct Texts {
     pub(super) files: Vec<AttachedFile>,
 }
 
-fn files(blocks: &[Block]) -> Vec<AttachedFile> {
+pub(super) fn files(blocks: &[Block]) -> Vec<AttachedFile> {
     lines(blocks)
         .iter()
         .flat_map(|line| line.pictures())
@@ -85,7 +99,7 @@ fn floats(blocks: &[Block]) -> bool {
 
 /// Preserves the indentation of code with non-breaking spaces. Skips labelled lines, which are indented only for
 /// appearance, and the first line, which follows a label.
-fn indented(blocks: &[Block]) -> Vec<Block> {
+pub(super) fn indented(blocks: &[Block]) -> Vec<Block> {
     let is_free = |line: &&Line| Label::at(&line.text).is_none();
     let below = || blocks.iter().skip(1).filter_map(Block::as_line).filter(is_free);
     let opens = |line: &&Line| line.text.starts_with(char::is_lowercase) && line.text.ends_with([':', '{']);
@@ -104,10 +118,23 @@ fn indented(blocks: &[Block]) -> Vec<Block> {
 
 impl Stimulus {
     pub(super) fn of(blocks: &[Block]) -> Self {
+        let (shown, words) = (indented(blocks), text_of(blocks));
+        let text = html::passage(&shown, Style::default());
+        let is_gap = |(_, label): (usize, Label)| {
+            label.name.number().is_some() && label.punctuation == Punctuation::Brackets
+        };
         Self {
-            text: html::passage(&indented(blocks), Style::default()),
+            rest: text
+                .is_err()
+                .then(|| html::despite_losses(&shown, Style::default())),
+            text,
+            has_blanks: words::has_blank(&words) || labels::within(&words).any(is_gap),
             files: files(blocks),
         }
+    }
+
+    pub(super) fn despite_losses(&self) -> Option<Passage> {
+        self.text.as_ref().ok().or(self.rest.as_ref()).cloned()
     }
 }
 
@@ -126,6 +153,16 @@ impl Question {
 
     pub(super) fn refuse(&mut self, why: String) {
         self.fault.get_or_insert(why);
+    }
+
+    /// Notes that the next number has no question. A text of several lines may then hold that question too.
+    pub(super) fn warn_of_missing_next(&mut self) {
+        if self.split.as_ref().is_some_and(|split| split.stem.len() > 1) {
+            self.warnings.push(format!(
+                "there is no question {} below it; check that its text does not hold that one too",
+                self.number.saturating_add(1)
+            ));
+        }
     }
 
     /// Returns the stem and options, or the reason why the question is refused.
@@ -182,6 +219,31 @@ impl Question {
         }
     }
 
+    /// Refuses a text without words, numbers, symbols or pictures, such as `}`. It is the end of a text that was cut
+    /// off. Below directions a question needs no text of its own, and below a passage a blank is enough.
+    fn check_words(&self, split: &Split) -> Result<(), String> {
+        let (text, passage) = (text_of(&split.stem), self.passage.as_deref());
+        let is_sign = |one: char| one.is_ascii_punctuation() || is_blank(one) || "।۔؟،…–—‘’“”•".contains(one);
+        if split.stem.is_empty() {
+            let is_directed = passage.is_some_and(|passage| !passage.has_blanks);
+            return is_directed.then_some(()).ok_or_else(|| {
+                "it has no text; write one behind its number, or put `Directions (Q. 5-8):` with what to do above it".to_owned()
+            });
+        }
+        let is_lost = lines(&split.stem).iter().any(|line| line.loss.is_some());
+        if self.is_confirmed
+            || is_lost
+            || !text.chars().all(is_sign)
+            || passage.is_some() && words::has_blank(&text)
+        {
+            return Ok(());
+        }
+        Err(format!(
+            "its text `{}` has no words or formula, so the rest may be lost; correct it, or say in the console where the question begins",
+            excerpt(&text)
+        ))
+    }
+
     fn doubts_about_text(&self, split: &Split, key: &Answer) -> impl Iterator<Item = String> {
         let own = || split.stem.iter().filter_map(Block::as_line);
         // With neither options nor a key line, nothing shows where the question ends.
@@ -203,9 +265,14 @@ impl Question {
                 excerpt(text)
             )
         });
-        [solution_warning(&split.stem), stray, marks]
-            .into_iter()
-            .flatten()
+        [
+            solution_warning(&split.stem),
+            swallowed_option(split),
+            stray,
+            marks,
+        ]
+        .into_iter()
+        .flatten()
     }
 
     /// Builds the texts for candidates, without any emphasis that would give the key away. Appends any doubts to
@@ -219,6 +286,7 @@ impl Question {
     ) -> Result<Texts, String> {
         let split = self.parts()?;
         split.check()?;
+        self.check_words(split)?;
         let mut hidden = Style::default();
         for (style, places) in split.marked() {
             let is_key = places == key.places();
@@ -249,23 +317,7 @@ impl Question {
             warnings.push("only the right option has bold, italic or underlined words, and candidates see them; check that they do not give it away".to_owned());
         }
         warnings.extend(self.doubts_about_text(split, key));
-        let stem = styles(&split.stem);
-        if stem
-            .iter()
-            .any(|style| style.has(Style::COLOUR.with(Style::HIGHLIGHT)))
-            && stem.contains(&Style::default())
-        {
-            warnings.push(
-                "some of its text is coloured, which candidates do not see; underline it if it matters"
-                    .to_owned(),
-            );
-        }
-        if floats(&split.stem) {
-            warnings.push(
-                "a floating picture is shown below its text; check in the preview that it belongs there"
-                    .to_owned(),
-            );
-        }
+        warnings.extend(doubts_about_looks(&split.stem));
         let about = self
             .passage
             .as_ref()
@@ -277,6 +329,11 @@ impl Question {
             options: Vec::new(),
             files: files(&split.stem),
         };
+        if split.stem.is_empty()
+            && let Some(directions) = texts.about.take()
+        {
+            texts.stem = directions;
+        }
         texts
             .files
             .extend(self.passage.iter().flat_map(|passage| passage.files.clone()));
@@ -288,6 +345,37 @@ impl Question {
         }
         Ok(texts)
     }
+}
+
+fn doubts_about_looks(stem: &[Block]) -> impl Iterator<Item = String> {
+    let styles = styles(stem);
+    let is_coloured = |style: &Style| style.has(Style::COLOUR.with(Style::HIGHLIGHT));
+    let colour = (styles.iter().any(is_coloured) && styles.contains(&Style::default()))
+        .then_some("some of its text is coloured, which candidates do not see; underline it if it matters");
+    let picture = floats(stem)
+        .then_some("a floating picture is shown below its text; check in the preview that it belongs there");
+    [colour, picture].into_iter().flatten().map(str::to_owned)
+}
+
+/// Warns of a line in the text that has the label of one of the options. It may be what is left of another question.
+/// Statements and options are often both numbered `1.`, so those do not count.
+fn swallowed_option(split: &Split) -> Option<String> {
+    let labels = || {
+        split
+            .options
+            .iter()
+            .filter_map(|option| Label::at(&option.label.text))
+    };
+    let is_option = |own: Label| {
+        (own.name.number().is_none() || own.punctuation != Punctuation::Stop)
+            && labels().any(|label| label.name == own.name && label.is_like(own))
+    };
+    let mut below = split.stem.iter().skip(1).filter_map(Block::as_line);
+    let line = below.find(|line| line.said.is_none() && Label::at(&line.text).is_some_and(is_option))?;
+    Some(format!(
+        "`{}` in its text is labelled like an option; check that it does not belong to another question",
+        excerpt(&line.text)
+    ))
 }
 
 fn solution_warning(stem: &[Block]) -> Option<String> {

@@ -1,6 +1,9 @@
 //! Normalises unusually written question numbers, options and keys, where the surrounding lines leave no doubt about
 //! what they are.
 
+mod keys;
+mod levels;
+
 use super::{
     kinds::{key_in, lone_name},
     labels::{self, Label, Name, Sequence},
@@ -15,7 +18,9 @@ const INLINE_OPTIONS_MIN: usize = 3;
 
 pub(super) fn all(mut blocks: Vec<Block>) -> Vec<Block> {
     numbers(&mut blocks);
+    let mut blocks = keys::captioned(blocks);
     bold_keys(&mut blocks);
+    levels::ignore_in_questions(&mut blocks);
     let starts: Vec<_> = (0..blocks.len())
         .map(|at| unannounced_options(&blocks, at))
         .collect();
@@ -118,6 +123,7 @@ fn bold_keys(blocks: &mut [Block]) {
         }
         let is_end = at + 1 == blocks.len()
             || number(below).is_some_and(|next| next > 1)
+            || labels::question_word(below).is_some()
             || words::has_caption(below, words::EXPLANATION)
             || words::has_caption(below, words::SOLUTION)
             || blocks[at + 1]

@@ -77,6 +77,8 @@ struct Reader<'a> {
     /// The first block of a labelled explanation, which the pending text continues.
     explanation: Option<Block>,
     has_heading_styles: bool,
+    /// Whether any question has a number, and not only `Q.`
+    has_numbers: bool,
     /// Short lines that were assumed to be headings because they are bold or follow a blank line.
     assumed: Vec<&'a Line>,
     passage: Option<Rc<Stimulus>>,
@@ -149,6 +151,9 @@ impl Document {
             is_quiet: false,
             explanation: None,
             has_heading_styles: styled.count() > 1,
+            has_numbers: pieces.iter().any(
+                |piece| matches!(piece, Piece::Question(Some(_), range) if !outline.is_numberless[range.start]),
+            ),
             assumed: Vec::new(),
             passage: None,
             range: None,
@@ -196,8 +201,21 @@ impl Document {
             .iter_mut()
             .flat_map(|section| &mut section.questions)
             .collect();
+        let last = numbers.last().map_or(0, |(_, number)| *number);
         for (index, key) in assigned {
-            questions[index].keys.push(key);
+            let question = &mut questions[index];
+            let key = if question.is_counted {
+                list.for_counted(key, last)
+            } else {
+                key
+            };
+            question.keys.push(key);
+        }
+        if let Some(question) = questions
+            .last_mut()
+            .filter(|_| surplus.is_some() && list.goes_beyond(last))
+        {
+            question.warn_of_missing_next();
         }
         surplus
     }
@@ -303,10 +321,21 @@ impl Reader<'_> {
             return;
         }
         question.key_lines += 1;
-        let Some(split) = &question.split else { return };
-        let key = key_in(&line.text).unwrap_or_else(|| key::stated(&line.text));
+        let mut key = key_in(&line.text).unwrap_or_else(|| key::stated(&line.text));
+        let Some(split) = &question.split else {
+            question.unused_key = Some(key.to_owned());
+            return;
+        };
         // In `Ans:-5` the dash may be a minus sign.
         let before = line.text.strip_suffix(key).unwrap_or_default();
+        if let Some((short, reason)) = split.key_and_reason(key)
+            && let Some(start) = line.text.rfind(reason)
+        {
+            let reason = line.slice(start..start + reason.len());
+            question.explanation.push(Block::Line(reason));
+            // The whole text is checked against the options, so it is preferred.
+            key = if split.answer(key).is_ok() { key } else { short };
+        }
         let key = if split.options.is_empty()
             && before.ends_with(['-', '–', '—', '.'])
             && matches!(Answer::typed(key), Some(Answer::Number(_)))

@@ -8,7 +8,7 @@ use super::{
     kinds::{Kind, lone_name},
     labels::{Label, name_at},
     note::Note,
-    options::Split,
+    options::{Choice, Split},
     question::Question,
     shape::Shape,
     source::Source,
@@ -161,6 +161,15 @@ impl StrayStats {
             split.rest.splice(..0, notes);
             return;
         };
+        let has_lines = |option: &&Choice| option.blocks.len() > 1;
+        if let [option] = split.options.iter().filter(has_lines).collect::<Vec<_>>()[..]
+            && option.blocks[1].said().is_none()
+        {
+            warnings.push(format!(
+                "{} stands between its options, and was joined to the one above; check that it belongs there",
+                quoted(&option.blocks[1..])
+            ));
+        }
         let own = shapes(split);
         let is_prose = |block: &&Block| {
             (!is_note(block) || own.contains(&Shape::of(block))) && content(block, split).is_none()
@@ -204,7 +213,9 @@ pub(super) fn settle(questions: &mut [&mut Question], source: &mut Source) -> Op
     let habits = StrayStats::of(questions);
     let mut left_out: BTreeMap<Option<Shape>, Vec<Block>> = BTreeMap::new();
     let count = questions.len();
+    let mut dropped = None;
     for (number, question) in (1..).zip(questions) {
+        question.dropped_above = question.dropped_above.take().or(dropped.take());
         let Some(split) = &mut question.split else {
             continue;
         };
@@ -226,8 +237,11 @@ pub(super) fn settle(questions: &mut [&mut Question], source: &mut Source) -> Op
         let below = below
             .iter()
             .map(|block| (block, "key", habits.below_key(block, split, is_long, is_end)));
-        for (block, part, verdict) in above.chain(below) {
+        for (block, part, verdict) in Vec::from_iter(above.chain(below)) {
             let own = std::slice::from_ref(block);
+            if matches!(verdict, Verdict::Single) {
+                dropped.get_or_insert_with(|| quoted(own));
+            }
             source.set(own, Role::LeftOut);
             match verdict {
                 Verdict::Usual => left_out
@@ -241,6 +255,7 @@ pub(super) fn settle(questions: &mut [&mut Question], source: &mut Source) -> Op
                 )),
                 Verdict::Unclear(what) => {
                     source.set(own, Role::Unclear);
+                    split.rest.extend((part == "options").then(|| block.clone()));
                     question.fault.get_or_insert_with(|| format!(
                         "{} stands below its {part} and may be {what}; say in the console what it is, or label it, join it to its line, begin it with `Passage` or `Explanation:`, or delete it",
                         quoted(own)

@@ -3,9 +3,11 @@
 mod decisions;
 mod flaws;
 mod generated;
+mod habits;
 mod languages;
 mod layouts;
 mod real_shapes;
+mod whole;
 mod word_files;
 
 use papers::answer_key::Key;
@@ -39,6 +41,18 @@ fn import(name: &str, bytes: &[u8]) -> Result<Imported, String> {
 
 fn docx(text: &str) -> Vec<u8> {
     writer::document(&writer::paragraphs(text)).unwrap()
+}
+
+/// Like [`docx`], but a line that begins with `^` has an outline level and is bold, as if pasted from a web page.
+fn pasted(text: &str) -> Vec<u8> {
+    let one = |line: &str| match line.strip_prefix('^') {
+        Some(line) => format!(
+            r#"<w:p><w:pPr><w:outlineLvl w:val="0"/></w:pPr>{}</w:p>"#,
+            writer::run("<w:b/>", line)
+        ),
+        None => writer::paragraphs(line),
+    };
+    writer::document(&text.lines().map(one).collect::<String>()).unwrap()
 }
 
 fn zip(files: &[(&str, Vec<u8>)]) -> Vec<u8> {

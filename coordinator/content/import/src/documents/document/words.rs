@@ -10,6 +10,8 @@ use crate::{
 
 pub(super) const QUESTION: &str =
     "questions|question|ques|que|qs|qn|q|प्रश्नों|प्रश्न|प्र|सवाल|سوالات|سوال|س|প্রশ্ন|પ્રશ્ન|પ્ર|ಪ್ರಶ್ನೆ|ప్రశ్న";
+/// The words of [`QUESTION`] that begin a question without a number. The Urdu `س` is also a letter of lists.
+pub(super) const ONE_QUESTION: &str = "question|ques|que|qn|q|प्रश्न|प्र|सवाल|سوال|প্রশ্ন|પ્રશ્ન|પ્ર|ಪ್ರಶ್ನೆ|ప్రశ్న";
 pub(super) const NUMBER: &str = "numbers|number|nos|no|क्रमांक|क्र|संख्या|सं|نمبر|নং|નં|ಸಂಖ್ಯೆ|సంఖ్య";
 /// Headers for a column of question numbers, besides those in [`QUESTION`] and [`NUMBER`].
 pub(super) const SERIAL: &str = "sr|sl|s|item|qno|#|अ.क्र|अ. क्र|अनुक्रमांक";

@@ -250,6 +250,27 @@ impl Row<'_> {
         warnings
     }
 
+    /// Warns that the question's text may have begun earlier: in text that was left out above it, or in the refused
+    /// question with the number `refused`.
+    pub(super) fn doubt_about_beginning(&self, refused: Option<u16>) -> Option<Note> {
+        if self.members.iter().any(|member| member.question.is_confirmed) {
+            return None;
+        }
+        let dropped = self.members.iter().find_map(|member| {
+            let text = member.question.dropped_above.as_ref()?;
+            Some(member.note(format!(
+                "{text} above it is left out; check that its text is whole"
+            )))
+        });
+        dropped.or_else(|| {
+            let text = format!(
+                "it follows the refused question {}; check that its text is whole",
+                refused?
+            );
+            Some(self.members[0].note(text))
+        })
+    }
+
     pub(super) fn draft(
         &self,
         all_languages: &[String],

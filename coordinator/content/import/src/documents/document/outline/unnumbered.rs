@@ -5,6 +5,7 @@ use super::{Outline, Piece, continues, follows};
 use crate::documents::{
     decisions::Decision,
     document::{
+        key::reasons,
         kinds::{Kind, key_in, lone_name},
         labels::{Label, Name, Punctuation, number_before_sentence},
         shape::Shape,
@@ -67,7 +68,7 @@ impl Outline<'_> {
     pub(super) fn is_above_typed_key(&self, at: usize) -> bool {
         let key = (self.kinds.get(at + 1) == Some(&Kind::Key)).then(|| key_in(self.text(at + 1)));
         key.flatten().is_some_and(|key| {
-            words::truth(key).is_some()
+            words::truth(reasons(key).next().map_or(key, |(end, _)| &key[..end])).is_some()
                 || lone_name(key)
                     .and_then(Name::number)
                     .is_some_and(|number| number > 9)

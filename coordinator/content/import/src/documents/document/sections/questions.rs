@@ -9,10 +9,12 @@ use crate::{
         decisions::{Decision, Role},
         document::{
             key::Answer,
+            kinds::is_caption_like,
             labels::{Label, number_before_sentence},
             options::{self, Split},
-            outline::Piece,
+            outline::{Piece, continues},
             question::Question,
+            shape::Shape,
         },
     },
     drafts::{DRAFTS_MAX, Reason},
@@ -53,6 +55,7 @@ impl Reader<'_> {
             return Err(Reason::TooManyQuestions.to_string());
         }
         let is_said = self.outline.is_said(range.start, &Decision::Question);
+        let is_numberless = self.outline.is_numberless[range.start];
         let number = label
             .and_then(|label| label.name.number())
             .unwrap_or_else(|| self.due_number(below));
@@ -65,7 +68,11 @@ impl Reader<'_> {
         }
         question.is_unnumbered = label.is_none() && self.document.is_numbered;
         self.numbers = [number, self.numbers[0]];
+        question.is_confirmed = is_said;
+        question.is_counted =
+            is_numberless || label.is_none() && self.document.is_numbered && !self.has_numbers;
         self.attach_passage(&mut question);
+        question.dropped_above = self.dropped_above(label);
         self.enter(State::BelowQuestion);
         let heading = self.headings.last().map(|(_, heading)| heading);
         if let Some(fault) = self.fault.take().or_else(|| heading?.fault.clone()) {
@@ -87,6 +94,39 @@ impl Reader<'_> {
             section.questions.push(question);
         }
         Ok(())
+    }
+
+    /// Quotes the pending text if it is about to be left out and may be the beginning of the question labelled `label`.
+    /// A title, instructions and an explanation are not, unless the question's number continues a list in them. Text
+    /// below a key is judged by `strays`.
+    fn dropped_above(&mut self, label: Option<Label>) -> Option<String> {
+        let mut numbers = self
+            .pending
+            .iter()
+            .rev()
+            .filter_map(|block| Label::at(&block.as_line()?.text));
+        let last = numbers.find(|own| own.name.number().is_some());
+        if label
+            .zip(last)
+            .is_some_and(|(label, last)| continues(label, last))
+        {
+            return Some(quoted(&self.pending));
+        }
+        if self.state != State::Preamble {
+            return None;
+        }
+        self.take_instructions();
+        let last = self
+            .pending
+            .last_chunk::<1>()
+            .filter(|_| self.document.instructions.is_empty())?;
+        let is_title = last[0].as_line().is_some_and(|line| {
+            let is_name = is_caption_like(&line.text) && !line.text.ends_with([':', ';', '{', '}']);
+            is_name
+                || Label::at(&line.text).is_some()
+                || Shape::of(&last[0]).is_some_and(|shape| shape.is_note()) && !line.text.ends_with(':')
+        });
+        (!is_title).then(|| quoted(last))
     }
 
     /// Chooses a number for a question that has none: the one before the next question's number if that is free,
@@ -119,9 +159,9 @@ impl Reader<'_> {
             .iter()
             .any(|decision| matches!(decision, Decision::Answer(_) | Decision::Essay(_)))
         {
-            Ok(Split::without_options(body))
+            Ok(Split::without_options(body.clone()))
         } else {
-            options::split(body)
+            options::split(body.clone())
         };
         let mut question = Question::new(match (split, loss) {
             (Ok(split), Some(loss)) if split.options.is_empty() => Err(loss.to_string()),
@@ -156,6 +196,11 @@ impl Reader<'_> {
             line,
             at,
             is_left_out,
+            unsplit: if question.split.is_none() {
+                body
+            } else {
+                Vec::new()
+            },
             ..question
         }
     }
@@ -163,7 +208,7 @@ impl Reader<'_> {
     /// Refuses or warns about a question without a number, because nothing shows where an explanation or a title ends
     /// and the question begins.
     fn check_unnumbered(&mut self, question: &mut Question) {
-        if self.document.is_numbered {
+        if self.has_numbers {
             if self.state == State::BelowQuestion {
                 self.source.set(&std::mem::take(&mut self.pending), Role::Unclear);
             }
@@ -171,6 +216,9 @@ impl Reader<'_> {
                 "it has no number; begin it with `{}.`, or say in the console where it begins",
                 question.number
             ));
+        } else if self.document.is_numbered {
+            let why = "it does not begin with `Q.` as the others do; check that its text is whole";
+            question.warnings.push(why.to_owned());
         } else if let Some(split) = question.split.as_ref().filter(|split| split.stem.len() > 1) {
             let why = format!(
                 "it has no number, so all from {} on would be its text; number the questions",
@@ -196,6 +244,9 @@ impl Reader<'_> {
             return;
         }
         if number > before {
+            if let Some(last) = self.last() {
+                last.warn_of_missing_next();
+            }
             question.warnings.push(format!(
                 "there is no question {} above it; check that none is missing",
                 number - 1

@@ -51,7 +51,7 @@ const FLAWED: &str = "1. Which?\n(a) Tapi\n(b) Mula\n2. Who?\n(a) Ram\n(b) Sita\
 fn a_review_shows_the_lines_of_a_doubt_and_then_the_result() {
     let file = docx(FLAWED);
     let before = look("a.docx", &file, &Decisions::default());
-    let [doubt] = before.doubts.as_slice() else {
+    let [doubt, next] = before.doubts.as_slice() else {
         panic!("{before:?}")
     };
     let roles: Vec<&str> = doubt.lines.iter().map(|line| line.role.name()).collect();
@@ -59,6 +59,7 @@ fn a_review_shows_the_lines_of_a_doubt_and_then_the_result() {
         (doubt.status, doubt.line),
         (Status::Refused, Some(doubt.lines[0].id))
     );
+    assert_eq!(next.status, Status::Warned);
     assert_eq!(roles, ["question", "option", "option"]);
     assert_eq!(doubt.options, ["Tapi", "Mula"]);
     let decisions = decide("a.docx", &file, "key@(b) Mula");

@@ -9,7 +9,7 @@ const FILES: [(&str, &str, &str, &[&str]); 18] = [
         "s2-red-is-wrong",
         "Koyna|*Raigad|Lonar|Tadoba // *Lonar|Wardha",
         "question 1: several of its options are marked",
-        &[],
+        &["follows the refused question 1"],
     ),
     (
         "s5-bold-second-line",
@@ -48,7 +48,7 @@ const FILES: [(&str, &str, &str, &[&str]); 18] = [
         "r3a-first-has-no-number",
         "|five|*six // |*eight|six",
         "question 1: it has no number",
-        &[],
+        &["follows the refused question 1"],
     ),
     (
         "r3b-one-long-heading",

@@ -318,3 +318,19 @@ fn a_diagram_may_be_translated_but_not_moved_or_missing() {
         (both(["png", ""], ["", ""]), "!other images"),
     ]);
 }
+
+#[test]
+fn a_table_of_serial_numbers_and_whole_questions_is_a_paper() {
+    let rows =
+        "1.|1. Which?\n(a) x\n(b) y\nAns: b;2|Q2. Who?\n(a) x (b) y\nAns: a;3|Why?\nA. x\nB. y\nAns: a";
+    let whole = "Which?|x|*y // Who?|*x|y // Why?|*x|y";
+    let keyless = table("1|1. Which?\n(a) x\n(b) y;2|2. Who?\n(a) x\n(b) y");
+    assert_all([
+        (read(&[table(&format!("SR.No.|Question;{rows}"))]), whole),
+        (read(&[table(rows)]), whole),
+        (
+            read(&[keyless, paragraphs("Answers: 1-b, 2-a")]),
+            "Which?|x|*y // Who?|*x|y",
+        ),
+    ]);
+}

@@ -2,6 +2,7 @@
 
 mod class_test;
 mod dual_boot;
+mod faulty_papers;
 mod lab;
 mod lab_network;
 mod lost_disk;

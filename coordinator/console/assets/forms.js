@@ -115,7 +115,7 @@ async function submit(form, button) {
   form.dispatchEvent(new Event("beforeresult"));
   result.replaceChildren(...parse(text));
   // The preview is of what the form said a moment ago.
-  if (form.hasAttribute("data-edited") && result.querySelector("[name=confirmed], [name=step], [name=decide]")) result.replaceChildren();
+  if (form.hasAttribute("data-edited") && result.querySelector("[name=confirmed], [name=step], [name=decide], [name=partial]")) result.replaceChildren();
   showWhatApplies(form);
   sumUnits(form);
   if (!form.dispatchEvent(new Event("result", { cancelable: true }))) return false;

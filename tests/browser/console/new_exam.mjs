@@ -113,8 +113,7 @@ async function aTestForTomorrow([first, second]) {
   const fields = { Title: "Sums", "Class list": file("names.txt", ["Asha Patil"]), "File of": file("sums.csv", ["stem,a,b,key,Zxq", "One and one?,2,3,A,x"]), Start: start };
   await begin(first, fields);
   await first.press("Check names and paper");
-  await first.fill({ Zxq: "skip" });
-  await first.press("Check with these columns");
+  await first.press("Leave it out and go on");
   await first.follow(CREATE);
   await second.approve("2v1");
   const { released, release_at: at } = (await ctl("paper", "list")).at(-1);

@@ -1,7 +1,7 @@
 // One person holds a test on a PC that runs `pariksha serve`, from the first account to the results' workbook. The script gives no command.
 // It counts that person's actions as cycle.mjs does, and checks the words of each page. Its argument is `first`, `renumbered` for the
 // start after the PC has got another address, `restored` for a new PC that has its backup, or a part of term.mjs, bank.mjs,
-// drive.mjs or lecturers.mjs.
+// drive.mjs, faulty.mjs or lecturers.mjs.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
@@ -11,6 +11,7 @@ import { drawsFromBank } from "./bank.mjs";
 import { addsOfficer, choosesDrive, closesOnNewPc } from "./drive.mjs";
 import { CREATE, PAPER, checkAndSettle, resultsOf, slipsOf } from "./class.mjs";
 import { findings } from "./desk.mjs";
+import { givesMendedWorkbook, goesOnWithoutEditing } from "./faulty.mjs";
 import { twoLecturers } from "./lecturers.mjs";
 import { eventually, file, inIndia, path } from "./system.mjs";
 import { ADDRESS, TEACHER, actions, makesAccount, retired, signsIn, sitsDown } from "./teacher.mjs";
@@ -190,7 +191,7 @@ test(`one person holds a test from one PC: ${process.argv[2]}`, () => withDevice
   const pastWarning = (options) => device({ ...options, ignoreHTTPSErrors: true });
   await {
     first: firstStart, renumbered: afterRenumbering, restored: afterRestoring, term: wholeTerm, bank: drawsFromBank,
-    drive: choosesDrive, lost: closesOnNewPc, officer: addsOfficer, lecturers: twoLecturers,
+    drive: choosesDrive, lost: closesOnNewPc, officer: addsOfficer, lecturers: twoLecturers, faulty: goesOnWithoutEditing, mended: givesMendedWorkbook,
   }[process.argv[2]](pastWarning);
   assert.deepEqual([[...retired], [...findings].filter(([, found]) => found.length > 0)], [[], []]);
 }));

@@ -4,7 +4,7 @@
 use import::{
     mapping::{ColumnMapping, SKIP, SKIP_UNKNOWN},
     roster::applications,
-    survey::Column,
+    survey::{self, Column},
 };
 use ops_api::{InputError, prepare::exams::ExamRow};
 use protocol::language::Language;
@@ -34,6 +34,10 @@ pub(crate) struct ColumnsStep<'a> {
     has_sheets: bool,
     /// The errors that remain although every column's meaning is known.
     errors: Vec<InputError>,
+    /// Whether an unknown column is skipped unless the user chooses its meaning.
+    pub(crate) proposes_skipping: bool,
+    /// The positions of the unknown columns that may be a paper's marks.
+    possible_marks: Vec<usize>,
 }
 
 impl<'a> ColumnsStep<'a> {
@@ -69,6 +73,7 @@ impl<'a> ColumnsStep<'a> {
         meanings.splice(1..1, options);
         Self {
             languages: Language::all(),
+            possible_marks: survey::possible_marks(&columns),
             ..Self::new(form, columns, meanings, errors)
         }
     }
@@ -145,7 +150,13 @@ impl<'a> ColumnsStep<'a> {
             exams: Vec::new(),
             has_sheets: false,
             errors,
+            proposes_skipping: false,
+            possible_marks: Vec::new(),
         }
+    }
+
+    fn may_be_marks(&self, column: &Column) -> bool {
+        self.possible_marks.contains(&column.position)
     }
 
     fn is_chosen(&self, field: &str, column: &Column, value: &str) -> bool {

@@ -1,6 +1,7 @@
 //! Papers: checking a file, sealing it, and deciding when it opens. An unsealed paper stays in its author's browser, which sends it
 //! for each check and once more for the seal.
 
+mod findings;
 mod settle;
 mod upload;
 
@@ -27,7 +28,7 @@ use protocol::{
     language::Language,
 };
 
-pub(crate) use self::upload::{Findings, Upload};
+pub(crate) use self::{findings::Findings, upload::Upload};
 
 use crate::{
     form::unreadable,

@@ -35,6 +35,8 @@ pub(super) struct Settle {
     stale: Vec<String>,
     /// The number of errors that are not shown in `cards`.
     pub(super) other_errors: usize,
+    /// Whether the paper can be sealed, if need be without the questions that are still doubtful.
+    pub(super) can_be_sealed: bool,
     decided: usize,
     /// The setter's decisions as a Base64-encoded file, for download.
     pub(super) file: String,
@@ -110,6 +112,7 @@ impl Settle {
             more: review.more,
             stale: review.stale.iter().map(LineId::to_string).collect(),
             other_errors: 0,
+            can_be_sealed: false,
             decided: decisions.len(),
             file: STANDARD.encode(format!("{decisions}\n")),
             file_name: format!(
@@ -125,7 +128,7 @@ impl Settle {
             .any(|card| card.doubt.messages.contains(&finding.problem))
     }
 
-    fn count(&self, status: Status) -> usize {
+    pub(super) fn count(&self, status: Status) -> usize {
         self.cards
             .iter()
             .filter(|card| card.doubt.status == status)

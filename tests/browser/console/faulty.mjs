@@ -95,7 +95,6 @@ export async function goesOnWithoutEditing(device) {
   // Until its rows are mended, the workbook gives what the Word file gave.
   await checks(teacher, "Unmended", "hundred-to-correct.xlsx");
   await teacher.sees(GO_ON);
-  await theOtherForms(teacher);
 }
 
 export async function givesMendedWorkbook(device) {
@@ -104,4 +103,6 @@ export async function givesMendedWorkbook(device) {
   await teacher.sees("The file is all right");
   await teacher.look("faulty-mended");
   await creates(teacher, "Mended", 100);
+  // Last, because a new test proposes the only shared bank instead of a file.
+  await theOtherForms(teacher);
 }

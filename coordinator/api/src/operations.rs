@@ -13,7 +13,7 @@ use crate::{
     mark::{marks, stored_scores},
     prepare::{
         allotment, banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
-        registrations, shared_banks, shares, shifts, sittings, slips, venues,
+        registrations, shares, shifts, sittings, slips, test_banks, venues,
     },
     publish::{class_marks, objections, portal, publications, reports, results},
 };
@@ -32,7 +32,7 @@ where
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: endings::Visitor,
     V: examiners::Visitor + reports::Visitor,
-    V: board::Visitor + roster::Visitor + banks::Visitor + shared_banks::Visitor + allotment::Visitor,
+    V: board::Visitor + roster::Visitor + banks::Visitor + test_banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
     V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
@@ -62,7 +62,7 @@ where
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
     banks::Visitor::visit_all(visitor);
-    shared_banks::Visitor::visit_all(visitor);
+    test_banks::Visitor::visit_all(visitor);
     shifts::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);

@@ -89,6 +89,11 @@ impl Position {
             position.trail.push((all, t("objections.objections").into()));
             position.trail.extend((about == "questions").then_some(questions));
         }
+        if parts.first() == Some(&"banks") && !cx.is_examiner() {
+            position
+                .trail
+                .push(("/banks".into(), t("banks.shared_banks").into()));
+        }
         position.trail.retain(|(above, _)| above != address.path());
         position
     }

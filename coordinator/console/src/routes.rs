@@ -17,7 +17,7 @@ use crate::{
         mark::{exam_marking, marks, stored_scores, student_essays},
         prepare::{
             applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
-            new_exam, papers, shared_banks, sittings, slips, venues,
+            new_exam, papers, sittings, slips, test_banks, venues,
         },
         publish::{class_marks, objections, portal, publications, reports, results},
     },
@@ -101,10 +101,13 @@ fn people_and_machines() -> Vec<Route> {
 
 fn the_banks() -> Vec<Route> {
     routes! {
-        Get "/banks", prepare::shared_banks::ListBanks => shared_banks::page;
-        Upload "/banks", prepare::shared_banks::UploadSharedBank => shared_banks::share;
-        Get "/banks/parts/{part}", prepare::shared_banks::ReadBank => shared_banks::read;
-        Post "/banks/{bank}/unshare", prepare::shared_banks::UnshareBank => shared_banks::unshare;
+        Get "/banks", prepare::test_banks::ListBanks => test_banks::list;
+        Upload "/banks", prepare::test_banks::SaveBank => test_banks::file::save;
+        Get "/banks/{bank}", prepare::test_banks::GetBank => test_banks::questions::page;
+        Get "/banks/{bank}/file", prepare::test_banks::SaveBank => test_banks::file::page;
+        Upload "/banks/{bank}/file", prepare::test_banks::SaveBank => test_banks::file::save;
+        Get "/banks/parts/{part}", prepare::test_banks::ReadBank => test_banks::download;
+        Post "/banks/{bank}/unshare", prepare::test_banks::UnshareBank => test_banks::unshare;
     }
 }
 

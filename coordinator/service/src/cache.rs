@@ -93,6 +93,8 @@ pub(crate) struct Caches {
     pub(crate) numbering_paper: tokio::sync::Mutex<()>,
     /// Locked while a class test is created, so that a repeated request waits for the first and finds its work done.
     pub(crate) creating_test: tokio::sync::Mutex<()>,
+    /// Locked while a bank's file is compared and sealed, so that a repeated request finds the first one's bank.
+    pub(crate) saving_bank: tokio::sync::Mutex<()>,
     /// Locked from the proposal of a draw until its number is known.
     pub(crate) numbering_draw: tokio::sync::Mutex<()>,
     /// The item analysis of each set of scores, with a histogram from whole marks to the number of candidates.

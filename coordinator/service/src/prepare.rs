@@ -17,7 +17,7 @@ pub(crate) mod pools;
 pub(crate) mod questions;
 pub(crate) mod releases;
 pub(crate) mod repeats;
-pub(crate) mod shared_banks;
 pub(crate) mod shifts;
 pub(crate) mod sittings;
+pub(crate) mod test_banks;
 pub(crate) mod venues;

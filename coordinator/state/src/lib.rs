@@ -74,8 +74,8 @@ pub use storage::{
 pub use subjects::{
     access, banks, cases, class_lists, closings, countersigned, debarments, deliveries, departures,
     differences, exam, examiners, hall_codes, histories, incidents, irregularities, joint_draws, keys, lan,
-    languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, shared_banks, shares,
-    shifts, shown_marks, sites, slips, venues,
+    languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, shares, shifts,
+    shown_marks, sites, slips, test_banks, venues,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -156,7 +156,7 @@ pub enum SubjectCommand {
     /// Creates a test with its papers and people, or changes who runs it.
     Examiners(examiners::ExaminerCommand) = 27,
     /// Shares a bank with examiners.
-    SharedBanks(shared_banks::SharedBankCommand) = 28,
+    TestBanks(test_banks::TestBankCommand) = 28,
     /// Shows a test's marks without its key.
     ShownMarks(shown_marks::ShownMarksCommand) = 29,
     /// Records the IDs and further columns of a test's list.
@@ -194,7 +194,7 @@ impl SubjectCommand {
             Self::OnePc(command) => command,
             Self::Histories(command) => command,
             Self::Examiners(command) => command,
-            Self::SharedBanks(command) => command,
+            Self::TestBanks(command) => command,
             Self::ShownMarks(command) => command,
             Self::ClassLists(command) => command,
         }
@@ -230,7 +230,7 @@ storage::any_table::tables! {
         joint_draws: joint_draws::JointDraws = joint_draws::JointDraws::new(),
         histories: histories::Histories = histories::Histories::new(),
         examiners: examiners::Examiners = examiners::Examiners::new(),
-        shared_banks: shared_banks::SharedBanks = shared_banks::SharedBanks::new(),
+        test_banks: test_banks::TestBanks = test_banks::TestBanks::new(),
         shown_marks: shown_marks::ShownMarks = shown_marks::ShownMarks::new(),
         class_lists: class_lists::ClassLists = class_lists::ClassLists::new(),
     }
@@ -266,7 +266,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     banks::golden,
     histories::golden,
     examiners::golden,
-    shared_banks::golden,
+    test_banks::golden,
     shown_marks::golden,
     class_lists::golden,
 ];

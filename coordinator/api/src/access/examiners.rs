@@ -13,7 +13,7 @@ use crate::{
     prepare::{
         banks, class_tests,
         exams::{self, ExamRow, ExamStep},
-        papers, shared_banks, sittings, slips,
+        papers, sittings, slips, test_banks,
     },
 };
 
@@ -45,8 +45,10 @@ pub const OPERATIONS: &[&str] = &[
     banks::PreviewDraw::SPEC.name,
     banks::DrawPapers::SPEC.name,
     banks::TracePaper::SPEC.name,
-    shared_banks::ListBanks::SPEC.name,
-    shared_banks::ReadBank::SPEC.name,
+    test_banks::ListBanks::SPEC.name,
+    test_banks::GetBank::SPEC.name,
+    test_banks::ReadBank::SPEC.name,
+    test_banks::SaveBank::SPEC.name,
     papers::ListPapers::SPEC.name,
     papers::ImportPaper::SPEC.name,
     papers::ExportPaper::SPEC.name,

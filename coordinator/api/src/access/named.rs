@@ -41,8 +41,9 @@ const HARMLESS: &[&str] = &[
     // The service checks these two for every caller.
     "district",
     "marker",
-    // The report's handler checks these itself, because the role `district` may name its districts' tests there.
+    // Each handler finds a bank only among those that its caller may read.
     "bank",
+    // The report's handler checks these itself, because the role `district` may name its districts' tests there.
     "districts",
     "exams",
     // Parts of an exam or a sitting that another parameter names.
@@ -62,6 +63,13 @@ const HARMLESS: &[&str] = &[
     "partial",
     "penalty",
     "title",
+    // How a file becomes a bank.
+    "blueprint",
+    "confirmed",
+    "corrected_keys",
+    "file_keys",
+    "recognise",
+    "share",
     // Filters and switches.
     "count_late",
     "day",

@@ -15,7 +15,7 @@ pub(crate) mod meanings;
 pub(crate) mod new_exam;
 mod paper_planning;
 pub(crate) mod papers;
-pub(crate) mod shared_banks;
 pub(crate) mod sittings;
 pub(crate) mod slips;
+pub(crate) mod test_banks;
 pub(crate) mod venues;

@@ -6,8 +6,8 @@ mod draw;
 mod dry_run;
 pub(crate) mod input;
 mod sealed;
-mod shared_banks;
 mod template;
+pub(crate) mod test_banks;
 
 use ops_api::{
     PaperImported, PaperRow,
@@ -143,7 +143,7 @@ pub(crate) async fn run(command: PaperCommand, client: &Client, output: &Output)
             output.show(&rows, |rows| papers(rows))
         }
         PaperCommand::Draw(command) => draw::run(command, client, output).await,
-        PaperCommand::Bank(command) => shared_banks::run(command, client, output).await,
+        PaperCommand::Bank(command) => test_banks::run(command, client, output).await,
         PaperCommand::Release(command) => release::run(command, client, output).await,
     }
 }

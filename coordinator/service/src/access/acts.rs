@@ -133,8 +133,8 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
                 .needs(crate::prepare::banks::require_enough(service, sources, blueprint))
         }
         SubjectCommand::Examiners(command) => of_test(state, command),
-        SubjectCommand::SharedBanks(command) => Declaration::new(ActKind::Sharing, None)
-            .with(|request| request.warning = Some(crate::prepare::shared_banks::in_words(state, command))),
+        SubjectCommand::TestBanks(command) => Declaration::new(ActKind::Sharing, None)
+            .with(|request| request.warning = crate::prepare::test_banks::in_words(state, command)),
         SubjectCommand::ShownMarks(state::shown_marks::ShownMarksCommand::Show(exam, _)) => {
             about_exam(ActKind::Publication, state, *exam).needs_code()
         }

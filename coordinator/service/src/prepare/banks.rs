@@ -12,26 +12,21 @@ mod minimums;
 mod plan;
 mod supply;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use exams::blueprint;
 use ops_api::prepare::banks::{
-    BankCounts, CountBank, DrawPapers, ListDraws, NewDraw, PaperDrawRow, PreviewDraw, TracePaper,
-    TracedQuestion,
+    CountBank, DrawPapers, ListDraws, NewDraw, PaperDrawRow, PreviewDraw, TracePaper, TracedQuestion,
 };
-use protocol::{
-    choices::Elective,
-    ids::{ItemNo, PaperRef},
-};
+use protocol::ids::{ItemNo, PaperRef};
 use state::{
     banks::Draw,
     examiners::{ExaminerId, Side},
 };
 
-use self::bank::Bank;
 pub(crate) use self::{
+    bank::{Bank, Question},
     begin::draw_for,
-    supply::{in_words, require_enough},
+    supply::{check_enough, count_used, counts, in_words, require_enough},
 };
 use super::{
     deals::{self, Deal},
@@ -51,31 +46,9 @@ impl Handler for CountBank {
             Ok::<_, ServiceError>(self.reuse || sources.iter().any(|paper| state.is_shared(*paper)))
         })?;
         blocking::run(move || {
-            let bank = Bank::open(&service, &sources)?;
+            let bank = Bank::open(&service, owner, &sources)?;
             let history = History::visible(&service, Pool::of_owner(owner), &bank.prints)?;
-            let mut all: Vec<_> = bank.groups.iter().flatten().collect();
-            all.retain(|one| {
-                let ruling = bank.ruling(&history, one);
-                !ruling.is_faulty && !ruling.is_disputed && (reuse || !history.is_used(&one.prints))
-            });
-            let all = all.into_iter();
-            let mut tags = BTreeMap::new();
-            for (kind, value) in all.clone().flat_map(|one| &one.tags) {
-                tags.entry((kind, exams::fold(value)))
-                    .or_insert_with(|| (kind.clone(), value.clone(), 0))
-                    .2 += 1;
-            }
-            Ok(BankCounts {
-                electives: all.clone().filter_map(|one| one.elective.clone()).collect(),
-                units: blueprint::units(all.map(|one| {
-                    (
-                        &one.tags,
-                        one.item.marks.as_str(),
-                        one.elective.as_ref().map(Elective::as_str),
-                    )
-                })),
-                tags: tags.into_values().collect(),
-            })
+            Ok(supply::counts(&bank, &history, reuse))
         })
         .await?
     }
@@ -159,12 +132,17 @@ impl Handler for TracePaper {
                 })
         })?;
         let deal = Deal::read(&service, number)?.unwrap_or_default();
-        let hands = draw
-            .papers
-            .iter()
-            .zip(&deal.hands)
-            .filter(|(own, _)| **own == paper);
-        let origins = hands.flat_map(|(_, hand)| deals::origins(&draw, hand));
+        let hand = draw.papers.iter().zip(deal.hands).find(|(own, _)| **own == paper);
+        let mut hand = hand.map(|(_, hand)| hand).unwrap_or_default();
+        if let owner @ Some(_) = service.centre.read(|state| pools::owner_of_draw(state, number)) {
+            let (worker, draw) = (service.clone(), draw.clone());
+            let sort = move || {
+                let bank = Bank::open(&worker, owner, &draw.sources)?;
+                assemble::in_paper_order(&bank, &draw.blueprint, &hand)
+            };
+            hand = blocking::run(sort).await??;
+        }
+        let origins = deals::origins(&draw, &hand);
         let traced = (1..)
             .zip(origins)
             .map(|(item, (source, source_item))| TracedQuestion {

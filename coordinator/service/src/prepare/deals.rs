@@ -14,7 +14,7 @@ pub(crate) type Origin = (u8, ItemNo);
 /// The questions that a draw has assigned to each paper.
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Deal {
-    /// Each paper's questions, in the paper's order.
+    /// Each paper's questions, in the order of the blueprint's sections. A test's paper then moves its essays to the end.
     pub(crate) hands: Vec<Vec<Origin>>,
     /// Each paper's questions in a rehearsal with a fixed seed. No paper is ever sealed from these.
     pub(crate) rehearsed: Vec<Vec<Origin>>,

@@ -76,6 +76,14 @@ impl Pool {
     }
 }
 
+/// Returns the examiner for whose test a draw was made, or `None` for the board.
+pub(crate) fn owner_of_draw(state: &State, number: u32) -> Option<ExaminerId> {
+    match state.side_of_draw(number) {
+        Side::Examiner(owner) => Some(owner),
+        Side::Board | Side::Shared => None,
+    }
+}
+
 /// Checks that `owner`, or the board for `None`, may copy these papers or draw from them. Another's paper is refused like
 /// one that does not exist.
 pub(crate) fn check_takes(
@@ -91,7 +99,10 @@ pub(crate) fn check_takes(
             (Some(ExaminerId::OFFICER), Side::Examiner(own)) => own == ExaminerId::OFFICER,
             (Some(owner), Side::Board | Side::Examiner(_)) => state.has_paper(owner, paper),
         };
-        if !may_take {
+        let is_replaced = state
+            .test_bank_of(paper)
+            .is_some_and(|bank| owner.is_some() && bank.former.contains(&paper));
+        if !may_take || is_replaced {
             return Err(refusal(state, owner, paper));
         }
     }
@@ -99,15 +110,18 @@ pub(crate) fn check_takes(
 }
 
 fn refusal(state: &State, owner: Option<ExaminerId>, paper: PaperRef) -> ServiceError {
-    let Some(bank) = state.shared_bank_of(paper) else {
+    let Some(bank) = state
+        .test_bank_of(paper)
+        .filter(|bank| bank.owner.is_none() || bank.owner == owner)
+    else {
         return lookup::unknown_paper(paper);
     };
     let why = match owner {
         None => "is for tests, and the board cannot take its questions; take another paper",
-        Some(_) if bank.papers.is_empty() => {
+        Some(_) if bank.file.papers.is_empty() => {
             "is no longer shared; use the same questions as before, or another bank"
         }
         Some(_) => "has a mended file by now; choose it again from the list of banks",
     };
-    ServiceError::conflict(format!("the bank “{}” {why}", bank.title))
+    ServiceError::conflict(format!("the bank “{}” {why}", bank.file.title))
 }

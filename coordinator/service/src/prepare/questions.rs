@@ -18,19 +18,17 @@ mod spelling;
 mod uses;
 
 use std::{
-    collections::{BTreeMap, HashMap, HashSet},
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     sync::Arc,
 };
 
 use papers::ItemKey;
-use protocol::{
-    ids::{ItemNo, PaperRef},
-    paper::{Item, Paper},
-};
+use protocol::ids::{ItemNo, PaperRef};
+use state::test_banks::CorrectionId;
 
 use self::decisions::{Decision, Verdict};
 pub(crate) use self::{
-    carry::{KeyedCopy, Translation},
+    carry::{KeyedCopy, Translation, accept_the_same},
     index::Index,
     uses::{in_common, repeats, sharing},
 };
@@ -82,6 +80,8 @@ pub(crate) struct Ruling {
     pub(crate) is_disputed: bool,
     /// The latest corrected key, for this copy's options and marks.
     pub(crate) key: Option<ItemKey>,
+    /// The corrections that this ruling follows from.
+    pub(crate) corrections: Vec<CorrectionId>,
 }
 
 /// Who learns the result. A reply must reveal neither a sealed key nor which questions a sealed paper was dealt.
@@ -139,15 +139,21 @@ impl History {
     }
 
     /// Applies the key corrections to the copy `item` of `paper`, which has the fingerprints `prints` and the key
-    /// `own`.
-    pub(crate) fn ruling(&self, prints: &[u64], (paper, item): (&Paper, &Item), own: &ItemKey) -> Ruling {
+    /// `own`. The `overruled` corrections are skipped.
+    pub(crate) fn ruling(
+        &self,
+        prints: &[u64],
+        (paper, item, own): KeyedCopy<'_>,
+        overruled: &BTreeSet<CorrectionId>,
+    ) -> Ruling {
         let indices = prints
             .iter()
             .filter_map(|print| self.decided.get(print))
             .flatten();
         let in_order: BTreeMap<_, _> = indices.map(|index| (*index, &self.decisions[*index])).collect();
         let mut ruling = Ruling::default();
-        for decision in in_order.into_values() {
+        for decision in in_order.into_values().filter(|one| !overruled.contains(&one.id)) {
+            ruling.corrections.push(decision.id);
             match &decision.verdict {
                 Verdict::Faulty => ruling.is_faulty = true,
                 Verdict::Corrected(correction) => match correction.carry_to(paper, item, own) {

@@ -56,7 +56,7 @@ tables! {
         deals: PagedTable<Offset, Vec<u8>> = PagedTable::new(245_u8),
         /// For each drawn paper, the number of the draw that produced it.
         drawn: Table<PaperRef, u32> = Table::new(246_u8),
-        /// For each paper in a bank, the number of the draw that withdrew it.
+        /// For each paper in a bank, the number of the draw that withdrew it, or 0 if an examiner kept it as her bank.
         sources: Table<PaperRef, u32> = Table::new(247_u8),
     }
 }
@@ -103,7 +103,7 @@ impl State {
         self.draw_of(paper).is_some() && !self.is_released(paper)
     }
 
-    /// Whether a draw has made this paper part of a question bank.
+    /// Whether this paper was withdrawn to be part of a question bank.
     pub fn is_in_bank(&self, paper: PaperRef) -> bool {
         self.subjects.banks.sources.contains(&paper)
     }
@@ -141,6 +141,11 @@ impl State {
         blueprint: &Blueprint,
     ) -> Result<(), Rejection> {
         self.check_sources(sources)?;
+        self.check_blueprint(blueprint)
+    }
+
+    /// Checks a blueprint's bounds, and that there is room for its papers.
+    pub fn check_blueprint(&self, blueprint: &Blueprint) -> Result<(), Rejection> {
         let papers = usize::from(blueprint.papers);
         if papers == 0 || blueprint.rows.is_empty() || blueprint.rows.iter().any(|row| row.questions == 0) {
             return Err(Rejection::Invalid(

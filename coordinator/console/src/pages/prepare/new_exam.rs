@@ -12,8 +12,8 @@ use ops_api::{
         board::GetBoard,
         class_tests::{USUAL_GRACE_MINUTES, USUAL_MINUTES, post_test_title, short_names},
         exams::{CreateExam, ExamRow, ExamStep, ListExams, NewExam},
-        shared_banks::{BankRow, ListBanks},
         slips::SLIPS_MAX,
+        test_banks::{BankRow, ListBanks},
     },
 };
 use protocol::language::Language;
@@ -59,7 +59,7 @@ struct Proposed {
 impl Proposed {
     /// Preselects the bank that the URL names, or else the only shared bank.
     fn first_test(people: String, named_bank: String, banks: &[BankRow]) -> Self {
-        let shared: Vec<_> = banks.iter().filter(|bank| bank.shared.is_some()).collect();
+        let shared: Vec<_> = banks.iter().filter(|bank| bank.is_shared).collect();
         Self {
             title: String::new(),
             people,
@@ -149,7 +149,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 }
 
 fn bank_choice(bank: &BankRow) -> (String, Text) {
-    let label = if bank.shared.is_some() {
+    let label = if bank.is_shared {
         t("new_exam.shared_bank")
     } else {
         t("new_exam.bank_of")

@@ -8,7 +8,7 @@ use import::mapping::ColumnMapping;
 use protocol::ids::{CandidateId, SittingId};
 
 use crate::{
-    prepare::{import_flags::PaperFlags, release::OfficerToken},
+    prepare::{import_flags::PaperFlags, papers::test_banks::KeptKey, release::OfficerToken},
     times::{self, Moment},
 };
 
@@ -17,6 +17,8 @@ pub(crate) enum TestCommand {
     /// Creates a test with its batches, papers and slips
     ///
     /// Give the people with --names, and the questions with --file or --bank. --again takes both from an earlier test.
+    ///
+    /// A file that is drawn from becomes your bank. If it has most questions of one of your banks, it replaces that bank's file.
     Create(Box<CreateOptions>),
     /// Lists the tests, the newest first, 50 at a time
     List {
@@ -148,6 +150,9 @@ pub(crate) struct CreateOptions {
     /// Let the draw take used questions, if the others are too few
     #[arg(long, requires = "blueprint")]
     pub(super) reuse: bool,
+    /// Which key is right where a file that is drawn from differs from an earlier test's key correction
+    #[arg(long, value_name = "WHICH", requires_all = ["file", "blueprint"])]
+    pub(super) keep_key: Option<KeptKey>,
     /// When each batch opens: now, +30m, 14:00; a batch without a time follows the one before
     #[arg(long, value_name = "TIME", value_delimiter = ',', value_parser = times::moment, required = true)]
     pub(super) opens: Vec<Moment>,

@@ -4,13 +4,14 @@ use std::path::Path;
 
 use lists::{application_file::Options, class_file::ClassFile};
 use ops_api::prepare::{
-    banks::CountBank,
+    banks::{Blueprint, CountBank},
     class_tests::{
-        BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, CreateClassTest, KeptName,
-        NewClassTest,
+        BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan, CreateClassTest,
+        KeptName, NewClassTest,
     },
     paper_file,
     papers::ImportPaper,
+    test_banks::SaveBank,
 };
 use protocol::choices::Electives;
 
@@ -20,7 +21,10 @@ use crate::{
     failure::Failure,
     files,
     output::Output,
-    prepare::{papers::input, release::summary},
+    prepare::{
+        papers::{input, test_banks},
+        release::summary,
+    },
     times,
 };
 
@@ -48,6 +52,10 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
             doubt.id, doubt.listed, doubt.known
         ));
     }
+    let mut bank = None;
+    if let Some(request) = bank_request(&options, &plan, body.draw.as_ref())? {
+        bank = Some((test_banks::preview(client, &request, output).await?, request));
+    }
     if options.dry_run {
         output.note("this was a dry run: nothing was created");
         return output.show(&plan, view::plan);
@@ -57,7 +65,12 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
             "nothing was created; mend the list, or say which name is right with --keep-name".into(),
         ));
     }
-    if !options.file.is_empty() && !plan.has_paper {
+    if let Some((found, mut request)) = bank {
+        test_banks::settle(&mut request, &found, options.keep_key)?;
+        request.confirmed = true;
+        let saved = output.spin("sealing the bank", client.call(request)).await?;
+        body.questions = Some(ClassQuestions::Papers(saved.papers));
+    } else if !options.file.is_empty() && !plan.has_paper {
         body.questions = Some(ClassQuestions::Papers(
             upload(&options, &plan.title, client, output).await?,
         ));
@@ -168,17 +181,11 @@ pub(super) fn read_list(path: &Path, options: &Options, offered: &Electives) -> 
     })
 }
 
-/// Seals the file of questions, and returns its papers. A long file has several.
-async fn upload(
-    options: &CreateOptions,
-    title: &str,
-    client: &Client,
-    output: &Output,
-) -> Result<Vec<String>, Failure> {
+fn import_request(options: &CreateOptions, title: &str) -> Result<ImportPaper, Failure> {
     let (input, flags) = (input::read_all(&options.file, None)?, &options.flags);
     let language = input.language(flags).to_owned();
     let (format, body) = paper_file::joined(input.format.id(), input.bytes.into(), &flags.decisions());
-    let work = client.call(ImportPaper {
+    Ok(ImportPaper {
         for_test: Some(true),
         title: Some(title.to_owned()),
         partial: false,
@@ -190,7 +197,42 @@ async fn upload(
         keep_order: None,
         penalty: None,
         body,
-    });
+    })
+}
+
+/// Returns the request that previews the file as the test's bank. It is `None` unless a test is yet to draw from a file.
+fn bank_request(
+    options: &CreateOptions,
+    plan: &ClassTestPlan,
+    draw: Option<&ClassDraw>,
+) -> Result<Option<SaveBank>, Failure> {
+    let Some(draw) = draw.filter(|_| plan.is_test && !plan.has_paper && !options.file.is_empty()) else {
+        return Ok(None);
+    };
+    let blueprint = Blueprint {
+        title: plan.title.clone(),
+        papers: plan.batches.len() as u16,
+        rows: draw.rows.clone(),
+        penalty: draw.penalty.clone(),
+        reuse: draw.reuse,
+    };
+    let json = serde_json::to_string(&blueprint).map_err(|error| Failure::Other(error.to_string()))?;
+    Ok(Some(SaveBank {
+        recognise: true,
+        reuse: draw.reuse,
+        blueprint: Some(json),
+        ..import_request(options, &plan.title)?.into()
+    }))
+}
+
+/// Seals the file of questions, and returns its papers. A long file has several.
+async fn upload(
+    options: &CreateOptions,
+    title: &str,
+    client: &Client,
+    output: &Output,
+) -> Result<Vec<String>, Failure> {
+    let work = client.call(import_request(options, title)?);
     let imported = output.spin("importing and sealing the paper", work).await?;
     output.list("look at these:", &imported.warnings);
     let rows = std::iter::once(imported.row).chain(imported.further);

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use import::{KeepOrder, format::Format};
 
-use super::{draw::DrawCommand, shared_banks::BankCommand, template::TemplateFormat};
+use super::{draw::DrawCommand, template::TemplateFormat, test_banks::BankCommand};
 use crate::prepare::{
     import_flags::{ColumnFlags, PaperFlags},
     release::ReleaseCommand,

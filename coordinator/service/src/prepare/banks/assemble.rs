@@ -6,7 +6,7 @@ use std::{
     str::FromStr,
 };
 
-use exams::blueprint::Blueprint;
+use exams::blueprint::{Blueprint, BlueprintRow};
 use papers::{
     AnswerKey, ItemKey, Key, Marks,
     answer_key::{FileLayout, Section},
@@ -24,6 +24,56 @@ use crate::prepare::deals::Origin;
 use crate::{ServiceError, prepare::questions::History};
 
 type Pictures = BTreeMap<String, Picture>;
+
+/// The last section of a test's drawn paper.
+const ESSAYS: &str = "Essays";
+
+/// A dealt question, with the row that took it and the name of its section.
+struct Placed<'a> {
+    question: &'a Question,
+    row: &'a BlueprintRow,
+    section: &'a str,
+}
+
+/// Returns the questions of `hand` in the order of their paper. A test's essays go into a last section, unless their row
+/// names a section, they share a passage with a question of another kind, or the paper has nothing else.
+fn place<'a>(
+    bank: &'a Bank,
+    blueprint: &'a Blueprint,
+    hand: &[Origin],
+) -> Result<Vec<Placed<'a>>, ServiceError> {
+    let rows = row_order(blueprint)
+        .into_iter()
+        .map(|place| &blueprint.rows[place]);
+    let rows = rows.flat_map(|row| std::iter::repeat_n(row, row.questions.into()));
+    let each = rows.zip(hand).map(|(row, origin)| {
+        let question = bank
+            .question(*origin)
+            .ok_or_else(|| ServiceError::fault("a deal names a question that its bank lacks"))?;
+        Ok(Placed {
+            question,
+            row,
+            section: &row.section,
+        })
+    });
+    let mut all = each.collect::<Result<Vec<_>, ServiceError>>()?;
+    let is_essay = |one: &Placed<'_>| one.question.item.is_marked_by_hand;
+    if bank.is_for_test && !all.iter().all(is_essay) {
+        let passage_of =
+            |one: &Placed<'_>| one.question.item.stimulus.map(|own| (one.question.origin.0, own));
+        for group in
+            all.chunk_by_mut(|one, next| passage_of(one).is_some() && passage_of(one) == passage_of(next))
+        {
+            if group.iter().all(|one| is_essay(one) && one.section.is_empty()) {
+                for one in group {
+                    one.section = ESSAYS;
+                }
+            }
+        }
+        all.sort_by_key(|one| one.section == ESSAYS);
+    }
+    Ok(all)
+}
 
 /// Returns the indices of the blueprint's rows, reordered so that the rows of each section are adjacent.
 pub(super) fn row_order(blueprint: &Blueprint) -> Vec<usize> {
@@ -48,6 +98,18 @@ pub(super) fn takes_penalty(key: &ItemKey) -> bool {
     !matches!(key.key, Key::ByHand | Key::Program(_))
 }
 
+/// Returns `hand` in the order of its paper.
+pub(super) fn in_paper_order(
+    bank: &Bank,
+    blueprint: &Blueprint,
+    hand: &[Origin],
+) -> Result<Vec<Origin>, ServiceError> {
+    Ok(place(bank, blueprint, hand)?
+        .iter()
+        .map(|one| one.question.origin)
+        .collect())
+}
+
 /// Builds the paper and the answer key from the drawn questions in `hand`. Both carry the first source's paper number
 /// until they are sealed.
 pub(super) fn paper(
@@ -63,21 +125,22 @@ pub(super) fn paper(
     let (mut items, mut layout, mut electives) =
         (BTreeMap::new(), FileLayout::default(), ElectiveItems::default());
     let mut passages = BTreeMap::new();
-    let rows = row_order(blueprint)
-        .into_iter()
-        .map(|place| &blueprint.rows[place]);
-    let rows = rows.flat_map(|row| std::iter::repeat_n(row, row.questions.into()));
-    for ((no, row), origin) in (1..).map(ItemNo).zip(rows).zip(hand) {
-        let one = bank
-            .question(*origin)
-            .ok_or_else(|| ServiceError::fault("a deal names a question that its bank lacks"))?;
+    for (
+        no,
+        Placed {
+            question: one,
+            row,
+            section,
+        },
+    ) in (1..).map(ItemNo).zip(place(bank, blueprint, hand)?)
+    {
         let source = bank.source(one);
         let mut key = bank.ruling(history, one).key.unwrap_or_else(|| one.key.clone());
         key.penalty = penalty.filter(|_| takes_penalty(&key)).unwrap_or(key.penalty);
         let mut stimulus = None;
         if let Some(passage) = passage(bank, one) {
             let place = *passages
-                .entry((origin.0, one.item.stimulus))
+                .entry((one.origin.0, one.item.stimulus))
                 .or_insert(paper.stimuli.len());
             if place == paper.stimuli.len() {
                 paper
@@ -89,7 +152,7 @@ pub(super) fn paper(
         paper.items.push(Item {
             no,
             stimulus,
-            section: row.section.clone(),
+            section: section.to_owned(),
             marks: key.marks.to_string(),
             penalty: key.penalty.to_string(),
             ..with_pictures(&one.item, source, &mut paper.pictures)?

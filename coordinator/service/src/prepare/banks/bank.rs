@@ -1,16 +1,22 @@
-//! Loads the questions of a draw's source papers into memory, without duplicates. Loading blocks the thread.
+//! Loads the questions of a draw's source papers into memory, without duplicates. A file that is not sealed yet is loaded
+//! in the same way, so that its preview counts as the draw will. Loading blocks the thread.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use exams::blueprint::{REPORT_KINDS, Tags};
+use import::bank::Part;
 use papers::{
-    ItemKey,
+    AnswerKey, ItemKey,
     answer_key::{ItemStatus, PairLine},
 };
 use protocol::{
     choices::Elective,
-    ids::PaperRef,
+    ids::{ItemNo, PaperRef},
     paper::{Item, Paper},
+};
+use state::{
+    examiners::ExaminerId,
+    test_banks::{CorrectionId, SealedQuestion},
 };
 
 use super::minimums::Minimums;
@@ -20,7 +26,7 @@ use crate::{
     prepare::{
         papers::{answer_key, publish, tags},
         questions::{
-            History, Ruling,
+            self, History, Ruling,
             fingerprints::{self, Fingerprints},
         },
     },
@@ -30,33 +36,44 @@ const QUESTIONS_MAX: usize = 50_000;
 const SEALED_BYTES_MAX: usize = 512 << 20;
 
 #[derive(Default)]
-pub(super) struct Bank {
+pub(crate) struct Bank {
     /// The source papers, in order. Their questions have been moved into `groups`.
-    pub(super) sources: Vec<Paper>,
+    pub(crate) sources: Vec<Paper>,
     /// The units that are drawn: a single question, or all the questions of one passage.
-    pub(super) groups: Vec<Vec<Question>>,
-    /// The fingerprints of every question, duplicates included.
-    pub(super) prints: HashSet<u64>,
+    pub(crate) groups: Vec<Vec<Question>>,
+    /// The fingerprints of every question, duplicates and former wordings included.
+    pub(crate) prints: HashSet<u64>,
     /// The fingerprints of questions whose duplicates have different answer keys.
     differing: HashSet<u64>,
     pub(super) minimums: Minimums,
+    /// Whether a test draws from it, and not the board.
+    pub(super) is_for_test: bool,
+    /// The key corrections that do not apply to these questions.
+    pub(crate) overruled: BTreeSet<CorrectionId>,
+    /// The fingerprints that reworded questions had in a bank's former files.
+    former: HashMap<Origin, Fingerprints>,
     places: HashMap<Origin, (usize, usize)>,
     /// The duplicates are never dealt. They are kept because a deal of an older version may name them.
     duplicates: HashMap<Origin, Question>,
 }
 
-pub(super) struct Question {
-    pub(super) origin: Origin,
-    pub(super) item: Item,
-    pub(super) key: ItemKey,
+pub(crate) struct Question {
+    pub(crate) origin: Origin,
+    pub(crate) item: Item,
+    pub(crate) key: ItemKey,
     pub(super) pairs: Option<Vec<PairLine>>,
-    pub(super) elective: Option<Elective>,
-    pub(super) tags: Tags,
-    pub(super) prints: Fingerprints,
+    pub(crate) elective: Option<Elective>,
+    pub(crate) tags: Tags,
+    pub(crate) prints: Fingerprints,
 }
 
 impl Bank {
-    pub(super) fn open(service: &Service, sources: &BTreeSet<PaperRef>) -> Result<Self, ServiceError> {
+    /// Opens sealed papers for a test of `owner`, or for the board with `None`.
+    pub(crate) fn open(
+        service: &Service,
+        owner: Option<ExaminerId>,
+        sources: &BTreeSet<PaperRef>,
+    ) -> Result<Self, ServiceError> {
         let (questions, bytes) = service.centre.read(|state| {
             let rows = sources.iter().filter_map(|paper| state.paper(*paper));
             rows.fold((0, 0), |sum, row| {
@@ -70,10 +87,91 @@ impl Bank {
             )));
         }
         let (mut bank, mut seen) = (Self::default(), HashMap::new());
-        for source in sources {
-            bank.add(service, *source, &mut seen)?;
+        for &source in sources {
+            let (paper, keys) = (
+                publish::opened(service, source)?,
+                answer_key::newest(service, source)?,
+            );
+            bank.add((paper, keys.common), tags::read(service, source)?, &mut seen)?;
+        }
+        if owner.is_some() {
+            bank.is_for_test = true;
+            bank.follow_test_banks(service, sources);
         }
         Ok(bank)
+    }
+
+    /// Takes the parts of a file that is to become a bank of tests.
+    pub(crate) fn from_file(parts: &[Part]) -> Result<Self, ServiceError> {
+        let (mut bank, mut seen) = (Self::default(), HashMap::new());
+        bank.is_for_test = true;
+        for Part { imported, tags, .. } in parts {
+            bank.add(
+                (imported.paper.clone(), imported.key.clone()),
+                tags.clone(),
+                &mut seen,
+            )?;
+        }
+        Ok(bank)
+    }
+
+    /// Takes the overruled corrections and the former wordings from the banks of which the `sources` are parts.
+    fn follow_test_banks(&mut self, service: &Service, sources: &BTreeSet<PaperRef>) {
+        let mut reworded = Vec::new();
+        service.centre.read(|state| {
+            for (place, source) in sources.iter().enumerate() {
+                if let Some(bank) = state.test_bank_of(*source) {
+                    self.overruled.extend(&bank.file.overruled);
+                    let own = bank
+                        .file
+                        .reworded
+                        .iter()
+                        .filter(|((paper, _), _)| paper == source);
+                    reworded.extend(own.map(|((_, item), former)| ((place as u8, *item), *former)));
+                }
+            }
+        });
+        self.add_former_wordings(service, &reworded);
+    }
+
+    /// Lets the uses of a former wording count for the question that it is paired with.
+    pub(crate) fn add_former_wordings(&mut self, service: &Service, pairs: &[(Origin, SealedQuestion)]) {
+        let mut papers = BTreeMap::new();
+        for (origin, (paper, item)) in pairs {
+            let all = papers
+                .entry(*paper)
+                .or_insert_with(|| questions::prints_by_item(service, *paper));
+            let prints = all.get(item).into_iter().flatten();
+            self.prints.extend(prints.clone());
+            self.former.entry(*origin).or_default().extend(prints);
+        }
+    }
+
+    /// Returns all questions in the order of the sources, duplicates included.
+    pub(crate) fn in_order(&self) -> Vec<&Question> {
+        let mut all: Vec<_> = self
+            .groups
+            .iter()
+            .flatten()
+            .chain(self.duplicates.values())
+            .collect();
+        all.sort_by_key(|one| one.origin);
+        all
+    }
+
+    pub(crate) fn is_duplicate(&self, question: &Question) -> bool {
+        self.duplicates.contains_key(&question.origin)
+    }
+
+    /// Returns the fingerprints of a question's present wording and of its former ones.
+    pub(crate) fn wordings(&self, question: &Question) -> Fingerprints {
+        let former = self.former.get(&question.origin).into_iter().flatten();
+        question.prints.iter().chain(former).copied().collect()
+    }
+
+    /// Whether a reply counts `question` as used. The owner of a test knows its keys, so there a doubtful one counts too.
+    pub(super) fn counts_as_used(&self, history: &History, question: &Question) -> bool {
+        history.is_used(&self.wordings(question)) || (self.is_for_test && self.is_doubtful(history, question))
     }
 
     pub(super) fn question(&self, origin: Origin) -> Option<&Question> {
@@ -83,7 +181,7 @@ impl Bank {
             .or_else(|| self.duplicates.get(&origin))
     }
 
-    pub(super) fn source(&self, question: &Question) -> &Paper {
+    pub(crate) fn source(&self, question: &Question) -> &Paper {
         &self.sources[usize::from(question.origin.0)]
     }
 
@@ -92,36 +190,34 @@ impl Bank {
     }
 
     /// Counts the questions of all sources, duplicates included.
-    pub(super) fn questions(&self) -> usize {
+    pub(crate) fn questions(&self) -> usize {
         self.places.len() + self.duplicates.len()
     }
 
     /// Returns what the board has decided about `question`. It is also faulty if its own source cancels it.
-    pub(super) fn ruling(&self, history: &History, question: &Question) -> Ruling {
-        let copy = (self.source(question), &question.item);
-        let mut ruling = history.ruling(&question.prints, copy, &question.key);
+    pub(crate) fn ruling(&self, history: &History, question: &Question) -> Ruling {
+        let copy = (self.source(question), &question.item, &question.key);
+        let mut ruling = history.ruling(&question.prints, copy, &self.overruled);
         ruling.is_faulty |= question.key.standing != ItemStatus::Counts;
         ruling
     }
 
-    /// Whether the sources give `question` different keys. No reply may depend on this, because those keys are sealed.
-    pub(super) fn has_differing_keys(&self, question: &Question) -> bool {
+    /// Whether the sources give `question` different keys, and no key correction has settled that. A draw avoids it like a
+    /// used one. No reply to the board may depend on this, because those keys are sealed.
+    pub(super) fn is_doubtful(&self, history: &History, question: &Question) -> bool {
         question.prints.iter().any(|print| self.differing.contains(print))
+            && self.ruling(history, question).key.is_none()
     }
 
     fn add(
         &mut self,
-        service: &Service,
-        source: PaperRef,
+        (mut paper, mut keys): (Paper, AnswerKey),
+        mut all_tags: BTreeMap<ItemNo, Tags>,
         seen: &mut HashMap<u64, Fingerprints>,
     ) -> Result<(), ServiceError> {
-        let (mut paper, mut keys) = (
-            publish::opened(service, source)?,
-            answer_key::newest(service, source)?.common,
-        );
         self.check_languages(&paper)?;
         self.minimums.add(&keys);
-        let (mut all_tags, mut passages) = (tags::read(service, source)?, BTreeMap::new());
+        let mut passages = BTreeMap::new();
         for item in std::mem::take(&mut paper.items) {
             let prints = fingerprints::of_question(&paper, &item);
             let is_new = !prints.iter().any(|print| seen.contains_key(print));
@@ -145,7 +241,7 @@ impl Bank {
             if !item.section.is_empty() && tags.iter().all(|(kind, _)| kind != "section") {
                 tags.insert(("section".into(), item.section.clone()));
             }
-            tags.insert(("paper".into(), source.to_string()));
+            tags.insert(("paper".into(), paper.paper.to_string()));
             let origin = (self.sources.len() as u8, item.no);
             let question = Question {
                 pairs: keys

@@ -18,7 +18,7 @@ const POLL_EVERY: Duration = Duration::from_millis(100);
 const POLLS_MAX: usize = 600;
 
 /// Draws papers for `owner`, or for the board with `None`, and returns them once they are sealed. An examiner always draws
-/// for herself. A shared bank that has got a mended file since is drawn from that file, as a make-up needs.
+/// for herself. A bank that has got a mended file since is drawn from that file, as a make-up needs.
 pub(crate) async fn draw_for(
     service: &Service,
     caller: &Caller,
@@ -26,8 +26,11 @@ pub(crate) async fn draw_for(
     sources: BTreeSet<PaperRef>,
     blueprint: Blueprint,
 ) -> Result<Vec<PaperRef>, ServiceError> {
-    let sources = service.centre.read(|state| with_mended_files(state, sources));
-    let (_, number) = draw(service, caller, caller.examiner().or(owner), sources, blueprint).await?;
+    let owner = caller.examiner().or(owner);
+    let sources = service
+        .centre
+        .read(|state| with_mended_files(state, owner, sources));
+    let (_, number) = draw(service, caller, owner, sources, blueprint).await?;
     let number = number.ok_or_else(|| {
         ServiceError::conflict("the draw waits for a second officer; go on when its papers are sealed")
     })?;
@@ -47,9 +50,19 @@ pub(crate) async fn draw_for(
     ))
 }
 
-fn with_mended_files(state: &State, sources: BTreeSet<PaperRef>) -> BTreeSet<PaperRef> {
-    let current = |paper| match state.shared_bank_of(paper) {
-        Some(bank) if bank.former.contains(&paper) && !bank.papers.is_empty() => bank.papers.clone(),
+fn with_mended_files(
+    state: &State,
+    owner: Option<ExaminerId>,
+    sources: BTreeSet<PaperRef>,
+) -> BTreeSet<PaperRef> {
+    let current = |paper| match state.test_bank_of(paper) {
+        Some(bank)
+            if (bank.owner.is_none() || bank.owner == owner)
+                && bank.former.contains(&paper)
+                && !bank.file.papers.is_empty() =>
+        {
+            bank.file.papers.clone()
+        }
         Some(_) | None => BTreeSet::from([paper]),
     };
     sources.into_iter().flat_map(current).collect()

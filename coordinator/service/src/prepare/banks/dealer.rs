@@ -20,7 +20,7 @@ use crate::{
             publish::{self, Hand, Sealing},
             tags::Notes,
         },
-        pools::Pool,
+        pools::{self, Pool},
         questions::History,
     },
 };
@@ -62,10 +62,11 @@ fn next_draw(state: &State, last: u32) -> Option<(u32, Draw)> {
 
 async fn carry_out(service: &Service, number: u32, draw: Draw) -> Result<(), ServiceError> {
     let (worker, sealed, title) = (service.clone(), draw.papers.len(), draw.blueprint.title.clone());
-    let pool = service.centre.read(|state| Pool::of_draw(state, number));
+    let owner = service.centre.read(|state| pools::owner_of_draw(state, number));
+    let pool = Pool::of_owner(owner);
     let sources = draw.sources.clone();
     let read = move || {
-        let bank = Bank::open(&worker, &draw.sources)?;
+        let bank = Bank::open(&worker, owner, &draw.sources)?;
         let history = History::complete(&worker, pool, &bank.prints)?;
         Ok::<_, ServiceError>(Arc::new((bank, history, draw.blueprint)))
     };
@@ -87,7 +88,10 @@ async fn carry_out(service: &Service, number: u32, draw: Draw) -> Result<(), Ser
     let Deal {
         hands, gzip_bytes, ..
     } = Deal::read(service, number)?.unwrap_or_default();
-    let (worker, dealt) = (service.clone(), hands.clone());
+    let dealt = hands
+        .iter()
+        .map(|hand| assemble::in_paper_order(&inputs.0, &inputs.2, hand));
+    let (worker, dealt) = (service.clone(), dealt.collect::<Result<Vec<_>, _>>()?);
     let all_notes = blocking::run(move || notes_of(&worker, &sources, &dealt)).await??;
     for ((place, hand), notes) in (0..).zip(hands).zip(all_notes).skip(sealed) {
         service.has_room()?;

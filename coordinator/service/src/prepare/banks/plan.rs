@@ -45,7 +45,7 @@ pub(super) fn rehearse(
     history: &History,
     blueprint: &Blueprint,
 ) -> Result<(DrawPreview, Deal), ServiceError> {
-    let mut plan = Plan::new(bank, blueprint, history, |one| history.is_used(&one.prints))?;
+    let mut plan = Plan::new(bank, blueprint, history, |one| bank.counts_as_used(history, one))?;
     let rehearsed = plan.hands(&[]).unwrap_or_default();
     let largest = largest_paper(bank, history, blueprint, &rehearsed)?;
     if largest > GZIP_BYTES_MAX {
@@ -80,11 +80,8 @@ pub(super) fn deal(
     seed: [u8; 32],
 ) -> Result<Deal, ServiceError> {
     let (rehearsal, deal) = rehearse(bank, visible, blueprint)?;
-    // A question whose copies have different keys is avoided like a used one, unless a key correction has settled it.
-    let is_doubtful =
-        |one: &Question| bank.has_differing_keys(one) && bank.ruling(history, one).key.is_none();
     let mut plan = Plan::new(bank, blueprint, history, |one| {
-        history.is_used(&one.prints) || is_doubtful(one)
+        bank.counts_as_used(history, one) || bank.is_doubtful(history, one)
     })?;
     for attempt in 0..TRIES {
         if let Some(hands) = plan.hands(&[&seed[..], &[attempt]].concat())

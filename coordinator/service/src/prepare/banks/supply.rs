@@ -1,10 +1,10 @@
 //! Finds out whether a bank has enough questions for a draw, and changes nothing.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use exams::blueprint::Blueprint;
-use ops_api::prepare::banks::DrawPreview;
-use protocol::ids::PaperRef;
+use exams::blueprint::{self, Blueprint};
+use ops_api::prepare::banks::{BankCounts, DrawPreview};
+use protocol::{choices::Elective, ids::PaperRef};
 use state::examiners::ExaminerId;
 
 use super::{bank::Bank, plan};
@@ -15,6 +15,47 @@ use crate::{
         questions::History,
     },
 };
+
+/// Counts the questions that a draw can take. Those that were used count only with `reuse`.
+pub(crate) fn counts(bank: &Bank, history: &History, reuse: bool) -> BankCounts {
+    let mut all: Vec<_> = bank.groups.iter().flatten().collect();
+    all.retain(|one| {
+        let ruling = bank.ruling(history, one);
+        !ruling.is_faulty && !ruling.is_disputed && (reuse || !bank.counts_as_used(history, one))
+    });
+    let all = all.into_iter();
+    let mut tags = BTreeMap::new();
+    for (kind, value) in all.clone().flat_map(|one| &one.tags) {
+        tags.entry((kind, exams::fold(value)))
+            .or_insert_with(|| (kind.clone(), value.clone(), 0))
+            .2 += 1;
+    }
+    BankCounts {
+        electives: all.clone().filter_map(|one| one.elective.clone()).collect(),
+        units: blueprint::units(all.map(|one| {
+            (
+                &one.tags,
+                one.item.marks.as_str(),
+                one.elective.as_ref().map(Elective::as_str),
+            )
+        })),
+        tags: tags.into_values().collect(),
+    }
+}
+
+pub(crate) fn count_used(bank: &Bank, history: &History) -> usize {
+    let all = bank.groups.iter().flatten();
+    all.filter(|one| bank.counts_as_used(history, one)).count()
+}
+
+/// Refuses a blueprint that a draw from `bank` would refuse.
+pub(crate) fn check_enough(
+    bank: &Bank,
+    history: &History,
+    blueprint: &Blueprint,
+) -> Result<(), ServiceError> {
+    check(&plan::rehearse(bank, history, blueprint)?.0)
+}
 
 /// Describes a draw for the second officer to read before approving it.
 pub(crate) async fn in_words(
@@ -71,7 +112,7 @@ pub(super) async fn preview(
     })?;
     let (service, sources, blueprint) = (service.clone(), sources.clone(), blueprint.clone());
     blocking::run(move || {
-        let bank = Bank::open(&service, &sources)?;
+        let bank = Bank::open(&service, owner, &sources)?;
         let history = History::visible(&service, Pool::of_owner(owner), &bank.prints)?;
         Ok(plan::rehearse(&bank, &history, &blueprint)?.0)
     })

@@ -14,7 +14,7 @@ use state::{
 
 use crate::{
     Caller, Service, ServiceError, lookup,
-    prepare::{banks, papers::publish, pools},
+    prepare::{banks, papers::publish, pools, test_banks},
 };
 
 pub(super) enum Questions {
@@ -39,8 +39,8 @@ impl Questions {
         pools::check_takes(state, owner, &papers.iter().copied().collect())?;
         let mut titles = papers.iter().map(|paper| {
             let row = state.paper(*paper).ok_or_else(|| lookup::unknown_paper(*paper))?;
-            let bank = state.shared_bank_of(*paper);
-            Ok::<_, ServiceError>(bank.map_or(&row.title, |bank| &bank.title).clone())
+            let bank = state.test_bank_of(*paper);
+            Ok::<_, ServiceError>(bank.map_or(&row.title, |bank| &bank.file.title).clone())
         });
         let title = titles.next().transpose()?.unwrap_or_default();
         titles.try_for_each(|other| other.map(drop))?;
@@ -145,5 +145,12 @@ async fn own_copy(
         side: Side::Examiner(owner),
         ..publish::Sealing::default()
     };
-    Box::pin(publish::copy(service, caller, source, &sealing)).await
+    let corrected = test_banks::corrected_keys(service, owner, source).await?;
+    Box::pin(publish::copy_with_keys(
+        service,
+        caller,
+        (source, corrected),
+        &sealing,
+    ))
+    .await
 }

@@ -5,6 +5,8 @@
 //! receives the sealed paper, and the two keys wrapped under the cluster key. Only a release stores the paper's key in
 //! the state in plain form.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use cluster::{
     keys::{
@@ -26,10 +28,10 @@ use ops_api::{
         papers::{ImportPaper, ListPapers},
     },
 };
-use papers::{KeySet, seal};
+use papers::{ItemKey, KeySet, seal};
 use protocol::{
     hash::Hash,
-    ids::{PaperId, PaperRef},
+    ids::{ItemNo, PaperId, PaperRef},
     limits::BLOB_CHUNK_BYTES,
     outline::Outline,
     paper::Paper,
@@ -97,7 +99,11 @@ impl Handler for ListPapers {
             let listed = query::Listed::new(state, &caller);
             let recent = query::Recent::new(state, listed, service.now());
             query::papers(state, |paper| {
-                listed.has_paper(paper) && (!self.recent || recent.has_paper(paper))
+                let is_replaced = state.side_of_paper(paper) != Side::Board
+                    && state
+                        .test_bank_of(paper)
+                        .is_some_and(|bank| bank.former.contains(&paper));
+                listed.has_paper(paper) && !is_replaced && (!self.recent || recent.has_paper(paper))
             })
         }))
     }
@@ -209,6 +215,16 @@ pub(crate) async fn copy(
     source: PaperRef,
     sealing: &Sealing,
 ) -> Result<PaperRef, ServiceError> {
+    copy_with_keys(service, caller, (source, BTreeMap::new()), sealing).await
+}
+
+/// Like [`copy`], except that the questions in `corrected` get those keys.
+pub(crate) async fn copy_with_keys(
+    service: &Service,
+    caller: &Caller,
+    (source, corrected): (PaperRef, BTreeMap<ItemNo, ItemKey>),
+    sealing: &Sealing,
+) -> Result<PaperRef, ServiceError> {
     let side = service
         .centre
         .read(|state| sides::of_copy(state, caller, source, sealing.side))?;
@@ -218,7 +234,11 @@ pub(crate) async fn copy(
         let content = (opened(&worker, source)?, answer_key::newest(&worker, source)?);
         Ok::<_, ServiceError>((content, Notes::read(&worker, source)?))
     };
-    let (content, notes) = blocking::run(read).await??;
+    let (mut content, notes) = blocking::run(read).await??;
+    let keys = &mut content.1;
+    for key in keys.mediums.values_mut().chain([&mut keys.common]) {
+        key.items.extend(corrected.clone());
+    }
     let sealing = Sealing {
         notes,
         side,
@@ -239,7 +259,7 @@ pub(crate) async fn copy(
 
 /// Parses a paper file as an import does. Returns its parts, and the errors of whatever was skipped. There are several
 /// parts only if the file is too long for one paper.
-pub(super) fn read_parts(request: &ImportPaper) -> Result<(Vec<Part>, Vec<InputError>), ServiceError> {
+pub(crate) fn read_parts(request: &ImportPaper) -> Result<(Vec<Part>, Vec<InputError>), ServiceError> {
     let (format, bytes, decisions) =
         paper_file::split(request.format.as_deref().unwrap_or_default(), &request.body.0)
             .map_err(|error| ServiceError::bad_request(format!("decisions: {error}")))?;

@@ -60,7 +60,7 @@ impl Explanation {
 
 impl Notes {
     /// Takes what the importer found in a file whose answer key is `key`.
-    pub(super) fn new(tags: BTreeMap<ItemNo, Tags>, texts: BTreeMap<ItemNo, Text>, key: &AnswerKey) -> Self {
+    pub(crate) fn new(tags: BTreeMap<ItemNo, Tags>, texts: BTreeMap<ItemNo, Text>, key: &AnswerKey) -> Self {
         let explanations = texts.into_iter().filter_map(|(no, text)| {
             let key = key.items.get(&no)?.clone();
             Some((no, Explanation { text, key }))

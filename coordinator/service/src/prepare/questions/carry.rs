@@ -93,7 +93,7 @@ impl Correction {
 }
 
 /// Whether two keys of one copy of a question accept the same answers, whatever marks they give.
-pub(super) fn accept_the_same(one: &ItemKey, other: &ItemKey) -> bool {
+pub(crate) fn accept_the_same(one: &ItemKey, other: &ItemKey) -> bool {
     let accepted = |key: &ItemKey| {
         let mut all: Vec<Key> = [&key.key]
             .into_iter()

@@ -63,9 +63,9 @@ fn warning(service: &Service, paper: PaperRef, known: &[(PaperRef, String)]) -> 
 /// Returns the papers of examiners' tests and of all banks that were ever shared, each with the name of its test or bank.
 fn known_to_examiners(state: &State) -> Vec<(PaperRef, String)> {
     let mut found = Vec::new();
-    for (_, bank) in state.shared_banks() {
-        let all = bank.papers.union(&bank.former);
-        found.extend(all.map(|paper| (*paper, format!("the shared bank “{}”", bank.title))));
+    for (_, bank) in state.test_banks(None) {
+        let all = bank.all_papers().into_iter();
+        found.extend(all.map(|paper| (paper, format!("the shared bank “{}”", bank.file.title))));
     }
     for (paper, _) in state.papers() {
         if matches!(Pool::of_paper(state, paper), Pool::Examiner(_)) {
@@ -79,8 +79,8 @@ fn known_to_examiners(state: &State) -> Vec<(PaperRef, String)> {
 /// Returns the fingerprints of all banks that were ever shared.
 pub(super) fn shared_prints(service: &Service) -> HashSet<u64> {
     let papers = service.centre.read(|state| {
-        let all = state.shared_banks();
-        all.flat_map(|(_, bank)| &bank.papers | &bank.former).collect()
+        let all = state.test_banks(None);
+        all.flat_map(|(_, bank)| bank.all_papers()).collect()
     });
     prints(service, papers)
 }

@@ -2,17 +2,17 @@
 //! uploaded or part of a bank. A paper's decision is the difference between its first key and its latest.
 
 use std::{
-    collections::{BTreeSet, HashSet},
+    collections::{BTreeMap, BTreeSet, HashSet},
     sync::Arc,
 };
 
 use papers::{AnswerKey, KeySet, answer_key::ItemStatus};
 use protocol::{
-    ids::{KeyVersion, PaperRef},
+    ids::{ItemNo, KeyVersion, PaperRef},
     paper::{Item, Paper},
     time::Instant,
 };
-use state::State;
+use state::{State, test_banks::CorrectionId};
 
 use super::{
     Reader,
@@ -32,6 +32,7 @@ pub(super) const FIRST_KEY: KeyVersion = KeyVersion(1);
 
 /// What one paper's key corrections say about one of its questions.
 pub(super) struct Decision {
+    pub(super) id: CorrectionId,
     pub(super) prints: Fingerprints,
     pub(super) verdict: Verdict,
 }
@@ -113,18 +114,56 @@ fn read(
     let texts = publish::opened(service, paper)?;
     let first = answer_key::of_version(service, paper, FIRST_KEY)?;
     let latest = answer_key::set_of_version(service, paper, version)?;
-    let each = texts
-        .items
-        .iter()
-        .flat_map(|item| of_item(&texts, item, &first, &latest));
+    let changed = last_changes(service, paper, version)?;
+    let each = texts.items.iter().flat_map(|item| {
+        let id = (
+            (paper, item.no),
+            changed.get(&item.no).copied().unwrap_or(FIRST_KEY),
+        );
+        of_item((&texts, item), id, &first, &latest)
+    });
     Ok(each.map(Arc::new).collect())
 }
 
-fn of_item(paper: &Paper, item: &Item, first: &AnswerKey, latest: &KeySet) -> Vec<Decision> {
+/// Returns, for each corrected question, the last version up to `latest` that changed its key in any medium.
+fn last_changes(
+    service: &Service,
+    paper: PaperRef,
+    latest: KeyVersion,
+) -> Result<BTreeMap<ItemNo, KeyVersion>, ServiceError> {
+    let (mut changed, mut before) = (
+        BTreeMap::new(),
+        answer_key::set_of_version(service, paper, FIRST_KEY)?,
+    );
+    for version in (2..=latest.0).map(KeyVersion) {
+        let after = answer_key::set_of_version(service, paper, version)?;
+        let mediums = after
+            .mediums
+            .iter()
+            .map(|(medium, key)| (before.of_medium(medium), key));
+        for (old, new) in mediums.chain([(&before.common, &after.common)]) {
+            let differing = new
+                .items
+                .iter()
+                .filter(|(no, key)| old.items.get(no) != Some(key));
+            changed.extend(differing.map(|(no, _)| (*no, version)));
+        }
+        before = after;
+    }
+    Ok(changed)
+}
+
+fn of_item(
+    (paper, item): (&Paper, &Item),
+    id: CorrectionId,
+    first: &AnswerKey,
+    latest: &KeySet,
+) -> Vec<Decision> {
     let (Some(before), Some(key)) = (first.items.get(&item.no), latest.common.items.get(&item.no)) else {
         return Vec::new();
     };
     let in_all_languages = |verdict| Decision {
+        id,
         prints: fingerprints::of_question(paper, item),
         verdict,
     };
@@ -144,6 +183,7 @@ fn of_item(paper: &Paper, item: &Item, first: &AnswerKey, latest: &KeySet) -> Ve
     {
         found.push(match fingerprints::in_language(paper, item, medium) {
             Some(print) if paper.languages.contains(medium) => Decision {
+                id,
                 prints: vec![print],
                 verdict: Verdict::Faulty,
             },

@@ -9,6 +9,7 @@ mod ending;
 mod halls;
 mod mark_list;
 mod marks;
+mod own_banks;
 mod reports;
 mod samples;
 mod scope;

@@ -56,6 +56,7 @@ impl State {
                 registry.add_officers_accounts(changes);
                 self.recall_open_dealings(before, changes);
                 self.begin_tracking_deliveries(changes);
+                self.adopt_sole_officers_banks(before, changes);
                 Ok(Outcome::Done)
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {

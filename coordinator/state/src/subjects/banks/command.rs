@@ -93,16 +93,7 @@ impl Rules for BankCommand {
             Self::NoteTags(blob, wrapped) => state.subjects.banks.tags.put(changes, *blob, wrapped.clone()),
             Self::Draw(sources, blueprint) => {
                 let number = state.subjects.banks.draws.len() as u32 + 1;
-                for &paper in sources {
-                    if !state.is_in_bank(paper) {
-                        let withdrawal = Act::Withdraw {
-                            paper,
-                            reason: "It is part of a bank.".into(),
-                        };
-                        state.registry.carry_out(&withdrawal, &[by], at, changes)?;
-                        state.subjects.banks.sources.put(changes, paper, number);
-                    }
-                }
+                state.withdraw_sources(sources, number, (by, at), changes)?;
                 let draw = Draw {
                     sources: sources.clone(),
                     blueprint: Blueprint::clone(blueprint),
@@ -161,6 +152,29 @@ impl Rules for BankCommand {
                 _ => format!("draw {number}"),
             },
         }
+    }
+}
+
+impl State {
+    /// Withdraws those `sources` that are in no bank yet. `draw` is the number of the draw that does so, or 0.
+    pub(crate) fn withdraw_sources(
+        &mut self,
+        sources: &BTreeSet<PaperRef>,
+        draw: u32,
+        (by, at): (&str, Instant),
+        changes: &mut Changes,
+    ) -> Result<(), Rejection> {
+        for &paper in sources {
+            if !self.is_in_bank(paper) {
+                let withdrawal = Act::Withdraw {
+                    paper,
+                    reason: "It is part of a bank.".into(),
+                };
+                self.registry.carry_out(&withdrawal, &[by], at, changes)?;
+                self.subjects.banks.sources.put(changes, paper, draw);
+            }
+        }
+        Ok(())
     }
 }
 

@@ -60,7 +60,7 @@ pub enum ExaminerCommand {
     OwnBlob(Hash, Side) = 1,
     /// Reserves this many candidate numbers, which belong to tests for good. Returns [`Outcome::Numbers`].
     ReserveNumbers(ExamId, u32) = 2,
-    /// Begins a draw, like [`BankCommand::Draw`], whose papers belong to this examiner.
+    /// Begins a draw, like [`BankCommand::Draw`], whose papers belong to this examiner. Her own sources become a bank.
     Draw(ExaminerId, BTreeSet<PaperRef>, Box<Blueprint>) = 3,
     /// Replaces a test's options. It is an act.
     SetOptions(ExamId, TestOptions) = 4,
@@ -105,7 +105,7 @@ impl Rules for ExaminerCommand {
                 room("lists of tests", ranges, 10 * state.registry.capacity().exams)
             }
             Self::Draw(owner, sources, blueprint) => {
-                check_owner(state, *owner)?;
+                state.check_owner(*owner)?;
                 state.check_paper_draw(sources, blueprint)
             }
             Self::SetOptions(exam, _) => known_test(state, *exam).map(drop),
@@ -160,6 +160,7 @@ impl Rules for ExaminerCommand {
                     .draws
                     .put(changes, Offset(number), *owner);
                 state.index_owned_draw(*owner, number, changes);
+                state.adopt_sources(*owner, sources, changes);
             }
             Self::SetOptions(exam, options) => {
                 let mut test = known_test(state, *exam)?.clone();
@@ -212,6 +213,16 @@ impl Rules for ExaminerCommand {
 }
 
 impl State {
+    /// Checks that `owner` may own a test or a bank now.
+    pub(crate) fn check_owner(&self, owner: ExaminerId) -> Result<(), Rejection> {
+        if self.examiner(owner).is_some() || (owner == ExaminerId::OFFICER && self.approves_alone()) {
+            return Ok(());
+        }
+        Err(Rejection::NotPossible(
+            "a test needs an examiner; sign in with an examiner's account".into(),
+        ))
+    }
+
     /// Gives a test's notice a new revision and writes the test's row. Returns the test's district.
     pub(crate) fn renew_test_revision(&mut self, exam: ExamId, changes: &mut Changes) -> Option<DistrictId> {
         let mut test = self.test(exam)?.clone();
@@ -237,17 +248,8 @@ fn known_test(state: &State, exam: ExamId) -> Result<&Test, Rejection> {
     })
 }
 
-fn check_owner(state: &State, owner: ExaminerId) -> Result<(), Rejection> {
-    if state.examiner(owner).is_some() || (owner == ExaminerId::OFFICER && state.approves_alone()) {
-        return Ok(());
-    }
-    Err(Rejection::NotPossible(
-        "a test needs an examiner; sign in with an examiner's account".into(),
-    ))
-}
-
 fn check_new(state: &State, new: &NewTest) -> Result<(), Rejection> {
-    check_owner(state, new.owner)?;
+    state.check_owner(new.owner)?;
     state.registry.known_district(new.district)?;
     if new.owner == ExaminerId::OFFICER {
         return Ok(());

@@ -35,6 +35,7 @@ use crate::{
         portal::PortalCommand,
         results::ResultCommand,
         slips::SlipCommand,
+        test_banks::TestBankCommand,
     },
 };
 
@@ -332,6 +333,8 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Examiners(ExaminerCommand::Create(new)) => vec![New(Side::Examiner(new.owner))],
         S::Examiners(ExaminerCommand::OwnBlob(_, side)) => vec![New(*side)],
         S::Examiners(ExaminerCommand::Draw(owner, sources, _)) => draw(Side::Examiner(*owner), sources),
+        // The command itself refuses to replace the file of another's bank.
+        S::TestBanks(TestBankCommand::Keep(owner, file, _)) => draw(Side::Examiner(*owner), &file.papers),
         S::Banks(BankCommand::Draw(sources, _)) => draw(Side::Board, sources),
         S::Examiners(
             ExaminerCommand::ReserveNumbers(exam, _)

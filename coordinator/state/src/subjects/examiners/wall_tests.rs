@@ -17,6 +17,7 @@ use crate::{
     banks::BankCommand,
     exam::{Entry, ExamCommand},
     slips::SlipCommand,
+    test_banks::{BankFile, TestBankCommand},
     tests::{MUMBAI, PUNE, piece, publication, sitting},
 };
 
@@ -272,4 +273,49 @@ fn a_test_that_two_officers_give_away_takes_its_paper_and_people_along() {
         issue(&mut state, AS_OFFICER, Command::Decide { act, officer }).unwrap();
     }
     assert_eq!([has(&state, ESHA), has(&state, FARID)], [[false; 3], [true; 3]]);
+}
+
+#[test]
+fn an_examiner_keeps_only_her_own_papers_and_only_in_her_own_bank() {
+    let mut state = with_examiners().state;
+    let hers = seal(&mut state, AS_ESHA, Some(ESHA), b"hers");
+    let his = seal(&mut state, AS_FARID, Some(FARID), b"his");
+    let boards = seal(&mut state, AS_OFFICER, None, b"the board's");
+    let file = |paper| {
+        Box::new(BankFile {
+            title: "Bank".into(),
+            papers: [paper].into(),
+            ..BankFile::default()
+        })
+    };
+    let keep = |owner, paper, replaces| {
+        Command::Subject(SubjectCommand::TestBanks(TestBankCommand::Keep(
+            owner,
+            file(paper),
+            replaces,
+        )))
+    };
+    issue(&mut state, AS_ESHA, keep(ESHA, hers, None)).unwrap();
+    assert!(state.is_in_bank(hers) && !state.is_shared(hers));
+    for (owner, paper) in [(ESHA, his), (FARID, hers), (FARID, boards)] {
+        refused(&state, AS_FARID, keep(owner, paper, None), "not yours");
+    }
+    refused(&state, AS_FARID, keep(FARID, his, Some(1)), "there is no bank 1");
+    refused(&state, AS_ESHA, keep(ESHA, hers, None), "part of a bank already");
+    refused(&state, AS_OFFICER, keep(ESHA, boards, None), "is the board's");
+    refused(
+        &state,
+        AS_OFFICER,
+        keep(ExaminerId::OFFICER, boards, None),
+        "needs an examiner",
+    );
+    for paper in [boards, his] {
+        let share = SubjectCommand::TestBanks(TestBankCommand::Share(file(paper), None));
+        refused(
+            &state,
+            AS_OFFICER,
+            decide(Act::Subject(share)),
+            "not uploaded for this bank",
+        );
+    }
 }

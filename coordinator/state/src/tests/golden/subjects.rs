@@ -94,7 +94,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Examiners(_)) {
             founding = Some(crate::examiners::prepare_golden());
         }
-        if matches!(golden.commands[0].1, SubjectCommand::SharedBanks(_)) {
+        if matches!(golden.commands[0].1, SubjectCommand::TestBanks(_)) {
             founding = Some(with_uploaded_banks());
         }
         if matches!(golden.commands[0].1, SubjectCommand::ShownMarks(_)) {
@@ -139,7 +139,7 @@ fn before_closing() -> State {
 
 fn with_uploaded_banks() -> State {
     let mut state = with_an_exam();
-    for command in crate::shared_banks::golden_papers(&mut state) {
+    for command in crate::test_banks::golden_papers(&mut state) {
         must_apply(&mut state, command);
     }
     state

@@ -4,9 +4,13 @@
 use lists::class_file::ClassFile;
 use ops_api::{
     InputError,
-    prepare::class_tests::{
-        BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan, CreateClassTest,
-        KeptName, NameDoubt, NewClassTest,
+    prepare::{
+        banks::Blueprint,
+        class_tests::{
+            BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan,
+            CreateClassTest, KeptName, NameDoubt, NewClassTest,
+        },
+        test_banks::SaveBank,
     },
 };
 use tokio::sync::Mutex;
@@ -16,7 +20,7 @@ use super::{
     questions::{self, Questions},
 };
 use crate::{
-    pages::prepare::{draws::Units, papers::Findings, slips::extra_time},
+    pages::prepare::{draws::Units, papers::Findings, slips::extra_time, test_banks::file::FilePreview},
     prelude::*,
 };
 
@@ -39,9 +43,19 @@ struct Checked {
     has_bank: bool,
     /// Whether the form allows used questions.
     reuses: bool,
+    /// What a draw from the form's file would do to the caller's banks.
+    as_bank: Option<FilePreview>,
+    /// Whether the form's file is to become a new bank, although it resembles one.
+    is_apart: bool,
 }
 
 impl Checked {
+    fn replaces_bank(&self) -> bool {
+        self.as_bank
+            .as_ref()
+            .is_some_and(|one| one.found.changes.is_some())
+    }
+
     fn not_read(&self) -> String {
         self.file.not_read(&self.plan).join(", ")
     }
@@ -55,9 +69,19 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
     let Class { people, file, errors } = source.read(&cx.form, paper.electives.clone()).await?;
     let mut body = request(&cx.form, people, questions.sealed())?;
     let plan = cx.call(CheckClassTest { body: body.clone() }).await?;
-    let units = Units::read(&cx.form, paper.units.clone(), plan.batches.len() as u16)?;
+    let bank = questions.as_bank(&cx.form, &plan)?.filter(|_| paper.is_whole);
+    let as_bank = match bank.clone() {
+        Some(request) => Some(FilePreview::new(&cx, request).await?),
+        None => None,
+    };
+    let available = as_bank
+        .as_ref()
+        .map_or(&paper.units, |one| &one.found.available.units);
+    let units = Units::read(&cx.form, available.clone(), plan.batches.len() as u16)?;
+    let blueprint = units.blueprint(&cx.form)?;
+    let is_early = blueprint.is_some() && as_bank.as_ref().is_some_and(|one| one.was_early);
     let has_bank = matches!(body.questions, Some(ClassQuestions::Papers(_)));
-    if !(errors.is_empty() && paper.is_whole && cx.form.has("confirmed")) {
+    if !(errors.is_empty() && paper.is_whole && cx.form.has("confirmed")) || is_early {
         let is_earlier = matches!(body.questions, Some(ClassQuestions::SameAs(_)));
         let units = (super::decides_alone(&cx) && !is_earlier).then_some(units);
         return Reply::fragment(&Checked {
@@ -69,9 +93,11 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
             units,
             has_bank,
             reuses: cx.form.has("reuse"),
+            as_bank,
+            is_apart: cx.form.has("apart"),
         });
     }
-    body.draw = units.blueprint(&cx.form)?.map(|typed| ClassDraw {
+    body.draw = blueprint.clone().map(|typed| ClassDraw {
         rows: typed.rows,
         penalty: typed.penalty,
         reuse: typed.reuse,
@@ -83,7 +109,11 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
         return Err(ServiceError::bad_request(t("new_exam.settle_names")));
     }
     body.name = Some(plan.name);
-    let plan = create(&cx, body, questions).await?;
+    let bank = bank.zip(blueprint.map(|typed| Blueprint {
+        title: plan.title,
+        ..typed
+    }));
+    let plan = create(&cx, body, questions, bank).await?;
     let done = if plan.known == plan.people.len() {
         t("new_exam.slips_stay")
     } else {
@@ -139,16 +169,17 @@ async fn create(
     cx: &Context,
     mut body: NewClassTest,
     questions: Questions,
+    bank: Option<(SaveBank, Blueprint)>,
 ) -> Result<ClassTestPlan, ServiceError> {
     let Questions::File(upload) = questions else {
         return Ok(cx.call(CreateClassTest { body }).await?.plan);
     };
     let _turn = UPLOADING.lock().await;
     if !cx.call(CheckClassTest { body: body.clone() }).await?.has_paper {
-        body.questions = Some(if body.draw.is_some() {
-            questions::seal_bank(cx, *upload).await?
-        } else {
-            questions::seal_paper(cx, *upload).await?
+        body.questions = Some(match bank {
+            Some((previewed, blueprint)) => questions::save_bank(cx, previewed, &blueprint).await?,
+            None if body.draw.is_some() => questions::seal_bank(cx, *upload).await?,
+            None => questions::seal_paper(cx, *upload).await?,
         });
     }
     Ok(cx.call(CreateClassTest { body }).await?.plan)

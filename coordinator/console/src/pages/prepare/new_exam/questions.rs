@@ -1,9 +1,16 @@
 //! Where the form says that a class test gets its questions: from a file, a bank or an earlier test.
 
-use ops_api::prepare::{banks::CountBank, class_tests::ClassQuestions};
+use ops_api::prepare::{
+    banks::{Blueprint, CountBank},
+    class_tests::{ClassQuestions, ClassTestPlan},
+    test_banks::SaveBank,
+};
 
 use crate::{
-    pages::prepare::papers::{Findings, Upload},
+    pages::prepare::{
+        papers::{Findings, Upload},
+        test_banks,
+    },
     prelude::*,
 };
 
@@ -60,6 +67,26 @@ impl Questions {
         }
         Ok(found)
     }
+
+    /// Returns the request that previews the form's file as the bank of this test. Only a test with an owner has one.
+    pub(super) fn as_bank(
+        &self,
+        form: &Form,
+        plan: &ClassTestPlan,
+    ) -> Result<Option<SaveBank>, ServiceError> {
+        let (Self::File(upload), true) = (self, plan.is_test) else {
+            return Ok(None);
+        };
+        Ok(Some(SaveBank {
+            recognise: !form.has("apart"),
+            title: Some(bank_title(form)?),
+            // A repeated request finds the questions that the first one drew.
+            reuse: form.has("reuse") || plan.has_paper,
+            // Negative marks belong to this test, and the bank outlives it.
+            penalty: None,
+            ..test_banks::file::request(form, Upload::clone(upload))?
+        }))
+    }
 }
 
 /// Seals the form's file as the test's paper.
@@ -70,10 +97,36 @@ pub(super) async fn seal_paper(cx: &Context, upload: Upload) -> Result<ClassQues
     Ok(ClassQuestions::Papers(vec![imported.row.paper]))
 }
 
-/// Seals the form's file as a bank. It gets no penalty: negative marks belong to this test, and the bank outlives it.
+/// Returns the name of the form's file without its extension.
+fn bank_title(form: &Form) -> Result<String, ServiceError> {
+    let name = form.file()?.0;
+    let stem = name.rsplit_once('.').map(|(stem, _)| stem.trim());
+    let stem = stem.filter(|stem| !stem.is_empty()).unwrap_or(&name);
+    Ok(stem
+        .chars()
+        .filter(|sign| !sign.is_control())
+        .take(NAME_CHARS_MAX)
+        .collect())
+}
+
+/// Saves the file that `previewed` names as a bank, unless it has too few questions for `blueprint`.
+pub(super) async fn save_bank(
+    cx: &Context,
+    previewed: SaveBank,
+    blueprint: &Blueprint,
+) -> Result<ClassQuestions, ServiceError> {
+    let request = SaveBank {
+        confirmed: true,
+        blueprint: Some(serde_json::to_string(blueprint).map_err(ServiceError::fault)?),
+        ..previewed
+    };
+    Ok(ClassQuestions::Papers(cx.call(request).await?.papers))
+}
+
+/// Seals the form's file as a bank of the board, for an exam that has no owner. It gets no penalty.
 pub(super) async fn seal_bank(cx: &Context, upload: Upload) -> Result<ClassQuestions, ServiceError> {
     let mut request = upload.request(&cx.form)?;
-    request.title = Some(cx.form.file()?.0.chars().take(NAME_CHARS_MAX).collect());
+    request.title = Some(bank_title(&cx.form)?);
     request.penalty = None;
     let imported = cx.call(request).await?;
     let parts = [imported.row].into_iter().chain(imported.further);

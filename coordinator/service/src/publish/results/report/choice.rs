@@ -17,7 +17,7 @@ use state::{State, exam::Exam};
 
 use crate::{
     Caller, Service, ServiceError,
-    prepare::{questions, shared_banks},
+    prepare::{questions, test_banks},
     query,
 };
 
@@ -82,7 +82,7 @@ fn districts<'a>(
 pub(super) fn offered(state: &State, caller: &Caller) -> ReportChoices {
     let own = state.exams_where(|id| may_report(state, caller, id) && !state.is_hidden(id));
     let closed = own.into_iter().filter(|exam| is_closed(state, exam.id()));
-    let banks: BTreeSet<_> = shared_banks::readable(state, caller)
+    let banks: BTreeSet<_> = test_banks::readable(state, caller)
         .into_iter()
         .map(|(title, _)| title)
         .collect();
@@ -235,7 +235,7 @@ fn district(state: &State, caller: &Caller, name: &str) -> Result<DistrictId, Se
 
 /// Returns the fingerprints of all banks that have this title, or this paper.
 fn bank(service: &Service, caller: &Caller, title: &str) -> Result<HashSet<u64>, ServiceError> {
-    let mut banks = service.centre.read(|state| shared_banks::readable(state, caller));
+    let mut banks = service.centre.read(|state| test_banks::readable(state, caller));
     let paper = title.parse::<PaperRef>().ok();
     banks.retain(|(own, papers)| {
         fold(own) == fold(title) || paper.is_some_and(|paper| papers.contains(&paper))

@@ -12,7 +12,7 @@ use super::{
     ESHA, FARID, QUIZ,
 };
 
-fn bank(count: usize) -> String {
+pub(super) fn bank(count: usize) -> String {
     let rows: Vec<_> = (0..count)
         .map(|n| format!("B,Question #{n}#?,one,two,three"))
         .collect();
@@ -25,13 +25,13 @@ fn four_from(source: &str) -> Value {
 
 /// Uploads a file as one officer and asks to share it. Returns its only paper.
 async fn ask_to_share(board: &Board, file: &str, replaces: Option<u32>) -> String {
-    let uploaded = board
-        .send("asha", "banks/files?title=Training", file)
-        .await
-        .unwrap();
-    let body = json!({ "title": "Training", "papers": uploaded["papers"], "replaces": replaces });
-    assert_eq!(board.post("asha", "banks", body).await.unwrap()["done"], false);
-    uploaded["papers"][0].as_str().unwrap().to_owned()
+    let bank = replaces
+        .map(|number| format!("&bank={number}"))
+        .unwrap_or_default();
+    let path = format!("banks?title=Training&share=true&confirmed=true{bank}");
+    let saved = board.send("asha", &path, file).await.unwrap();
+    assert_eq!(saved["decided"]["done"], false);
+    saved["papers"][0].as_str().unwrap().to_owned()
 }
 
 pub(super) async fn share(board: &Board, file: &str, replaces: Option<u32>) -> String {
@@ -44,7 +44,7 @@ pub(super) async fn share(board: &Board, file: &str, replaces: Option<u32>) -> S
 }
 
 /// Draws four questions as an examiner. Returns the paper and the numbers of its questions.
-async fn draw(board: &Board, who: &str, source: &str) -> (String, BTreeSet<usize>) {
+pub(super) async fn draw(board: &Board, who: &str, source: &str) -> (String, BTreeSet<usize>) {
     let number = board.read(|state| state.paper_draws().count()) as u32 + 1;
     assert_eq!(
         board.post(who, "draws", four_from(source)).await.unwrap()["done"],
@@ -72,12 +72,6 @@ async fn release_warnings(board: &Board, paper: &str) -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn examiners_have_a_bank_only_while_two_officers_share_it() {
     let board = Board::with_examiners().await;
-    let sealed = json!({ "title": "Leak", "papers": ["1v1"] });
-    refused(
-        board.post("asha", "banks", sealed).await,
-        "not uploaded for sharing",
-    );
-
     let first = ask_to_share(&board, &bank(8), None).await;
     let part = format!("banks/parts/{first}");
     assert_eq!(board.get(ESHA, "banks").await.unwrap(), json!([]));

@@ -154,11 +154,7 @@ async fn nobody_publishes_a_copy_of_a_copy_of_a_shared_bank() {
     let board = Board::with_examiners().await;
     let offline = json!({ "url": "https://results.example.org", "is_offline": true });
     board.post("ops", "portals", offline).await.unwrap();
-    let bank = board.send("asha", "banks/files?title=Bank", QUIZ).await.unwrap();
-    let sharing = json!({ "title": "Bank", "papers": bank["papers"] });
-    board.post("asha", "banks", sharing).await.unwrap();
-    board.approve().await;
-    let shared = bank["papers"][0].as_str().unwrap();
+    let shared = &super::banks::share(&board, QUIZ, None).await;
     let pre = board.hold_with(ESHA, Board::test_body("Pre", shared)).await;
     let mut body = Board::test_body("Post", shared);
     body["questions"] = json!({ "same_as": pre.name });

@@ -58,9 +58,9 @@ fn stage(operation: &str) -> Stage {
         "AddLatecomers" | "ChangeSitting" | "CorrectRegistration" | "CountBank" | "DrawPapers" | "ExportPaper"
         | "FindTest" | "GetCaller" | "GetExam" | "GetInstallation" | "GetLan" | "HideExam" | "ImportPaper"
         | "ListBanks" | "ListDistricts" | "ListExams" | "ListPapers" | "ListSittings" | "ListSlips" | "ListTests"
-        | "PreviewChange" | "PreviewDraw" | "ReadBank" | "RegisterAgain" | "RegisterNames" | "RenewSlip"
+        | "PreviewChange" | "PreviewDraw" | "RegisterAgain" | "RegisterNames" | "RenewSlip"
         | "ReplacePaper" | "SetColleagues" | "SetTestOptions" | "StartNow" => Stage::Planned,
-        "ListDraws" | "TracePaper" => Stage::Drawn,
+        "GetBank" | "ListDraws" | "ReadBank" | "SaveBank" | "TracePaper" => Stage::Drawn,
         "EndEarly" | "GetTestAttendance" | "MakeTestSheets" | "ReplaceTestCode" => Stage::Open,
         "CloseExam" | "CloseTest" | "GetProgress" | "GetSitting" | "PreviewClosing" => Stage::Sat,
         "AdmitException" | "AnalyseItems" | "CheckClassTest" | "CorrectKey" | "CreateClassTest" | "GetEnding"
@@ -83,6 +83,7 @@ fn queries(operation: &str) -> &'static [&'static str] {
         "GetScript" => &["?marker=WHO", "?marker=WHO&candidate={candidate}"],
         "GiveMark" => &["?marker=WHO"],
         "ImportPaper" => &["?title=Mended&version_of={spare_number}"],
+        "SaveBank" => &["?bank={bank}", "?bank={bank}&confirmed=true&title=Renamed"],
         "ListTests" => &["", "?exam={exam}"],
         _ => &[""],
     }
@@ -117,6 +118,7 @@ fn bodies(operation: &str, own: &Target, named: &Target) -> Vec<Value> {
         "CloseTest" => json!({ "without_missing": true }),
         "HideExam" => json!({ "is_hidden": true }),
         "ImportPaper" => json!(QUIZ),
+        "SaveBank" => json!(QUIZ.replace("C,QUIZ", "B,QUIZ")),
         "PlanMakeUp" => json!({ "candidates": [own.test.people[0]], "paper": named.spare, "opens": later() }),
         "PreviewRules" | "SetRules" => json!({ "pass": "40%", "rounding": "marks-down" }),
         "RegisterAgain" => json!({ "from": named.test.name, "people": [[person, null]] }),

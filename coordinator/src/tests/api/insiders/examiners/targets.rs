@@ -49,6 +49,8 @@ pub(super) struct Target {
     pub(super) spare: String,
     /// The ticket of an essay, or the id of an answer under review.
     pub(super) token: Value,
+    /// The number of the bank that its paper was drawn from, and that bank's paper.
+    pub(super) bank: (u32, String),
 }
 
 /// One examiner's tests. Requests that change nothing share a test, because creating one takes a second.
@@ -70,6 +72,7 @@ impl Target {
             test,
             spare: spare.into(),
             token: "none".into(),
+            bank: (9_999, spare.into()),
         }
     }
 
@@ -96,7 +99,9 @@ impl Target {
                 "sitting" => self.test.sitting.to_string(),
                 "paper" => self.test.paper.clone(),
                 "candidate" => self.test.people[0].to_string(),
-                "spare" | "part" => self.spare.clone(),
+                "spare" => self.spare.clone(),
+                "bank" => self.bank.0.to_string(),
+                "part" => self.bank.1.clone(),
                 "spare_number" => self.spare.split_once('v').unwrap().0.to_owned(),
                 _ => "1".into(),
             };
@@ -144,7 +149,8 @@ impl Board {
         let questions = if stage == Stage::Essays { ESSAY } else { QUIZ };
         // An examiner's coming tests have different titles.
         let title = format!("{title} {}", self.read(|state| state.tests().count()));
-        let mut body = Self::test_body(&title, &self.seal(owner, questions).await);
+        let sealed = self.seal(owner, questions).await;
+        let mut body = Self::test_body(&title, &sealed);
         if stage <= Stage::Drawn {
             body["opens"] = later().into();
         }
@@ -153,6 +159,9 @@ impl Board {
         }
         let test = Box::pin(self.hold_with(owner, body)).await;
         let mut target = Target::of(test, &self.seal(owner, QUIZ).await);
+        if let Some(number) = self.read(|state| state.test_bank_number(sealed.parse().unwrap())) {
+            target.bank = (number, sealed);
+        }
         if stage >= Stage::Sat {
             self.sit_for(&target.test, stage).await;
         }

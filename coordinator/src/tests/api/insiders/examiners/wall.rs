@@ -166,6 +166,7 @@ async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() 
         exam_of(&board).await,
         board.target(ESHA, TITLE, Stage::Open).await,
         board.target(ESHA, TITLE, Stage::Closed).await,
+        board.target(ESHA, TITLE, Stage::Drawn).await,
     ];
     let http = board.cluster.http();
     let visit = async |who: &str, method: reqwest::Method, path: &str, target: &Target| {
@@ -199,8 +200,12 @@ async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() 
             }
         }
     }
-    for (path, shown) in [("/exams/{exam}", TITLE), ("/exams/{exam}/slips", "Gita Gore")] {
-        let (status, page) = visit(ESHA, reqwest::Method::GET, path, &targets[1]).await;
+    for (path, shown) in [
+        ("/exams/{exam}", TITLE),
+        ("/exams/{exam}/slips", "Gita Gore"),
+        ("/banks/{bank}", "QUIZ"),
+    ] {
+        let (status, page) = visit(ESHA, reqwest::Method::GET, path, &targets[3]).await;
         if status.is_server_error() || !page.contains(shown) {
             faults.push(format!("{path} lacks `{shown}` for its owner: {status} {page}"));
         }

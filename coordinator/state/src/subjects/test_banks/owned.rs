@@ -18,7 +18,7 @@ impl State {
         };
         let own = self
             .subjects
-            .shared_banks
+            .test_banks
             .papers
             .range(key(0, 0)..=key(u32::MAX, u16::MAX));
         own.map(|((_, paper), ())| *paper)
@@ -27,20 +27,20 @@ impl State {
     /// Returns the numbers of an examiner's draws, the oldest first.
     pub fn draws_of_examiner(&self, owner: ExaminerId) -> impl Iterator<Item = u32> {
         let key = |number| (Number(owner.0), Offset(number));
-        let own = self.subjects.shared_banks.draws.range(key(0)..=key(u32::MAX));
+        let own = self.subjects.test_banks.draws.range(key(0)..=key(u32::MAX));
         own.map(|((_, number), ())| number.0)
     }
 
     /// Indexes a paper that has just got its side, unless that side is no examiner.
     pub(crate) fn index_owned_paper(&mut self, paper: PaperRef, changes: &mut Changes) {
         if let Side::Examiner(owner) = self.side_of_paper(paper) {
-            let papers = &mut self.subjects.shared_banks.papers;
+            let papers = &mut self.subjects.test_banks.papers;
             papers.put(changes, (Number(owner.0), paper), ());
         }
     }
 
     pub(crate) fn index_owned_draw(&mut self, owner: ExaminerId, number: u32, changes: &mut Changes) {
-        let draws = &mut self.subjects.shared_banks.draws;
+        let draws = &mut self.subjects.test_banks.draws;
         draws.put(changes, (Number(owner.0), Offset(number)), ());
     }
 }

@@ -1,0 +1,116 @@
+//! Previews and saves a bank's file: a new bank's, or one that replaces another. The form of a new test uses the same preview.
+
+use ops_api::prepare::test_banks::{BankChanges, BankRow, BankSaved, ChangedQuestion, GetBank, SaveBank};
+use protocol::language::Language;
+
+use crate::{pages::prepare::papers::Upload, prelude::*};
+
+/// The most questions that each list of the preview names.
+const LISTED_MAX: usize = 100;
+
+#[derive(Template)]
+#[template(path = "prepare/test_banks/replace.html")]
+struct Replace {
+    row: BankRow,
+    number: u32,
+}
+
+#[derive(Template)]
+#[template(path = "prepare/test_banks/checked.html")]
+struct Checked {
+    html: String,
+    /// `None` while the file cannot be sealed.
+    preview: Option<FilePreview>,
+    is_shared: bool,
+}
+
+/// What a file changes in its bank, and the doubts about its keys.
+#[derive(Template)]
+#[template(path = "prepare/test_banks/changes.html")]
+pub(crate) struct FilePreview {
+    pub(crate) found: BankSaved,
+    /// Whether the form was confirmed while a doubt was not settled.
+    pub(crate) was_early: bool,
+}
+
+impl FilePreview {
+    pub(crate) async fn new(cx: &Context, request: SaveBank) -> Result<Self, ServiceError> {
+        let found = cx.call(request).await?;
+        let is_open = found.doubts.iter().any(|doubt| doubt.takes_file.is_none());
+        Ok(Self {
+            was_early: is_open && cx.form.has("confirmed"),
+            found,
+        })
+    }
+}
+
+/// Returns the request for a preview of the form's file, with the form's answers to the doubts.
+pub(crate) fn request(form: &Form, upload: Upload) -> Result<SaveBank, ServiceError> {
+    let answered = |answer: &str| {
+        let own = form.with_prefix("key_of_").filter(|(_, value)| *value == answer);
+        Some(own.map(|(number, _)| number).collect::<Vec<_>>().join(","))
+    };
+    Ok(SaveBank {
+        file_keys: answered("file"),
+        corrected_keys: answered("corrected"),
+        ..upload.request(form)?.into()
+    })
+}
+
+pub(crate) async fn page(cx: Context) -> PageResult {
+    let number = cx.form.get("bank")?;
+    let row = cx.call(GetBank { bank: number }).await?.row;
+    Reply::page(t("banks.replace_file"), &Replace { row, number })
+}
+
+pub(crate) async fn save(cx: Context) -> PageResult {
+    let (form, upload) = (&cx.form, Upload::read(&cx.form).await?);
+    let (found, is_shared) = (upload.check(form).await?, form.has("share"));
+    let mut preview = None;
+    if found.is_whole {
+        let asked = SaveBank {
+            bank: form.get("bank")?,
+            share: is_shared,
+            ..request(form, upload)?
+        };
+        let own = preview.insert(FilePreview::new(&cx, asked.clone()).await?);
+        if form.has("confirmed") && !own.was_early {
+            return Ok(saved(
+                &cx.call(SaveBank {
+                    confirmed: true,
+                    ..asked
+                })
+                .await?,
+            ));
+        }
+    }
+    Reply::fragment(&Checked {
+        html: found.html,
+        preview,
+        is_shared,
+    })
+}
+
+fn saved(saved: &BankSaved) -> Reply {
+    let to = saved
+        .bank
+        .map_or(super::ADDRESS.into(), |number| format!("/banks/{number}"));
+    match (&saved.decided, &saved.changes) {
+        (Some(decided), _) => Reply::decided(to, decided),
+        (None, Some(_)) => Reply::done(to, t("banks.is_replaced")),
+        (None, None) => Reply::done(to, t("banks.is_added")),
+    }
+}
+
+/// Returns the lists of a preview that have a question, each with its heading.
+fn lists(changes: &BankChanges) -> Vec<(Text, &[ChangedQuestion])> {
+    let all = [
+        (t("banks.count_changed"), &changes.changed),
+        (t("banks.count_new"), &changes.new),
+        (t("banks.count_gone"), &changes.gone),
+    ];
+    all.into_iter()
+        .filter(|(_, list)| !list.is_empty())
+        .map(|(heading, list)| (heading.count(list.len()), list.as_slice()))
+        .collect()
+}

@@ -1,0 +1,125 @@
+//! Prints the banks for tests, a bank's questions, and what a file changes.
+
+use ops_api::prepare::test_banks::{BankContent, BankQuestion, BankRow, BankSaved, LeftOut};
+use papers::plural::counted;
+
+use crate::{output::table, prepare::release::summary};
+
+/// The most characters of a question that a table shows.
+const TEXT_CHARS_MAX: usize = 60;
+
+pub(super) fn banks(all: &[BankRow]) -> String {
+    let row = |bank: &BankRow| {
+        let whose = match &bank.request {
+            Some(request) => format!("waits as request {request}"),
+            None if bank.is_shared => "shared".to_owned(),
+            None if bank.is_secret => "the board's".to_owned(),
+            None => "your own".to_owned(),
+        };
+        vec![
+            bank.bank.map(|number| number.to_string()).unwrap_or_default(),
+            bank.title.clone(),
+            whose,
+            bank.questions.to_string(),
+            bank.papers.join(","),
+        ]
+    };
+    table(
+        &["bank", "title", "whose", "questions", "papers"],
+        all.iter().map(row),
+    )
+}
+
+pub(super) fn questions(bank: &BankContent) -> String {
+    let row = |one: &BankQuestion| {
+        let remark = match one.left_out {
+            Some(LeftOut::Duplicate) => "not drawn: a duplicate",
+            Some(LeftOut::Faulty) => "not drawn: faulty",
+            Some(LeftOut::Disputed) => "not drawn: disputed",
+            None if one.file_key.is_some() => "corrected in a test",
+            None => "",
+        };
+        let tags: Vec<_> = one
+            .tags
+            .iter()
+            .map(|(kind, value)| format!("{kind}:{value}"))
+            .collect();
+        vec![
+            one.number.to_string(),
+            one.text.replace('\n', " ").chars().take(TEXT_CHARS_MAX).collect(),
+            one.key.clone(),
+            tags.join("; "),
+            one.tests.to_string(),
+            remark.to_owned(),
+        ]
+    };
+    table(
+        &["number", "question", "key", "tags", "tests", "remark"],
+        bank.questions.iter().map(row),
+    )
+}
+
+pub(super) fn saved(saved: &BankSaved) -> String {
+    if let Some(decided) = &saved.decided {
+        return summary(decided);
+    }
+    let name = saved
+        .bank
+        .map_or("a new bank".to_owned(), |number| format!("bank {number}"));
+    let sealed = if saved.papers.is_empty() {
+        String::new()
+    } else {
+        format!(", sealed as {}", saved.papers.join(","))
+    };
+    let count = counted(saved.questions, "question", "questions");
+    format!(
+        "{name}, {}: {count}, {} used before{sealed}",
+        saved.title, saved.used
+    )
+}
+
+/// Returns a heading, and a line for each difference. A new bank has none.
+pub(super) fn changes(found: &BankSaved) -> Vec<String> {
+    let Some(changes) = &found.changes else {
+        return Vec::new();
+    };
+    let (new, changed, gone) = (&changes.new, &changes.changed, &changes.gone);
+    let mut lines = vec![format!(
+        "compared with the bank {}: {} new, {} changed, {} gone",
+        found.title,
+        new.len(),
+        changed.len(),
+        gone.len()
+    )];
+    let languages = changes.languages.iter();
+    lines.extend(
+        languages.map(|(before, after)| format!("the bank is in {before}, but the file is read as {after}")),
+    );
+    for (what, list) in [("new", new), ("changed", changed), ("gone", gone)] {
+        for one in list {
+            lines.push(format!("{what}: question {}: {}", one.number, one.text));
+            lines.extend(
+                one.mended
+                    .iter()
+                    .map(|own| format!("  {}: {} -> {}", own.what, own.before, own.after)),
+            );
+        }
+    }
+    lines
+}
+
+pub(super) fn doubts(found: &BankSaved) -> impl Iterator<Item = String> {
+    found.doubts.iter().map(|doubt| {
+        let corrected = doubt.corrected_key.as_ref();
+        format!(
+            "question {} ({}) has the key {} in the file, but {}",
+            doubt.number,
+            doubt.text,
+            doubt.file_key,
+            corrected.map_or(
+                "its key corrections keep it out of draws".to_owned(),
+                |key| format!("was corrected to {key}")
+            )
+        )
+    })
+}

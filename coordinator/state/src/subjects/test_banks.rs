@@ -1,0 +1,128 @@
+//! The banks from which tests are made. A bank keeps its number and title while its file is replaced. It is one examiner's
+//! own, or officers share it with all examiners. A shared bank's papers were uploaded for that purpose, so no paper of the
+//! board can become one.
+//!
+//! `adoption` makes banks of papers that were drawn from without being one. `owned` indexes each examiner's papers and draws.
+
+mod adoption;
+mod command;
+#[cfg(test)]
+mod golden;
+mod owned;
+
+use std::collections::BTreeSet;
+
+use protocol::ids::{ItemNo, KeyVersion, PaperRef};
+use serde::{Deserialize, Serialize};
+
+#[cfg(test)]
+pub(crate) use self::golden::{golden, golden_papers};
+pub use self::{
+    adoption::without_part,
+    command::{LINKS_MAX, TestBankCommand},
+};
+use crate::{
+    model::effects::Changes,
+    state::State,
+    storage::{
+        any_table::tables,
+        row::{Number, Offset},
+        table::Table,
+    },
+    subjects::examiners::ExaminerId,
+};
+
+/// One question of a sealed paper.
+pub type SealedQuestion = (PaperRef, ItemNo);
+
+/// A key correction: the question, and the version of its paper's key that last changed it.
+pub type CorrectionId = (SealedQuestion, KeyVersion);
+
+/// A bank of tests.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TestBank {
+    /// `None` for a bank that is shared, or once was.
+    pub owner: Option<ExaminerId>,
+    pub file: BankFile,
+    /// The papers that were replaced, or whose sharing has ended.
+    pub former: BTreeSet<PaperRef>,
+}
+
+/// A bank's present file. It names questions only by their numbers, so it reveals nothing that is sealed.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BankFile {
+    pub title: String,
+    /// The papers that tests may use now. It is empty once a bank's sharing has ended.
+    pub papers: BTreeSet<PaperRef>,
+    /// Pairs each reworded question with its wordings in former files, whose uses count for it.
+    pub reworded: BTreeSet<(SealedQuestion, SealedQuestion)>,
+    /// The key corrections that do not apply to this bank, because its owner said that the file's key is right.
+    pub overruled: BTreeSet<CorrectionId>,
+}
+
+tables! {
+    pub(crate) struct TestBanks {
+        /// The banks, keyed by their number, which starts at 1.
+        banks: Table<Offset, TestBank> = Table::new(212_u8),
+        /// The papers that each examiner has sealed or drawn.
+        papers: Table<(Number, PaperRef), ()> = Table::new(213_u8),
+        /// The number of the bank of which each paper is a part, or was.
+        parts: Table<PaperRef, u32> = Table::new(216_u8),
+        /// The numbers of each examiner's draws.
+        draws: Table<(Number, Offset), ()> = Table::new(219_u8),
+    }
+}
+
+impl TestBank {
+    /// Returns the papers of its present file and of all former ones.
+    pub fn all_papers(&self) -> BTreeSet<PaperRef> {
+        &self.file.papers | &self.former
+    }
+}
+
+impl State {
+    /// Returns the banks of `owner` with their numbers, the oldest first. For `None`, they are all that were ever shared.
+    pub fn test_banks(&self, owner: Option<ExaminerId>) -> impl DoubleEndedIterator<Item = (u32, &TestBank)> {
+        let all = self.subjects.test_banks.banks.iter();
+        all.filter(move |(_, bank)| bank.owner == owner)
+            .map(|(number, bank)| (number.0, bank))
+    }
+
+    pub fn test_bank(&self, number: u32) -> Option<&TestBank> {
+        self.subjects.test_banks.banks.get(&Offset(number))
+    }
+
+    /// Returns the number of the bank of which a paper is a part, or was.
+    pub fn test_bank_number(&self, paper: PaperRef) -> Option<u32> {
+        self.subjects.test_banks.parts.get(&paper).copied()
+    }
+
+    /// Returns the bank of which a paper is a part, or was.
+    pub fn test_bank_of(&self, paper: PaperRef) -> Option<&TestBank> {
+        self.test_bank(self.test_bank_number(paper)?)
+    }
+
+    /// Whether all examiners may read, copy and draw from a paper now.
+    pub fn is_shared(&self, paper: PaperRef) -> bool {
+        self.test_bank_of(paper)
+            .is_some_and(|bank| bank.owner.is_none() && bank.file.papers.contains(&paper))
+    }
+
+    /// Gives the bank `replaces` this file, or creates a bank with it.
+    fn put_bank_file(
+        &mut self,
+        (owner, replaces): (Option<ExaminerId>, Option<u32>),
+        file: BankFile,
+        changes: &mut Changes,
+    ) {
+        let tables = &mut self.subjects.test_banks;
+        let number = replaces.unwrap_or(tables.banks.len() as u32 + 1);
+        let before = tables.banks.get(&Offset(number)).map(TestBank::all_papers);
+        let former = &before.unwrap_or_default() - &file.papers;
+        for paper in &file.papers {
+            tables.parts.put(changes, *paper, number);
+        }
+        let bank = TestBank { owner, file, former };
+        tables.banks.put(changes, Offset(number), bank);
+    }
+}

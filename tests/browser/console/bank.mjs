@@ -53,7 +53,7 @@ const HEADER = "Unit,Difficulty,Question,A,B,C,Answer";
 const NETWORKS = [
   "Routing,easy,Which layer forwards packets between networks?,Link,the correct one,Session,B",
   "Routing,hard,Which protcol finds the shortest path inside one network?,BGP,the correct one,ARP,A",
-  `Names,easy,Which service resolves ${MARKUP}?,FTP,the correct one,NTP,A`,
+  `Names,easy,Which service resolves the HTML ${MARKUP}?,FTP,the correct one,NTP,A`,
   "Names,easy,Which record names a mail server?,AAAA,the correct one,TXT,B",
 ];
 

@@ -48,7 +48,7 @@ impl Handler for CountBank {
         blocking::run(move || {
             let bank = Bank::open(&service, owner, &sources)?;
             let history = History::visible(&service, Pool::of_owner(owner), &bank.prints)?;
-            Ok(supply::counts(&bank, &history, reuse))
+            Ok(counts(&bank, &history, reuse))
         })
         .await?
     }

@@ -160,7 +160,7 @@ impl History {
                     Some(key) => {
                         let earlier = ruling.key.as_ref();
                         ruling.is_disputed |=
-                            earlier.is_some_and(|earlier| !carry::accept_the_same(earlier, &key));
+                            earlier.is_some_and(|earlier| !accept_the_same(earlier, &key));
                         ruling.key = Some(key);
                     }
                     None => ruling.is_disputed = true,

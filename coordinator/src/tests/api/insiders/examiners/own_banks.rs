@@ -245,6 +245,7 @@ async fn no_page_or_preview_tells_of_the_boards_papers_or_of_another_examiners()
     let before = all_seen().await;
 
     // The board and Esha now draw, plan and correct the same questions.
+    board.enrol(&[1, 2], "real").await;
     board
         .send("asha", "papers/1v1/key", "item,dropped\n1,yes\n")
         .await
@@ -259,6 +260,8 @@ async fn no_page_or_preview_tells_of_the_boards_papers_or_of_another_examiners()
         .unwrap();
     let hers = keep(&board, ESHA, "title=Hers", &bank(8)).await;
     let test = hold(&board, "Hers", &hers, None).await;
+    board.answer(&test, &[WRONG, WRONG]).await;
+    board.close_test(&test).await;
     board
         .send(ESHA, &format!("papers/{}/key", test.paper), "item,key\n2,A\n")
         .await

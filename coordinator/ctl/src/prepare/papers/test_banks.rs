@@ -160,6 +160,12 @@ async fn save(
     output: &Output,
 ) -> Result<(), Failure> {
     let found = preview(client, &request, output).await?;
+    if options.partial {
+        let input = input::read_all(&options.files, options.format)?;
+        if let Some(taken) = input.taken_in_part(&options.flags, &|_| None) {
+            output.note(&format!("only {taken} could be taken"));
+        }
+    }
     if options.dry_run {
         output.note("this was a dry run: nothing was sealed");
         return output.show(&found, view::saved);

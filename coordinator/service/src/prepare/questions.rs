@@ -159,8 +159,7 @@ impl History {
                 Verdict::Corrected(correction) => match correction.carry_to(paper, item, own) {
                     Some(key) => {
                         let earlier = ruling.key.as_ref();
-                        ruling.is_disputed |=
-                            earlier.is_some_and(|earlier| !accept_the_same(earlier, &key));
+                        ruling.is_disputed |= earlier.is_some_and(|earlier| !accept_the_same(earlier, &key));
                         ruling.key = Some(key);
                     }
                     None => ruling.is_disputed = true,

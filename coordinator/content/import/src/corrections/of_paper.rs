@@ -206,7 +206,7 @@ fn add_answers(item: &Item, key: &ItemKey, parts: &mut Remains) -> Option<()> {
             ("text", listed_key("text", typed))
         }
         (ItemKind::Match(kind), _, Some(Response::Pairs(pairs))) => {
-            parts.options = pair_cells(kind, &Vec::from_iter(pairs.iter().copied()));
+            parts.options = pair_cells(kind, &pairs.iter().copied().collect::<Vec<_>>());
             ("match", String::new())
         }
         _ => return None,

@@ -120,6 +120,7 @@ pub(crate) enum TestCommand {
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("who").required(true).multiple(true))]
 #[command(group = clap::ArgGroup::new("questions").required(true).multiple(true))]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct CreateOptions {
     /// The title [default: the bank's, or the earlier test's with "post-test"]
     #[arg(long)]
@@ -153,6 +154,9 @@ pub(crate) struct CreateOptions {
     /// Which key is right where a file that is drawn from differs from an earlier test's key correction
     #[arg(long, value_name = "WHICH", requires_all = ["file", "blueprint"])]
     pub(super) keep_key: Option<KeptKey>,
+    /// Do not ask before a file that is drawn from replaces its bank's file
+    #[arg(long)]
+    pub(super) yes: bool,
     /// When each batch opens: now, +30m, 14:00; a batch without a time follows the one before
     #[arg(long, value_name = "TIME", value_delimiter = ',', value_parser = times::moment, required = true)]
     pub(super) opens: Vec<Moment>,

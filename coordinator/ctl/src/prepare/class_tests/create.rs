@@ -17,6 +17,7 @@ use protocol::choices::Electives;
 
 use super::{arguments::CreateOptions, view};
 use crate::{
+    access::approver::Approver,
     client::Client,
     failure::Failure,
     files,
@@ -67,6 +68,10 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
     }
     if let Some((found, mut request)) = bank {
         test_banks::settle(&mut request, &found, options.keep_key)?;
+        if found.changes.as_ref().is_some_and(|changes| !changes.is_same) {
+            let approver = Approver::new(client, output).yes(options.yes);
+            approver.confirm("Replace the bank's file with this one?")?;
+        }
         request.confirmed = true;
         let saved = output.spin("sealing the bank", client.call(request)).await?;
         body.questions = Some(ClassQuestions::Papers(saved.papers));

@@ -194,10 +194,10 @@ impl Bank {
         self.places.len() + self.duplicates.len()
     }
 
-    /// Returns what the board has decided about `question`. It is also faulty if its own source cancels it.
+    /// Returns what was decided about `question`, also in a former wording. It is also faulty if its own source cancels it.
     pub(crate) fn ruling(&self, history: &History, question: &Question) -> Ruling {
         let copy = (self.source(question), &question.item, &question.key);
-        let mut ruling = history.ruling(&question.prints, copy, &self.overruled);
+        let mut ruling = history.ruling(&self.wordings(question), copy, &self.overruled);
         ruling.is_faulty |= question.key.standing != ItemStatus::Counts;
         ruling
     }

@@ -19,8 +19,9 @@ use crate::prepare::{
 /// The share of their words that two questions must have in common for one to be the other reworded.
 const COMMON_PERCENT_MIN: usize = 75;
 
-/// The most pairs of a new and a vanished question that are compared. With more, no question counts as reworded.
-const PAIRS_MAX: usize = 1_000_000;
+/// The most bytes that are read to compare each new question with each vanished one. That is about 1,000 of each, of the usual
+/// length. With more, no question counts as reworded.
+const COMPARED_BYTES_MAX: usize = 300_000_000;
 
 /// One file of a bank, sealed or not.
 pub(super) struct Contents {
@@ -50,9 +51,11 @@ pub(super) fn pair<'a>(old: &'a Bank, new: &Bank) -> Pairs<'a> {
         }
     }
     let gone: Vec<_> = gone.into_iter().flatten().collect();
-    if gone.len() * added.len() <= PAIRS_MAX {
-        let before: Vec<_> = gone.iter().map(|one| wording(old, one)).collect();
-        let after: Vec<_> = added.iter().map(|one| wording(new, one)).collect();
+    let before: Vec<_> = gone.iter().map(|one| wording(old, one)).collect();
+    let after: Vec<_> = added.iter().map(|one| wording(new, one)).collect();
+    // A short text counts as 50 bytes, which bounds the number of pairs too.
+    let bytes = |texts: &[String]| texts.iter().map(|text| text.len().max(50)).sum::<usize>();
+    if bytes(&before) * after.len() + bytes(&after) * before.len() <= COMPARED_BYTES_MAX {
         let reworded = alike(&before, &after).into_iter();
         pairs.extend(reworded.map(|(from, to)| (added[to].origin, gone[from])));
     }
@@ -125,13 +128,23 @@ pub(super) fn changes(old: &Contents, new: &Contents, pairs: &Pairs<'_>) -> Bank
 
 fn mended(old: (&Contents, &Question), new: (&Contents, &Question)) -> Vec<Mended> {
     let both = aspects(old.0, old.1).into_iter().zip(aspects(new.0, new.1));
-    both.filter(|(before, after)| before != after)
+    let mut all: Vec<_> = both
+        .filter(|(before, after)| before != after)
         .map(|((what, before), (_, after))| Mended {
             what: what.into(),
             before,
             after,
         })
-        .collect()
+        .collect();
+    // A fingerprint also covers what the plain words do not show.
+    if old.1.prints != new.1.prints && all.iter().all(|one| one.what != "words") {
+        all.push(Mended {
+            what: "picture, formula or passage".into(),
+            before: "the former one".into(),
+            after: "another".into(),
+        });
+    }
+    all
 }
 
 /// Returns all that is compared of a question, each with its name.

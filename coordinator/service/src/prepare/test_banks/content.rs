@@ -69,7 +69,8 @@ pub(crate) async fn corrected_keys(
         let history = History::visible(&service, Pool::of_owner(Some(owner)), &bank.prints)?;
         let each = bank.in_order().into_iter();
         Ok(each
-            .filter_map(|one| Some((one.item.no, bank.ruling(&history, one).key?)))
+            .map(|one| (one.item.no, bank.ruling(&history, one)))
+            .filter_map(|(item, ruling)| Some((item, ruling.key.filter(|_| !ruling.is_disputed)?)))
             .collect())
     })
     .await?

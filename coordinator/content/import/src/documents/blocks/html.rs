@@ -56,7 +56,7 @@ pub(crate) fn despite_losses(blocks: &[Block], hidden: Style) -> Passage {
             .chars()
             .filter(|one| !one.is_control())
             .take(PASSAGE_CHARS_MAX / 2);
-        Passage::of_cell(format!("{} {}", String::from_iter(start), missing(&why)))
+        Passage::of_cell(format!("{} {}", start.collect::<String>(), missing(&why)))
     })
 }
 

@@ -28,6 +28,10 @@ pub(super) const FLOATING: &str = "a picture floats beside its options or key, s
 const INDENT_MAX: usize = 40;
 
 #[derive(Default)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "these are independent facts about a question"
+)]
 pub(super) struct Question {
     pub(super) number: u16,
     /// The question's line number in a text file; 0 in Word.

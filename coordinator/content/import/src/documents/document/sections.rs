@@ -62,6 +62,10 @@ enum State {
     Remark,
 }
 
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "these are independent facts about the document"
+)]
 struct Reader<'a> {
     outline: &'a Outline<'a>,
     source: &'a mut Source,
@@ -203,7 +207,7 @@ impl Document {
             .collect();
         let last = numbers.last().map_or(0, |(_, number)| *number);
         for (index, key) in assigned {
-            let question = &mut questions[index];
+            let question = &mut *questions[index];
             let key = if question.is_counted {
                 list.for_counted(key, last)
             } else {

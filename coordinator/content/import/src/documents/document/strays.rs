@@ -237,7 +237,7 @@ pub(super) fn settle(questions: &mut [&mut Question], source: &mut Source) -> Op
         let below = below
             .iter()
             .map(|block| (block, "key", habits.below_key(block, split, is_long, is_end)));
-        for (block, part, verdict) in Vec::from_iter(above.chain(below)) {
+        for (block, part, verdict) in above.chain(below).collect::<Vec<_>>() {
             let own = std::slice::from_ref(block);
             if matches!(verdict, Verdict::Single) {
                 dropped.get_or_insert_with(|| quoted(own));

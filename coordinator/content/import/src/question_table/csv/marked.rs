@@ -35,7 +35,9 @@ pub(super) fn take(table: &mut Table) {
                 }
             }
         } else if name == folded(FILED) {
-            rows.iter_mut().for_each(|row| row.filed = taken(row));
+            for row in rows.iter_mut() {
+                row.filed = taken(row);
+            }
         } else if let Some(code) = language.and_then(|rest| rest.strip_prefix(" (")?.strip_suffix(')')) {
             let texts: Vec<String> = rows
                 .iter_mut()

@@ -97,7 +97,7 @@ pub(super) fn remains(
                 languages.iter().map(text).collect()
             };
             remains.options = vec![option("True"), option("False")];
-            remains.key = if is_true { "A" } else { "B" }.to_owned();
+            remains.key = String::from(if is_true { "A" } else { "B" });
         }
         Some(Answer::Text(_)) => remains.kind = "text",
         Some(Answer::Essay(marks)) => {

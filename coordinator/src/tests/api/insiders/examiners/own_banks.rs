@@ -176,6 +176,12 @@ async fn the_owner_says_whether_the_file_or_a_correction_is_right_and_later_test
     correct("1,D").await;
     assert_eq!(column(&board, ESHA, "letters").await[0], "D");
     assert_eq!(column(&board, ESHA, "tests").await, [3; 3]);
+    let reworded = QUIZ.replace("two and two", "two plus two");
+    let found = board.send(ESHA, "banks?bank=1", &reworded).await.unwrap();
+    assert_eq!(
+        found["doubts"][0]["number"], 1,
+        "a correction follows a rewording"
+    );
     board.stop().await;
 }
 

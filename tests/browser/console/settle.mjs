@@ -162,7 +162,7 @@ export async function aPaperIsSettled(setter) {
   await theTenFlaws(setter);
   const saved = await theDecisionsAreKept(setter);
   await setter.look("settled");
-  await setter.press("Go on to the seal");
+  await setter.press("Go to the end");
   await setter.follow("Seal the paper");
   await theCommandLine(setter, setter.page.url().split("/").at(-1), saved);
 }

@@ -52,6 +52,7 @@ const KINDS: [(Kind, &[&str]); 7] = [
             "",
             "choice",
             "mcq",
+            "objective",
             "single choice",
             "multiple choice",
             "true false",
@@ -70,7 +71,10 @@ const KINDS: [(Kind, &[&str]); 7] = [
     ),
     (Kind::Order, &["order", "ordering"]),
     (Kind::Match, &["match", "matching", "match the following"]),
-    (Kind::Long, &["long", "long answer", "essay", "descriptive"]),
+    (
+        Kind::Long,
+        &["long", "long answer", "essay", "descriptive", "subjective"],
+    ),
 ];
 
 impl Kind {

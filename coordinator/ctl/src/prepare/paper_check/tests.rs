@@ -355,11 +355,7 @@ fn a_file_with_errors_gives_a_workbook_that_is_never_written_over() {
     let folder = folder(&[("a.gift", b"Which? {=Tapi ~Mula}\n\nAnd? {~Pune ~Wai}")]);
     let check = |file: &str, out: &str| {
         let [file, out] = [file, out].map(|name| folder.path().join(name).display().to_string());
-        crate::exit_code(
-            ["parikshactl", "paper", "check", &file, "--workbook", &out]
-                .map(Into::into)
-                .into_iter(),
-        )
+        exit_code(["parikshactl", "paper", "check", &file, "--workbook", &out].map(Into::into))
     };
     assert_eq!(check("a.gift", "a.csv"), 2);
     assert_eq!(check("a.gift", "a.xlsx"), 5);
@@ -368,7 +364,7 @@ fn a_file_with_errors_gives_a_workbook_that_is_never_written_over() {
         let taken = input.taken_in_part(&PaperFlags::default(), &|_| None);
         assert_eq!(taken.as_deref(), Some("1 of 2 questions"));
     }
-    std::fs::write(folder.path().join("a.xlsx"), "edited").unwrap();
+    fs::write(folder.path().join("a.xlsx"), "edited").unwrap();
     assert_ne!(check("a.gift", "a.xlsx"), 0);
-    assert_eq!(std::fs::read(folder.path().join("a.xlsx")).unwrap(), b"edited");
+    assert_eq!(fs::read(folder.path().join("a.xlsx")).unwrap(), b"edited");
 }

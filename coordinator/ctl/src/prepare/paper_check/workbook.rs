@@ -61,6 +61,8 @@ pub(super) fn tell_counts(paths: &[PathBuf], checked: &Checked, flags: &PaperFla
     let notes: Vec<String> = counts
         .map(|(path, taken)| format!("{}: {taken} can be imported", path.display()))
         .collect();
-    notes.iter().for_each(|note| output.note(note));
+    for note in &notes {
+        output.note(note);
+    }
     !notes.is_empty()
 }

@@ -202,7 +202,9 @@ pub(crate) async fn preview(
     );
     output.left_out(&heading, &found.skipped);
     output.list("look at these:", &found.warnings);
-    view::changes(&found).iter().for_each(|line| output.note(line));
+    for line in view::changes(&found) {
+        output.note(&line);
+    }
     view::doubts(&found).for_each(|line| output.warn(&line));
     Ok(found)
 }

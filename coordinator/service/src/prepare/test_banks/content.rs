@@ -8,6 +8,7 @@ use protocol::{
     exam::ExamId,
     ids::{ItemNo, PaperRef},
     paper::Item,
+    sitting::Sitting,
 };
 use state::{
     State,
@@ -136,6 +137,6 @@ fn tests_by_print(service: &Service, pool: Pool, asked: &HashSet<u64>) -> HashMa
 /// of the board only once it is released.
 fn test_of(state: &State, paper: PaperRef) -> Option<ExamId> {
     let is_sealed = state.side_of_paper(paper) == Side::Board && !state.is_released(paper);
-    let mut exams = state.sittings_on(paper).filter_map(|one| one.exam());
+    let mut exams = state.sittings_on(paper).filter_map(Sitting::exam);
     exams.find(|exam| !is_sealed && state.slips_since(*exam).is_some())
 }

@@ -27,12 +27,12 @@ fn paper(number: u32) -> PaperRef {
     }
 }
 
-fn file(title: &str, number: u32) -> Box<BankFile> {
-    Box::new(BankFile {
+fn file(title: &str, number: u32) -> BankFile {
+    BankFile {
         title: title.into(),
         papers: [paper(number)].into(),
         ..BankFile::default()
-    })
+    }
 }
 
 /// Returns the commands that add an examiner, and that upload `20v1` and `21v1` for sharing, and `22v1` for a test. It also indexes a draw.
@@ -70,19 +70,19 @@ pub(crate) fn golden_papers(state: &mut State) -> Vec<Command> {
 }
 
 pub(crate) fn golden() -> Golden {
-    let mut own = file("v", 22);
+    let mut own = Box::new(file("v", 22));
     own.reworded = [((paper(22), ItemNo(2)), (paper(5), ItemNo(3)))].into();
     own.overruled = [((paper(6), ItemNo(4)), KeyVersion(2))].into();
     Golden {
         commands: vec![
             (
                 "1c 00 0174 01 1401 00 00 00",
-                TestBanks(Share(file("t", 20), None)),
+                TestBanks(Share(Box::new(file("t", 20)), None)),
                 "level 12|share bank|t, sealed as 20v1||asked by  Asha",
             ),
             (
                 "1c 00 0175 01 1501 00 00 0101",
-                TestBanks(Share(file("u", 21), Some(1))),
+                TestBanks(Share(Box::new(file("u", 21)), Some(1))),
                 "level 12|share bank|u, sealed as 21v1, in place of bank 1||asked by  Asha",
             ),
             (

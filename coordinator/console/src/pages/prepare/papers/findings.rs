@@ -126,7 +126,10 @@ pub(super) fn check(
     let summary = whole.map(|imported| Summary::of(imported, source.title, format));
     let paper = paper.map(encoded).transpose()?;
     let (is_whole, is_bank) = (summary.is_some(), parts.len() > 1);
-    let mut warnings = Vec::from_iter(parts.into_iter().flat_map(|part| part.imported.warnings));
+    let mut warnings: Vec<_> = parts
+        .into_iter()
+        .flat_map(|part| part.imported.warnings)
+        .collect();
     if let Some(settle) = &mut settle {
         errors.errors.retain(|error| !settle.shows(error));
         warnings.retain(|warning| !settle.shows(warning));

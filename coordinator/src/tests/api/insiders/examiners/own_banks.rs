@@ -28,18 +28,9 @@ async fn column(board: &Board, who: &str, field: &str) -> Vec<Value> {
     questions.map(|one| one[field].clone()).collect()
 }
 
-fn papers(board: &Board) -> usize {
-    board.read(|state| state.papers().count())
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_mended_file_replaces_its_bank_and_what_was_used_stays_used() {
-    let board = Board::with_examiners().await;
-    let first = keep(&board, ESHA, "title=Sums", &bank(6)).await;
-    let test = hold(&board, "First", &first, Some(3)).await;
-    let used = numbers(&board.opened(test.paper.parse().unwrap()));
-    let unused: Vec<_> = (0..6).filter(|n| !used.contains(n)).collect();
-    let mended = bank(6)
+/// Rewords a used question, changes the key of an unused one, and replaces another.
+fn mended(used: &[usize], unused: &[usize]) -> String {
+    bank(6)
         .replace(
             &format!("Question #{}#", used[0]),
             &format!("Query #{}#", used[0]),
@@ -51,7 +42,21 @@ async fn a_mended_file_replaces_its_bank_and_what_was_used_stays_used() {
         .replace(
             &format!("Question #{}#?,one,two,three", unused[1]),
             "Which is new?,this,that,none",
-        );
+        )
+}
+
+fn papers(board: &Board) -> usize {
+    board.read(|state| state.papers().count())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_mended_file_replaces_its_bank_and_what_was_used_stays_used() {
+    let board = Board::with_examiners().await;
+    let first = keep(&board, ESHA, "title=Sums", &bank(6)).await;
+    let test = hold(&board, "First", &first, Some(3)).await;
+    let used = numbers(&board.opened(test.paper.parse().unwrap()));
+    let unused: Vec<_> = (0..6).filter(|n| !used.contains(n)).collect();
+    let mended = mended(&used, &unused);
 
     let (before, query) = (papers(&board), "title=Other&recognise=true");
     let found = board
@@ -94,10 +99,8 @@ async fn a_mended_file_replaces_its_bank_and_what_was_used_stays_used() {
         1
     );
     let counted = format!("bank?sources={}", second["papers"][0].as_str().unwrap());
-    assert_eq!(
-        board.get(ESHA, &counted).await.unwrap()["units"],
-        found["available"]["units"]
-    );
+    let counted = board.get(ESHA, &counted).await.unwrap();
+    assert_eq!(counted["units"], found["available"]["units"]);
     assert_eq!(column(&board, ESHA, "letters").await[unused[0]], "C");
     let old = request(
         &[first["papers"][0].as_str().unwrap()],
@@ -239,12 +242,8 @@ async fn no_page_or_preview_tells_of_the_boards_papers_or_of_another_examiners()
             ("asha", "bank=1"),
             ("asha", "share=true&recognise=true"),
         ] {
-            seen.push(
-                board
-                    .send(who, &format!("banks?title=Hers&{query}"), &bank(8))
-                    .await
-                    .unwrap(),
-            );
+            let path = format!("banks?title=Hers&{query}");
+            seen.push(board.send(who, &path, &bank(8)).await.unwrap());
         }
         seen
     };

@@ -150,7 +150,7 @@ fn a_refused_question_leaves_its_words_for_the_workbook() {
         )
     });
     assert_eq!(
-        Vec::from_iter(rows),
+        rows.collect::<Vec<_>>(),
         ["1|Rivers|Which?|x,y,None|B|2", "2|Rivers|Who?\n(a) x\n(c) z||c|"]
     );
     assert_eq!(questions.remains[1].problems, [questions.errors[1].text.clone()]);

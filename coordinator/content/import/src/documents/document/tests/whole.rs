@@ -85,7 +85,9 @@ fn papers() -> impl Strategy<Value = Paper> {
         vec((0..10usize, damage), 0..3),
     )
         .prop_map(|(number, label, keys, questions, mut damages)| {
-            damages.iter_mut().for_each(|(at, _)| *at %= questions.len());
+            for (at, _) in &mut damages {
+                *at %= questions.len();
+            }
             damages.dedup_by_key(|(at, _)| *at);
             Paper {
                 number,

@@ -8,6 +8,7 @@
 //! 2. Lines around a key that belong to no question are left out and reported (`strays`).
 //! 3. The setter's decision on a line applies, whatever the line looks like.
 
+mod assignments;
 mod file_name;
 mod join;
 mod key;

@@ -9,7 +9,7 @@ mod unnumbered;
 use std::{cell::OnceCell, ops::Range};
 
 use super::{
-    key_list,
+    assignments, key_list,
     kinds::{Kind, UNSTYLED, has_marker},
     labels::{self, Label, Name, Punctuation},
     options, tables, words,
@@ -60,7 +60,7 @@ impl<'a> Outline<'a> {
         };
         let mut outline = Self {
             blocks,
-            kinds: blocks.iter().map(Kind::of).collect(),
+            kinds: assignments::kinds(blocks),
             is_numberless: vec![false; blocks.len()],
             last_labels: vec![OnceCell::new(); blocks.len()],
             holds_options: blocks.iter().map(holds_options).collect(),

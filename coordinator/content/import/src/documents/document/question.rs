@@ -46,6 +46,8 @@ pub(super) struct Question {
     pub(super) passage: Option<Rc<Stimulus>>,
     /// The keys as written below the question and in lists of keys. They must all agree.
     pub(super) keys: Vec<Written>,
+    /// The key below the question together with its reason, if it has one.
+    pub(super) reasoned_key: Option<String>,
     /// The number of lines below the question that state a key.
     pub(super) key_lines: usize,
     /// The key that the setter chose by hand, which overrides all others.

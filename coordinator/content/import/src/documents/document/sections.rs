@@ -337,6 +337,7 @@ impl Reader<'_> {
         {
             let reason = line.slice(start..start + reason.len());
             question.explanation.push(Block::Line(reason));
+            question.reasoned_key = Some(key.to_owned());
             // The whole text is checked against the options, so it is preferred.
             key = if split.answer(key).is_ok() { key } else { short };
         }

@@ -10,6 +10,9 @@ use crate::documents::blocks::{Block, Cell, Line, OBJECT, Row, Style, is_blank, 
 
 /// The number of characters at the end of a line that are searched for a key.
 const KEY_REACH: usize = 30;
+const OPTIONS: &str = "options|पर्याय|विकल्प";
+/// Headers of columns that only sort the questions of a table.
+const SORTING: &str = "category|subject|chapter|unit|level|difficulty level|विषय|घटक|प्रकरण|अध्याय";
 
 /// Replaces tables that contain whole questions with their lines, and moves a key at the end of a line onto a line of
 /// its own.
@@ -18,7 +21,8 @@ pub(super) fn flatten(blocks: Vec<Block>) -> Vec<Block> {
     for block in blocks {
         match block {
             Block::Line(line) => flat.extend(split_explanation(line).into_iter().map(Block::Line)),
-            Block::Table(mut rows) => {
+            Block::Table(rows) => {
+                let mut rows = without_spare_columns(&rows).unwrap_or(rows);
                 if let Some(heading) = key_heading(&rows) {
                     rows.remove(0);
                     flat.extend([heading, Block::Table(rows)]);
@@ -34,6 +38,32 @@ pub(super) fn flatten(blocks: Vec<Block>) -> Vec<Block> {
         }
     }
     flat
+}
+
+/// Returns a table of questions without the columns that are empty or only sort them, if it has such columns.
+fn without_spare_columns(rows: &[Row]) -> Option<Vec<Row>> {
+    let header = rows.first()?;
+    let titles: Vec<String> = header.iter().map(|cell| text_of(&cell.blocks)).collect();
+    let is_option = |title: &String| lone_name(title).is_some() || is_word(title, OPTIONS);
+    if !titles.iter().any(is_option) {
+        return None;
+    }
+    let is_full = |row: &&Row| row.len() == header.len();
+    let is_spare = |(at, title): (usize, &String)| {
+        let is_needed = is_option(title) || is_number_header(title) || is_word(title, words::ANSWER);
+        let mut body = rows.iter().skip(1).filter(is_full);
+        is_word(title, SORTING) || !is_needed && body.all(|row| row[at].blocks.is_empty())
+    };
+    let spare: Vec<bool> = titles.iter().enumerate().map(is_spare).collect();
+    let narrowed = |row: &Row| -> Row {
+        let cells = row
+            .iter()
+            .enumerate()
+            .filter(|(at, _)| !is_full(&row) || !spare[*at]);
+        cells.map(|(_, cell)| cell.clone()).collect()
+    };
+    (spare.contains(&true) && captions(&narrowed(header)).is_some())
+        .then(|| rows.iter().map(narrowed).collect())
 }
 
 /// Returns the content of a table's first row, if it is nothing but a heading for a list of keys.
@@ -165,7 +195,7 @@ fn captions(header: &[Cell]) -> Option<Vec<String>> {
             (words::EXPLAINING, "Explanation: "),
             // Other remarks are kept from candidates like an explanation, but are not stored as one.
             (words::REMARK, "Explanation: Reference: "),
-            ("options|पर्याय|विकल्प", ""),
+            (OPTIONS, ""),
         ];
         match lone_name(&text) {
             Some(Name::Letter(letter)) => Some(format!("({letter}) ")),

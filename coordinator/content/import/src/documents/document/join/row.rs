@@ -6,7 +6,7 @@ use crate::{
     Options,
     documents::blocks::Style,
     documents::document::{
-        key::{Answer, NO_OPTIONS},
+        key::{Answer, NO_OPTIONS, reasons},
         key_list::Written,
         kinds::Heading,
         note::{Note, SourceLocation},
@@ -18,6 +18,7 @@ use crate::{
         AcceptedNumber, AcceptedText, ChoicesRule, Draft, DraftOption, Fraction, Interaction, NumberRange,
         Passage, Passages,
     },
+    fault::excerpt,
 };
 
 /// The document of one language.
@@ -193,6 +194,28 @@ impl Row<'_> {
         })
     }
 
+    /// Warns of a reason that became part of a blank's key, or that may hold a second key.
+    fn doubt_about_reason(&self, question: &Question, key: &Answer) -> Option<String> {
+        if let Answer::Text(text) = key {
+            let has_dash = [" - ", " – ", "—"].iter().any(|dash| text.contains(dash));
+            return (has_dash || reasons(text).next().is_some()).then(|| {
+                format!("candidates must type all of `{text}`; move a reason to a line `Explanation:` below the key")
+            });
+        }
+        let is_decided = self
+            .members
+            .iter()
+            .any(|member| member.question.decided.is_some());
+        let split = question.split.as_ref().filter(|_| !is_decided)?;
+        let keys = question.keys.iter().chain(&self.keys).flatten();
+        let mut written = question.reasoned_key.iter().chain(keys);
+        let text = written.find(|text| split.may_accept_another(text, key.places()))?;
+        Some(format!(
+            "only {key} is taken as right, but `{}` may name another option; if several are right, write the key like `Ans: b, d`",
+            excerpt(text)
+        ))
+    }
+
     /// Returns the warnings about the key and layout of `member`. Warnings about its texts are added by
     /// `Question::texts`.
     fn warnings(&self, member: &Member<'_>, key: &Answer, options: &Options) -> Vec<String> {
@@ -218,6 +241,7 @@ impl Row<'_> {
                 "candidates must type `{text}`; write the sign | between several texts that are accepted"
             ));
         }
+        warnings.extend(self.doubt_about_reason(question, key));
         let written = |member: &Member<'_>| member.question.key(options).ok().flatten();
         let is_agreed = || {
             self.members

@@ -1,13 +1,14 @@
-//! Takes the outline level from lines inside a question. Text that was pasted from a web page often has one, and so
+//! Takes the outline level from lines inside a question or a passage. Text that was pasted from a web page often has one, and so
 //! does a comment `# …` of a program in plain text. Such lines would become headings, and cut the question in two.
 
 use super::{begin_with, text};
 use crate::documents::{
     blocks::{Block, Line, Role},
     document::{
+        assignments,
         kinds::{Kind, has_marker, is_section},
         labels::{self, Label, Name, Punctuation},
-        options,
+        options, words,
     },
 };
 
@@ -46,7 +47,8 @@ pub(super) fn ignore_in_questions(blocks: &mut [Block]) {
     if !blocks.iter().any(is_heading) {
         return;
     }
-    let kinds: Vec<Kind> = blocks.iter().map(Kind::of).collect();
+    let kinds: Vec<Kind> = assignments::kinds(blocks);
+    ignore_in_passages(blocks, &kinds);
     // `last` is the number of the latest question, and `passed` the latest number since then that began none.
     let (mut at, mut last, mut passed) = (0, None::<u16>, None::<u16>);
     while at < blocks.len() {
@@ -75,6 +77,36 @@ pub(super) fn ignore_in_questions(blocks: &mut [Block]) {
         }
         at = next;
     }
+}
+
+/// Demotes the headings between a passage's first line and its first question. A passage that names no questions may
+/// be the whole paper's directions, above a real heading, so there only lines of a program are demoted.
+fn ignore_in_passages(blocks: &mut [Block], kinds: &[Kind]) {
+    let (mut is_inside, mut has_range) = (false, false);
+    for (block, kind) in blocks.iter_mut().zip(kinds) {
+        let own = block.as_line().map_or("", |line| line.text.as_str());
+        if *kind == Kind::Passage {
+            is_inside = true;
+            has_range |=
+                words::after_word(own, words::PASSAGE).is_some() && words::question_range(own).is_some();
+        } else if matches!(kind, Kind::Key | Kind::KeyHeading)
+            || is_named(own)
+            || has_word(own)
+            || Label::of_line(own).is_some()
+        {
+            (is_inside, has_range) = (false, false);
+        } else if is_inside && (has_range || is_code(own)) {
+            demote(block);
+        }
+    }
+}
+
+fn is_code(text: &str) -> bool {
+    let is_call = |(at, _): (usize, &str)| text[..at].ends_with(|last: char| last.is_ascii_alphanumeric());
+    text.starts_with(|first: char| first.is_ascii_lowercase() || "#/<".contains(first))
+        || text.ends_with(CODE_ENDS)
+        || text.contains('=')
+        || text.match_indices('(').any(is_call)
 }
 
 /// Returns whether the numbered heading at `at` reads like the beginning of a question, and not like `1. Rivers`.

@@ -155,3 +155,83 @@ fn a_refused_question_leaves_its_words_for_the_workbook() {
     );
     assert_eq!(questions.remains[1].problems, [questions.errors[1].text.clone()]);
 }
+
+fn is_warned(text: &str) -> bool {
+    let file = docx(&text.replace('¶', "\n"));
+    assert!(import("a.docx", &file).is_ok(), "{text}");
+    let reviewed = review(
+        source("a.docx", &file),
+        &Options::default(),
+        &Decisions::default(),
+    );
+    reviewed
+        .unwrap()
+        .doubts
+        .iter()
+        .any(|doubt| doubt.status == Status::Warned)
+}
+
+#[test]
+fn a_reason_that_may_hold_a_second_key_is_warned_of() {
+    for (key, expected) in [
+        ("b - Godavari, d - Mula", true),
+        ("b (d is also accepted)", true),
+        ("b - d is also correct", true),
+        ("b - a is right too", true),
+        ("b - Mula is also correct", true),
+        ("(b) - a river flows there", false),
+        ("b - It is a long river.", false),
+        ("(c) Vitamin D", false),
+        ("2", false),
+    ] {
+        let text = format!("1. Which?¶(a) Pune¶(b) Godavari¶(c) Vitamin D¶(d) Mula¶Ans: {key}");
+        assert_eq!(is_warned(&text), expected, "{key}");
+    }
+    assert!(is_warned(
+        "१. नद्या कोणत्या?¶अ) पुणे¶ब) तापी¶क) ठाणे¶ड) मुळा¶उत्तर: ब - तापी, ड - मुळा"
+    ));
+}
+
+#[test]
+fn a_reason_in_the_key_of_a_blank_is_warned_of() {
+    for (key, expected) in [
+        ("Mumbai - it has Mantralaya", true),
+        ("Mumbai - capital", true),
+        ("water because it is cold", true),
+        ("मुंबई कारण तेथे मंत्रालय आहे", true),
+        ("Navi Mumbai | Bombay", false),
+    ] {
+        assert_eq!(
+            is_warned(&format!("1. It is ____.¶Ans: {key}")),
+            expected,
+            "{key}"
+        );
+    }
+}
+
+#[test]
+fn a_program_stays_whole_in_a_passage_and_above_options() {
+    let cases = [
+        (
+            "Directions (Q. 1-2): Read.¶x = 2¶^x = x * 2¶print(x)¶1. What?¶(a) x (b) y¶Ans: a¶^Lakes¶3. Who?¶(a) x (b) y¶Ans: b",
+            "{Read. x = 2 x = x * 2 print(x)} What?|*x|y // Lakes: Who?|x|*y",
+        ),
+        (
+            "Passage: Read.¶x = 2¶^# double it¶^x = x * 2¶1. What?¶(a) x (b) y¶Ans: a",
+            "{Read. x = 2 # double it x = x * 2} What?|*x|y",
+        ),
+        (
+            "Directions: Answer all.¶^Lakes¶1. What?¶(a) x (b) y¶Ans: a",
+            "Lakes: What?|*x|y",
+        ),
+        (
+            "1. What?¶ans = 5¶^ans = 6¶^print(ans)¶(a) x¶(b) y¶Ans: b",
+            "What? ans = 5 ans = 6 print(ans)|x|*y",
+        ),
+        (
+            "1. What?¶(a) x¶(b) y¶ans = b¶2. How many?¶ans = 50¶3. Who?¶(a) x¶(b) y¶ans = a",
+            "What?|x|*y // How many?=50 // Who?|*x|y",
+        ),
+    ];
+    assert_all(cases.map(|(text, expected)| (read(text), expected)));
+}

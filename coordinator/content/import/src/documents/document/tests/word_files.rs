@@ -320,6 +320,18 @@ fn a_diagram_may_be_translated_but_not_moved_or_missing() {
 }
 
 #[test]
+fn a_table_of_questions_may_have_columns_that_sort_them_or_are_empty() {
+    let tables = [
+        "Sr. No.|Question|A|B|Answer|Category;1|Which?|x|y|B|Geo;2|Who?|x|y|A|Art",
+        "Sr. No.|Subject|Question|A|B|Answer;1|Geo|Which?|x|y|B;2|Art|Who?|x|y|A",
+        "Sr. No.|Question|A|B|Answer|Remarks;1|Which?|x|y|B|;2|Who?|x|y|A|",
+    ];
+    assert_all(tables.map(|text| (read(&[table(text)]), "Which?|x|*y // Who?|*x|y")));
+    let unknown = table("No.|Question|Figure|A|B|Answer;1|Which?|z|x|y|B");
+    assert!(read(&[unknown]).is_err());
+}
+
+#[test]
 fn a_table_of_serial_numbers_and_whole_questions_is_a_paper() {
     let rows =
         "1.|1. Which?\n(a) x\n(b) y\nAns: b;2|Q2. Who?\n(a) x (b) y\nAns: a;3|Why?\nA. x\nB. y\nAns: a";

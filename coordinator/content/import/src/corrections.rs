@@ -5,6 +5,7 @@
 //! another question than the file did. Instead of predicting the table reader, [`Sheet::revise`] reads the written
 //! workbook back: a row that differs is rewritten as HTML, and gets a problem if it still differs.
 
+mod as_tex;
 mod cell;
 mod columns;
 mod of_drafts;

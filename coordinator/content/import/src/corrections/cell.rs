@@ -5,10 +5,12 @@ use std::sync::Arc;
 use protocol::paper::{Image, Node};
 use quick_xml::escape::partial_escape;
 
-use super::pieces::{self, Piece, Style};
+use super::{
+    as_tex,
+    pieces::{self, Piece, Style},
+};
 use crate::{
     draft::{AttachedFile, Passage, Shown, file_named},
-    formula::as_tex,
     question::remains::missing,
     question_table::item::rich::HTML,
     sanitise::of_plain,

@@ -11,9 +11,11 @@ use protocol::{
 };
 use rust_decimal::Decimal;
 
-use super::pieces::{self, Piece, Style};
+use super::{
+    as_tex,
+    pieces::{self, Piece, Style},
+};
 use crate::{
-    formula::as_tex,
     question::tags::Tags,
     sanitise::of_plain,
     tables::table::{lowered, raised},

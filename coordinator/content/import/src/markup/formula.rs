@@ -3,7 +3,6 @@
 //! conversion is a [`FormulaError`].
 
 mod alphabet;
-pub(crate) mod as_tex;
 mod error;
 pub mod latex;
 pub(crate) mod linear;
@@ -14,3 +13,4 @@ mod tests;
 mod tree;
 
 pub use error::FormulaError;
+pub(crate) use tree::is_joining;

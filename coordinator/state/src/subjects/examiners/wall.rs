@@ -35,7 +35,6 @@ use crate::{
         portal::PortalCommand,
         results::ResultCommand,
         slips::SlipCommand,
-        test_banks::TestBankCommand,
     },
 };
 
@@ -334,7 +333,10 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Examiners(ExaminerCommand::OwnBlob(_, side)) => vec![New(*side)],
         S::Examiners(ExaminerCommand::Draw(owner, sources, _)) => draw(Side::Examiner(*owner), sources),
         // The command itself refuses to replace the file of another's bank.
-        S::TestBanks(TestBankCommand::Keep(owner, file, _)) => draw(Side::Examiner(*owner), &file.papers),
+        S::TestBanks(command) => match command.kept() {
+            Some((owner, papers)) => draw(Side::Examiner(owner), papers),
+            None => vec![Forbidden],
+        },
         S::Banks(BankCommand::Draw(sources, _)) => draw(Side::Board, sources),
         S::Examiners(
             ExaminerCommand::ReserveNumbers(exam, _)

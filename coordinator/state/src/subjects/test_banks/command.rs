@@ -1,8 +1,10 @@
 //! The commands that create a bank of tests, replace its file, and end its sharing.
 
+use std::collections::BTreeSet;
+
 use exams::blueprint::SOURCES_MAX;
 use numbered::numbered;
-use protocol::time::Instant;
+use protocol::{ids::PaperRef, time::Instant};
 use serde::{Deserialize, Serialize};
 
 use super::{BankFile, TestBank};
@@ -41,6 +43,16 @@ pub enum TestBankCommand {
     Unshare(u32) = 1,
     /// Keeps a file as an examiner's own bank, and withdraws its papers so that nobody sits them.
     Keep(ExaminerId, Box<BankFile>, Option<u32>) = 2,
+}
+
+impl TestBankCommand {
+    /// Returns the examiner and the papers of her own bank, unless the command is about a shared one.
+    pub(crate) fn kept(&self) -> Option<(ExaminerId, &BTreeSet<PaperRef>)> {
+        match self {
+            Self::Keep(owner, file, _) => Some((*owner, &file.papers)),
+            Self::Share(..) | Self::Unshare(_) => None,
+        }
+    }
 }
 
 impl Rules for TestBankCommand {

@@ -47,10 +47,11 @@ pub(crate) fn golden_papers(state: &mut State) -> Vec<Command> {
         ..Profile::default()
     };
     let act = Act::Access(AccessChange::AddAccount(examiner));
-    let mut commands = vec![
-        Command::FinishUpgrade { level: TESTS_LEVEL },
-        Command::Decide { act, officer: None },
-    ];
+    let mut commands = vec![Command::FinishUpgrade { level: TESTS_LEVEL }];
+    commands.extend(["Asha", "Balu"].map(|name| Command::Decide {
+        act: act.clone(),
+        officer: Some(name.into()),
+    }));
     for (number, side) in [(20, Side::Shared), (21, Side::Shared), (22, Side::Examiner(ESHA))] {
         let bytes = Bytes::from(format!("bank {number}"));
         let (hash, publish) = (Hash::blake3(&bytes), publication(paper(number), None, &bytes));

@@ -89,7 +89,7 @@ pub(super) fn thin_space() -> Element {
 
 /// Returns whether `sign` is a letter of an Arabic or Indian script. Such letters join, so a word must stay in one
 /// token.
-pub(super) fn is_joining(sign: char) -> bool {
+pub(crate) fn is_joining(sign: char) -> bool {
     !sign.is_numeric()
         && matches!(sign, '\u{600}'..='\u{dff}' | '\u{200c}' | '\u{200d}' | '\u{fb50}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
 }

@@ -3,8 +3,11 @@
 
 use protocol::paper::{Element, Node};
 
-use super::latex;
-use crate::{markup::tex::FUNCTIONS, sanitise::formula_within};
+use crate::{
+    formula::{is_joining, latex},
+    markup::tex::FUNCTIONS,
+    sanitise::formula_within,
+};
 
 /// The commands for marks above a base, by the mark's character.
 const ACCENTS: [(&str, &str); 6] = [
@@ -194,7 +197,7 @@ fn token(element: &Element) -> String {
         format!("\\{text} ")
     } else if is_italic(element) {
         signs
-    } else if element.tag == "mtext" || text.contains(super::tree::is_joining) {
+    } else if element.tag == "mtext" || text.contains(is_joining) {
         format!("\\text{{{signs}}}")
     } else if text.contains(|letter: char| letter.is_ascii_alphabetic()) {
         format!("\\mathrm{{{signs}}}")

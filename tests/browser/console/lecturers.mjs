@@ -11,7 +11,7 @@ const LECTURERS = [
   { name: "Anil Gaikwad", subject: "Botany", student: "Lata More" },
 ];
 /** The addresses that show a test, its paper or its marks. */
-const PRIVATE = /^\/(exams|sittings|papers|marking|results)\/(?!template\?)./u;
+const PRIVATE = /^\/(exams|sittings|papers|marking|results)\/(?!template\b)./u;
 
 async function plans(device, { name, subject, student }) {
   const lecturer = await Examiner.signsIn(device, name);

@@ -18,8 +18,8 @@ use crate::{
     tests::{Golden, publication},
 };
 
-/// An older golden command adds the first account.
-const ESHA: ExaminerId = ExaminerId(2);
+/// Older golden commands add three accounts.
+const ESHA: ExaminerId = ExaminerId(4);
 
 fn paper(number: u32) -> PaperRef {
     PaperRef {
@@ -93,16 +93,16 @@ pub(crate) fn golden() -> Golden {
                 "level 12|stop sharing bank|u (bank 1)||asked by  Asha",
             ),
             (
-                "1c 02 02 0176 01 1601 01 160102 050103 01 060104 02 00",
+                "1c 02 04 0176 01 1601 01 160102 050103 01 060104 02 00",
                 TestBanks(Keep(ESHA, own, None)),
                 "level 12|keep bank|v, sealed as 22v1||",
             ),
         ],
         rows: &[
             "d4 00000001, 01 00 0175 00 00 00 02 1401 1501",
-            "d4 00000002, 01 0102 0176 01 1601 01 160102 050103 01 060104 02 00",
+            "d4 00000002, 01 0104 0176 01 1601 01 160102 050103 01 060104 02 00",
             "d8 000000160001, 01 02",
-            "d5 00x7 02 000000160001, 01",
+            "d5 00x7 04 000000160001, 01",
             "db 00x7 07 00000003, 01",
         ],
     }

@@ -73,12 +73,13 @@ async function theOtherForms(teacher) {
   await Promise.all([teacher.page.waitForEvent("load"), teacher.page.locator("[name=confirmed]").press("Enter")]);
   await teacher.sees(/paper is replaced/u, "body");
 
-  await teacher.go("Papers", "Shared banks");
-  await teacher.fill({ "File of": path("hundred.gift"), Title: "For all" });
+  await teacher.go("Papers", "Banks");
+  await teacher.fill({ "File of": path("hundred.gift"), Title: "Counting" });
   await teacher.press("Check the file");
   await teacher.press(GO_ON);
   await teacher.sees("3 questions are left out");
   await Promise.all([teacher.page.waitForEvent("load"), teacher.page.locator("[name=confirmed]").press("Enter")]);
+  await teacher.go("Papers", "Banks");
   await teacher.sees("97", "#banks");
 }
 
@@ -103,6 +104,5 @@ export async function givesMendedWorkbook(device) {
   await teacher.sees("The file is all right");
   await teacher.look("faulty-mended");
   await creates(teacher, "Mended", 100);
-  // Last, because a new test proposes the only shared bank instead of a file.
   await theOtherForms(teacher);
 }

@@ -3,7 +3,7 @@
 use ops_api::publish::reports::{ANSWERS_MIN, ExamsReport, Figure, QUESTIONS_MIN, Report, ReportRow};
 use protocol::time::Instant;
 use results::listed::day;
-use rust_xlsxwriter::{Color, Format, Workbook, Worksheet, XlsxError};
+use rust_xlsxwriter::{Color, Format, FormatAlign, Workbook, Worksheet, XlsxError};
 
 use crate::Error;
 
@@ -81,10 +81,14 @@ pub fn about_star() -> String {
 /// Marks a figure that rests on too few answers with a star. It stays a number, so that formulas can use it.
 fn number(figure: &Figure, pattern: &str) -> Format {
     if !figure.is_too_few {
-        return Format::new().set_num_format(pattern);
+        return centred().set_num_format(pattern);
     }
     let starred: Vec<_> = pattern.split(';').map(|part| format!("{part}\"*\"")).collect();
-    Format::new().set_num_format(starred.join(";")).set_italic()
+    centred().set_num_format(starred.join(";")).set_italic()
+}
+
+fn centred() -> Format {
+    Format::new().set_align(FormatAlign::Center)
 }
 
 fn shaded(figure: &Figure) -> Format {
@@ -95,11 +99,20 @@ fn shaded(figure: &Figure) -> Format {
     }
 }
 
-fn header<'a>(sheet: &mut Worksheet, names: impl Iterator<Item = &'a str>) -> Result<(), XlsxError> {
-    let bold = Format::new().set_bold().set_text_wrap();
+/// The first `texts` columns have words, and the others are centred.
+fn header<'a>(
+    sheet: &mut Worksheet,
+    texts: u16,
+    names: impl Iterator<Item = &'a str>,
+) -> Result<(), XlsxError> {
     for (column, name) in (0..).zip(names) {
-        sheet.set_column_width(column, if column == 0 { 28 } else { 15 })?;
-        sheet.write_string_with_format(0, column, name, &bold)?;
+        let (format, width) = if column < texts {
+            (Format::new(), 24)
+        } else {
+            (centred(), 15)
+        };
+        sheet.set_column_width(column, if column == 0 { 40 } else { width })?;
+        sheet.write_string_with_format(0, column, name, &format.set_bold().set_text_wrap())?;
     }
     sheet.set_landscape().set_print_fit_to_pages(1, 0);
     sheet.set_repeat_rows(0, 0)?.set_freeze_panes(1, 1).map(drop)
@@ -124,7 +137,8 @@ fn table(
 ) -> Result<(), XlsxError> {
     header(
         sheet,
-        ["Group", "Detail", "People", "Weakest"]
+        3,
+        ["Group", "Detail", "Weakest", "People"]
             .into_iter()
             .chain(column_names(report)),
     )?;
@@ -132,8 +146,8 @@ fn table(
     for (name, row) in named_rows(report) {
         line += 1;
         sheet.write_row(line, 0, [name, &detail(row)])?;
-        sheet.write_number(line, 2, row.total.people)?;
-        sheet.write_string(line, 3, report.weakest_of(row).unwrap_or_default())?;
+        sheet.write_string(line, 2, report.weakest_of(row).unwrap_or_default())?;
+        sheet.write_number_with_format(line, 3, row.total.people, &centred())?;
         for (column, figure) in (4..).zip(cells(row)) {
             if let Some((value, format)) = figure.as_ref().map(&value) {
                 sheet.write_number_with_format(line, column, value, &format)?;
@@ -150,15 +164,20 @@ fn figures(sheet: &mut Worksheet, report: &Report) -> Result<(), XlsxError> {
     } else {
         &["Share, %"]
     };
-    header(sheet, first.into_iter().chain(last.iter().copied()))?;
-    let (mut line, tenths) = (0, Format::new().set_num_format("0.0"));
+    header(sheet, 3, first.into_iter().chain(last.iter().copied()))?;
+    let (mut line, tenths) = (0, centred().set_num_format("0.0"));
     for (name, row) in named_rows(report) {
         for (topic, figure) in column_names(report).zip(cells(row)) {
             let Some(figure) = figure else { continue };
             line += 1;
             sheet.write_row(line, 0, [name, &detail(row), topic])?;
-            sheet.write_row(line, 3, [figure.people, figure.questions])?;
-            sheet.write_string(line, 5, if figure.is_too_few { "yes" } else { "no" })?;
+            sheet.write_row_with_format(line, 3, [figure.people, figure.questions], &centred())?;
+            sheet.write_string_with_format(
+                line,
+                5,
+                if figure.is_too_few { "yes" } else { "no" },
+                &centred(),
+            )?;
             let values = [Some(figure.percent), figure.before, figure.gain()];
             for (column, value) in (6..).zip(values.into_iter().flatten()) {
                 sheet.write_number_with_format(line, column, value, &tenths)?;
@@ -173,6 +192,7 @@ fn figures(sheet: &mut Worksheet, report: &Report) -> Result<(), XlsxError> {
 fn about(sheet: &mut Worksheet, found: &ExamsReport) -> Result<(), XlsxError> {
     header(
         sheet,
+        4,
         ["Test or exam", "Short name", "District", "Day"].into_iter(),
     )?;
     sheet

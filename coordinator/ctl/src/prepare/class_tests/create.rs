@@ -31,18 +31,7 @@ use crate::{
 
 pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let (listed, file) = people(&options, &Electives::new())?;
-    let remarks = &file.remarks;
-    warn_of(output, "several people have the same name", &remarks.namesakes);
-    warn_of(
-        output,
-        "left out, because it stands below the list",
-        &remarks.footer,
-    );
-    warn_of(
-        output,
-        "taken, though perhaps a heading or a signature",
-        &remarks.doubted,
-    );
+    warn_of_list(output, &file);
     let mut body = request(&options, listed)?;
     let plan = client.call(CheckClassTest { body: body.clone() }).await?;
     warn_of(output, "not read", &file.not_read(&plan));
@@ -101,6 +90,16 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
         created.plan.name
     ));
     Ok(())
+}
+
+fn warn_of_list(output: &Output, ClassFile { remarks, .. }: &ClassFile) {
+    for (what, all) in [
+        ("several people have the same name", &remarks.namesakes),
+        ("left out, because it stands below the list", &remarks.footer),
+        ("taken, though perhaps a heading or a signature", &remarks.doubted),
+    ] {
+        warn_of(output, what, all);
+    }
 }
 
 fn warn_of(output: &Output, what: &str, all: &[impl std::borrow::Borrow<str>]) {

@@ -151,7 +151,7 @@ pub(crate) struct CreateOptions {
     /// Let the draw take used questions, if the others are too few
     #[arg(long, requires = "blueprint")]
     pub(super) reuse: bool,
-    /// Which key is right where a file that is drawn from differs from an earlier test's key correction
+    /// The key to keep if you corrected one in an earlier test and the file has another
     #[arg(long, value_name = "WHICH", requires_all = ["file", "blueprint"])]
     pub(super) keep_key: Option<KeptKey>,
     /// Do not ask before a file that is drawn from replaces its bank's file

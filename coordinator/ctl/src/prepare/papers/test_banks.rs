@@ -32,7 +32,7 @@ pub(crate) enum BankCommand {
     Keep {
         #[command(flatten)]
         file: Box<FileOptions>,
-        /// Which key is right where the file differs from a test's key correction
+        /// The key to keep if you corrected one in a test and the file has another
         #[arg(long, value_name = "WHICH")]
         keep_key: Option<KeptKey>,
     },

@@ -22,7 +22,7 @@ const ENTRIES_MAX: usize = 1_000_000;
 const DISTRICTS: usize = 0;
 const BATCHES: usize = 1;
 
-/// Who one entry of an exam is, and in which groups.
+/// One candidate in one exam: what identifies them across exams, and the groups that they belong to.
 #[derive(Debug)]
 pub struct Member<'a> {
     pub listing: Listing<'a>,

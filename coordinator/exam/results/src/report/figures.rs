@@ -30,7 +30,7 @@ pub struct Report {
     pub everybody: Option<ReportRow>,
     /// The groups, the weakest first. Those with too few answers follow.
     pub groups: Vec<ReportRow>,
-    /// Who is in the exams' lists and in no figure.
+    /// The numbers of listed people whom the report leaves out, by reason.
     pub left_out: LeftOut,
     /// The number of people whose first and last exam had different questions.
     pub with_other_questions: u32,

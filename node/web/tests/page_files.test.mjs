@@ -8,6 +8,8 @@ const hashOf = (text) => createHash("sha256").update(text).digest("hex").slice(0
 const listOf = (texts) => JSON.stringify({ all: Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, hashOf(text)])) });
 const list = listOf({ "one.js": "", "two.js": "" });
 const ordinary = globalThis.fetch;
+// WebCrypto hashes on another thread, which the mocked time does not wait for.
+mock.method(crypto.subtle, "digest", async (_, bytes) => Uint8Array.from(createHash("sha256").update(new Uint8Array(bytes)).digest()).buffer);
 afterEach(() => {
   globalThis.fetch = ordinary;
   mock.timers.reset();
@@ -35,6 +37,7 @@ async function passing(coming) {
     mock.timers.tick(100);
     await new Promise((resolve) => setImmediate(resolve));
   }
+  assert.equal(ended.length, 1, "it did not end within 30 seconds");
   return coming;
 }
 

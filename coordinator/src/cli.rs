@@ -217,6 +217,7 @@ pub(crate) fn init_for_test(
     names: &[&str],
 ) -> Result<()> {
     init::run(&init::Init {
+        zone: None,
         place: place::MachineArguments {
             data: data.to_owned(),
             link_address: "127.0.0.1:0".into(),

@@ -259,6 +259,7 @@ pub(crate) fn copies_in(directory: &Path) -> (Copies, Arc<Mutex<Vec<Frame>>>) {
 /// Returns empty attempts over a new log, which closes when `tasks` shuts down.
 pub(crate) fn attempts_in(directory: &Path, node: NodeId, time: &DistrictTime, tasks: &Tasks) -> Attempts {
     let opening = Opening {
+        zone: &protocol::zone::Zone::INDIA,
         directory: &directory.join("answers"),
         node,
         now: time.now(),

@@ -30,6 +30,7 @@ use crate::{
     site::SiteInfo,
     sitting::Sitting,
     time::Instant,
+    zone::Zone,
 };
 
 /// The first link version in which a node reads [`Document::Gate`], [`Document::Check`] and [`Document::Withdrawal`],
@@ -70,6 +71,9 @@ pub const LANGUAGES_SINCE: u16 = 14;
 /// The first link version in which a node reads [`Document::Test`] and [`Document::RetiredTests`]. An older node gets no
 /// document of an examiner's test.
 pub const TESTS_SINCE: u16 = 16;
+
+/// The first link version in which a node reads [`Document::Zone`].
+pub const ZONE_SINCE: u16 = 16;
 
 /// A document with its revision in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -180,6 +184,8 @@ pub enum Document {
     Test(ExamId, TestNotice) = 28,
     /// The rule by which a node finds the tests that it no longer needs.
     RetiredTests(RetiredTests) = 29,
+    /// The installation's time zone. A node without this document uses India's. Sent since link version [`ZONE_SINCE`].
+    Zone(Zone) = 30,
 }
 
 /// The identity of a document. A newer document replaces an older one with the same key.
@@ -244,6 +250,8 @@ pub enum DocumentKey {
     Test(ExamId) = 26,
     /// The tests that the nodes no longer need.
     RetiredTests = 27,
+    /// The installation's time zone.
+    Zone = 28,
 }
 
 impl Document {
@@ -278,6 +286,7 @@ impl Document {
             Self::Languages(paper, _) => DocumentKey::Languages(*paper),
             Self::Test(exam, _) => DocumentKey::Test(*exam),
             Self::RetiredTests(_) => DocumentKey::RetiredTests,
+            Self::Zone(_) => DocumentKey::Zone,
         }
     }
 
@@ -310,6 +319,7 @@ impl Document {
             | Self::Lock(_) => EXAMS_SINCE,
             Self::Languages(..) => LANGUAGES_SINCE,
             Self::Test(..) | Self::RetiredTests(_) => TESTS_SINCE,
+            Self::Zone(_) => ZONE_SINCE,
         }
     }
 

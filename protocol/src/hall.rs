@@ -75,7 +75,8 @@ pub struct HallCodes {
     pub generations: BTreeMap<(HallId, Day), u32>,
 }
 
-/// A calendar day in Indian Standard Time, counted from 1970-01-01.
+/// A calendar day, counted from 1970-01-01. Convert instants with the installation's [`Zone`](crate::zone::Zone),
+/// because this type's own methods assume India's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Day(pub i64);
@@ -89,17 +90,17 @@ impl FromIterator<((HallId, Day), u32)> for HallCodes {
 }
 
 impl Day {
-    /// Returns the day that contains `at`.
+    /// Returns the day in India that contains `at`.
     pub fn of(at: Instant) -> Self {
         Self(at.0.saturating_add(india::OFFSET_MS).div_euclid(DAY_MS))
     }
 
-    /// Returns the day's first instant.
+    /// Returns the day's first instant in India.
     pub fn begins(self) -> Instant {
         Instant(self.0.saturating_mul(DAY_MS).saturating_sub(india::OFFSET_MS))
     }
 
-    /// Returns every day that overlaps the period from `from` to `to`, inclusive.
+    /// Returns every day in India that overlaps the period from `from` to `to`, inclusive.
     pub fn between(from: Instant, to: Instant) -> impl Iterator<Item = Self> {
         (Self::of(from).0..=Self::of(to).0).map(Self)
     }

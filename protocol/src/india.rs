@@ -1,4 +1,5 @@
-//! Indian Standard Time, which defines calendar days and in which all times are shown.
+//! Indian Standard Time, which is the default [`Zone`](crate::zone::Zone). Stored wording and the names of backups
+//! use it in every installation.
 
 /// The zone's name in the IANA time zone database.
 pub const ZONE: &str = "Asia/Kolkata";

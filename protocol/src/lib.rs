@@ -66,6 +66,7 @@ pub mod watermark;
 pub mod wire;
 pub mod witness;
 pub mod wording;
+pub mod zone;
 
 #[cfg(test)]
 mod golden;

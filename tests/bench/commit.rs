@@ -197,6 +197,7 @@ impl Running {
         let settings = log::Settings::default();
         let store = store::Settings::default();
         let opening = Opening {
+            zone: &protocol::zone::Zone::INDIA,
             directory,
             node: NodeId(node),
             now: protocol::time::Instant(1),

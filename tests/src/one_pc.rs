@@ -106,6 +106,7 @@ impl Pc {
             .arg("--data")
             .arg(&self.data)
             .args(flags)
+            .env("TZ", "UTC")
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)

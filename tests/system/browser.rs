@@ -7,6 +7,7 @@ mod hall;
 mod look;
 mod order;
 mod portal;
+mod zones;
 
 use std::{collections::BTreeMap, process::Stdio};
 

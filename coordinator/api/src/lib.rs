@@ -89,6 +89,7 @@ pub use prepare::{
     sittings::{CreateSitting, PlanWarning, PlannedSitting, SittingRow},
 };
 pub use problem::ProblemBody;
+pub use protocol::zone::HEADER as ZONE_HEADER;
 
 /// The maximum size of a file in a request body, such as a roster, a paper or a part of a log.
 pub const UPLOAD_BYTES_MAX: usize = 64 * 1024 * 1024;

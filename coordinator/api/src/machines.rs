@@ -1,5 +1,5 @@
 //! Operations for the cluster's engineer: districts, nodes and coordinators, their TLS certificates and logs, upgrades,
-//! and one-PC installations.
+//! the time zone, and one-PC installations.
 
 pub mod backups;
 pub mod districts;
@@ -11,3 +11,4 @@ pub mod one_pc;
 pub(crate) mod tls;
 pub(crate) mod upgrade;
 pub(crate) mod web_certificates;
+pub mod zone;

@@ -9,7 +9,7 @@ use crate::{
     by_batch::roster,
     close::{closings, endings, screening},
     exam_day::{amendments, cases, deliveries, halls, monitoring, overview, readiness},
-    machines::{backups, districts, lan, logs, members, one_pc},
+    machines::{backups, districts, lan, logs, members, one_pc, zone},
     mark::{marks, stored_scores},
     prepare::{
         allotment, banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
@@ -30,7 +30,7 @@ where
     V: sittings::Visitor + stored_scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
-    V: endings::Visitor,
+    V: endings::Visitor + zone::Visitor,
     V: examiners::Visitor + reports::Visitor,
     V: board::Visitor + roster::Visitor + banks::Visitor + test_banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
@@ -43,6 +43,7 @@ where
     readiness::Visitor::visit_all(visitor);
     members::Visitor::visit_all(visitor);
     lan::Visitor::visit_all(visitor);
+    zone::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
     roster::Visitor::visit_all(visitor);
     candidates::Visitor::visit_all(visitor);

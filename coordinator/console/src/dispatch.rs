@@ -83,7 +83,11 @@ pub(crate) fn router(site: &Site, routes: Vec<Route>, page: PageFiles) -> Router
             } else {
                 Reader::Board
             };
-            texts::READER.scope(Cell::new(reader), site.serve(route, request))
+            let zone = site.service.zone();
+            crate::format::ZONE.scope(
+                zone,
+                texts::READER.scope(Cell::new(reader), site.serve(route, request)),
+            )
         };
         router = router.route(spec.path, on(method, serve));
     }

@@ -134,10 +134,14 @@ impl Form {
         }
     }
 
-    /// Parses a field as a date and time in India, and returns milliseconds since 1970.
+    /// Parses a field as a date and time in the installation's zone, and returns milliseconds since 1970.
     pub(crate) fn time(&self, name: &str) -> Result<i64, ServiceError> {
-        format::parse_time(&self.text(name))
-            .ok_or_else(|| ServiceError::bad_request(t("form.field_name_needs_date").with("name", name)))
+        format::parse_time(&self.text(name)).map_err(|error| match error {
+            protocol::zone::LocalTimeError::Unreadable => {
+                ServiceError::bad_request(t("form.field_name_needs_date").with("name", name))
+            }
+            error => ServiceError::bad_request(error.to_string()),
+        })
     }
 
     /// Returns the non-empty lines of a text area, trimmed.

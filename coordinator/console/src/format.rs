@@ -1,24 +1,27 @@
-//! Formats numbers, times and sentences for the board: Indian digit grouping, and Indian time without seconds.
+//! Formats numbers, times and sentences for the board: Indian digit grouping, and times in the installation's zone,
+//! without seconds.
 
-use jiff::{Timestamp, civil::DateTime, tz::Offset};
 use ops_api::close::differences::Attention;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use protocol::india;
+use protocol::{
+    time::Instant,
+    zone::{LocalTimeError, Zone},
+};
 
 use crate::{advice, texts::t};
 
-fn offset() -> Offset {
-    Offset::from_seconds(india::OFFSET_SECONDS).expect("5.5 hours are a valid offset")
+tokio::task_local! {
+    /// The installation's time zone. It is set for each request.
+    pub(crate) static ZONE: Zone;
+}
+
+pub(crate) fn zone() -> Zone {
+    ZONE.try_with(Clone::clone).unwrap_or_default()
 }
 
 /// Parses the format of [`Millis::input`] into milliseconds since 1970.
-pub(crate) fn parse_time(text: &str) -> Option<i64> {
-    Some(
-        offset()
-            .to_timestamp(text.parse::<DateTime>().ok()?)
-            .ok()?
-            .as_millisecond(),
-    )
+pub(crate) fn parse_time(text: &str) -> Result<i64, LocalTimeError> {
+    Ok(zone().parse(text)?.0)
 }
 
 pub(crate) trait Grouped: ToString {
@@ -39,12 +42,8 @@ impl Grouped for usize {}
 /// Formatting for a number of milliseconds, which is either a time since 1970 or a duration.
 pub(crate) trait Millis: Copy + TryInto<i64> {
     fn formatted(self, format: &str) -> String {
-        let at = self
-            .try_into()
-            .ok()
-            .and_then(|ms| Timestamp::from_millisecond(ms).ok());
-        at.map(|at| offset().to_datetime(at).strftime(format).to_string())
-            .unwrap_or_default()
+        let at = self.try_into().map(|ms| zone().format(Instant(ms), format));
+        at.unwrap_or_default()
     }
 
     fn clock(self) -> String {
@@ -202,7 +201,7 @@ mod tests {
             [0u64, 999, 1_000, 24_720, 1_236_000].map(|count| count.grouped()),
             ["0", "999", "1,000", "24,720", "12,36,000"]
         );
-        assert_eq!(parse_time("1970-01-01T05:31"), Some(60_000));
+        assert_eq!(parse_time("1970-01-01T05:31"), Ok(60_000));
         assert_eq!(
             [60_000i64.near(0), 86_400_000i64.near(0)],
             ["05:31", "2 Jan, 05:30"]

@@ -7,6 +7,7 @@
 mod advice;
 mod archive;
 mod assets;
+pub(crate) mod blocking;
 mod chart;
 mod context;
 mod counts;
@@ -28,12 +29,13 @@ pub use listeners::{ConsoleSettings, start};
 mod prelude {
     pub(crate) use askama::Template;
     pub(crate) use ops_api::Permission;
-    pub(crate) use service::{ServiceError, blocking};
+    pub(crate) use service::ServiceError;
 
     pub(crate) use super::{
+        blocking,
         context::Context,
         form::Form,
-        format::{Grouped, Millis, Words},
+        format::{Grouped, Millis, Words, zone},
         reply::{PageResult, Reply},
         texts::{Text, t},
     };

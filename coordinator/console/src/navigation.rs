@@ -151,7 +151,7 @@ fn section_of(cx: &Context, parts: &[&str]) -> String {
             ..,
         ] => EXAMS.into(),
         ["candidates", "roster" | "cards", ..] => BATCHES.into(),
-        ["readiness" | "portal", ..] => "/machines".into(),
+        ["readiness" | "portal" | "zone", ..] => "/machines".into(),
         [first, ..] => format!("/{first}"),
         [] => String::new(),
     }

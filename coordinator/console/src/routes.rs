@@ -13,7 +13,7 @@ use crate::{
         close::closings,
         exam_day::{amendments, cases, halls, readiness, today, troubled_venues},
         examiners,
-        machines::{invitations, members, one_pc},
+        machines::{invitations, members, one_pc, zone},
         mark::{exam_marking, marks, stored_scores, student_essays},
         prepare::{
             applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
@@ -322,6 +322,8 @@ fn the_debarred() -> Vec<Route> {
 
 fn the_portal() -> Vec<Route> {
     routes! {
+        Get "/zone", machines::zone::SetZone => zone::page;
+        Post "/zone", machines::zone::SetZone => zone::change;
         Get "/board", prepare::board::SetBoard => board::page;
         Post "/board", prepare::board::SetBoard => board::save;
         Get "/portal", publish::portal::ListPortals => portal::page;

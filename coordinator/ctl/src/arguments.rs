@@ -183,6 +183,9 @@ pub(super) enum Command {
     /// The time of an installation on one PC
     #[command(subcommand)]
     Clock(super::machines::clock::ClockCommand),
+    /// The installation's time zone
+    #[command(subcommand)]
+    Zone(super::machines::zone::ZoneCommand),
     /// Candidates' receipts
     #[command(subcommand)]
     Receipt(ReceiptCommand),

@@ -14,15 +14,18 @@ use std::{
 use bytes::Bytes;
 use ops_api::{
     BodyKind, CA_HEADER, COORDINATORS_HEADER, Call, Method, OFFICER_HEADER, Operation, Parameters,
-    ProblemBody, REMOVED, Spec, download,
+    ProblemBody, REMOVED, Spec, ZONE_HEADER, download,
     dry_run::{self, Forecast},
+    machines::zone::GetZone,
 };
+use protocol::{time::Instant, zone::Zone};
 use reqwest::{Response, Url, header};
 use serde::de::DeserializeOwned;
 
 use super::{
     client::{context::Context, discovery::Discovery, upload::Upload},
     failure::Failure,
+    times,
 };
 
 /// The start of the message with which every version answers an unknown path. The problem's type is the same as for a
@@ -86,11 +89,22 @@ impl Client {
     }
 
     fn note(&self, response: &Response) {
+        let zone = response.headers().get(ZONE_HEADER);
+        let zone = zone.and_then(|name| Zone::named(name.to_str().ok()?, Instant(times::now_ms())).ok());
+        times::show_in(zone.unwrap_or_default());
         let mark = response.headers().get(CA_HEADER);
         self.lock().ca_mark = mark.and_then(|value| Some(value.to_str().ok()?.to_owned()));
         let listed = response.headers().get(COORDINATORS_HEADER);
         if let Some(listed) = listed.and_then(|value| value.to_str().ok()) {
             self.lock().listed = listed.split(' ').map(str::to_owned).collect();
+        }
+    }
+
+    /// Asks for the installation's time zone. A centre up to version 0.7.0 does not know the request, and has India's.
+    pub(super) async fn zone(&self) -> Result<Zone, Failure> {
+        match self.call(GetZone {}).await {
+            Err(Failure::Refused(problem)) if problem.status == 404 => Ok(Zone::INDIA),
+            answer => answer,
         }
     }
 

@@ -69,6 +69,7 @@ pub fn exit_code_with(
         }
     };
     let output = Output::new(arguments.json);
+    times::show_in(protocol::zone::Zone::INDIA);
     let offline = run_offline(&arguments.command, page, &output);
     let needs_centre = offline.is_none();
     if needs_centre && let Some(why) = refusal() {
@@ -206,6 +207,7 @@ async fn dispatch(
         Command::Objection(command) => publish::objections::run(command, client, output).await,
         Command::Log(command) => machines::logs::run(command, client, output).await,
         Command::Clock(command) => machines::clock::run(command, client, output).await,
+        Command::Zone(command) => machines::zone::run(command, client, output).await,
         Command::Cluster(command) => machines::cluster::run(command, context, client, output).await,
         Command::Login { name } => access::login::login(name, session, client, output).await,
         Command::Logout => access::login::logout(session, client, output).await,

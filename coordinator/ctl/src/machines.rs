@@ -1,4 +1,4 @@
-//! The engineer's commands: `district`, `node`, `coordinator`, `cluster`, `ca`, `web`, `log`, `upgrade`, `clock` and `capacity`.
+//! The engineer's commands: `district`, `node`, `coordinator`, `cluster`, `ca`, `web`, `log`, `upgrade`, `clock`, `zone` and `capacity`.
 
 pub(crate) mod capacity;
 pub(crate) mod clock;
@@ -9,3 +9,4 @@ pub(crate) mod logs;
 pub(crate) mod members;
 pub(crate) mod tls;
 pub(crate) mod web_certificates;
+pub(crate) mod zone;

@@ -1,7 +1,24 @@
-//! Parses the times that people type (`now`, `+30m`, `11:00`, RFC 3339), and formats times in Indian Standard Time.
+//! Parses the times that people type (`now`, `+30m`, `11:00`, a date with a time), and formats times.
+//!
+//! Both use the installation's time zone. A command that asks no main server prints India's time.
 
-use jiff::{SignedDuration, Timestamp, Zoned, civil::Time, tz::TimeZone};
-use protocol::india;
+use std::cell::RefCell;
+
+use jiff::{
+    SignedDuration, Timestamp,
+    civil::{DateTime, Time},
+};
+use protocol::{
+    time::Instant,
+    zone::{LocalTimeError, Zone},
+};
+
+use crate::failure::Failure;
+
+thread_local! {
+    /// The zone that the centre's last response named. Each command runs on one thread.
+    static SHOWN_ZONE: RefCell<Zone> = const { RefCell::new(Zone::INDIA) };
+}
 
 /// A time as it is given on the command line, possibly relative to a reference time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -9,27 +26,39 @@ pub(super) enum Moment {
     /// A duration after the reference time. The reference is usually now; for a sitting's close, it is the opening.
     After(SignedDuration),
     Now,
-    /// A time of day in India, on the day of the reference time.
+    /// A time of day, on the day of the reference time.
     OfDay(Time),
+    /// A date and a time of day, without an offset.
+    Local(DateTime),
     /// An instant that was given with its offset.
     At(Timestamp),
 }
 
 impl Moment {
     /// Returns the time in milliseconds since the epoch, with `from_ms` as the reference time.
-    pub(super) fn resolve_ms(self, from_ms: i64) -> i64 {
-        match self {
-            Self::After(wait) => from_ms.saturating_add(i64::try_from(wait.as_millis()).unwrap_or(i64::MAX)),
-            Self::Now => now_ms(),
-            Self::OfDay(time) => in_india(from_ms)
-                .and_then(|day| day.with().time(time).build().ok())
-                .map_or(from_ms, |at| at.timestamp().as_millisecond()),
-            Self::At(instant) => instant.as_millisecond(),
-        }
+    pub(super) fn resolve_ms(self, zone: &Zone, from_ms: i64) -> Result<i64, Failure> {
+        let local = match self {
+            Self::After(wait) => {
+                return Ok(from_ms.saturating_add(i64::try_from(wait.as_millis()).unwrap_or(i64::MAX)));
+            }
+            Self::Now => return Ok(now_ms()),
+            Self::At(instant) => return Ok(instant.as_millisecond()),
+            Self::OfDay(time) => format!("{}T{time}", zone.format(Instant(from_ms), "%Y-%m-%d")),
+            Self::Local(typed) => typed.to_string(),
+        };
+        zone.parse(&local).map(|at| at.0).map_err(|error| {
+            let is_repeated = matches!(error, LocalTimeError::Repeated(_));
+            let or_else = if is_repeated {
+                ", or add its offset from UTC"
+            } else {
+                ""
+            };
+            Failure::Usage(format!("{error}{or_else}"))
+        })
     }
 }
 
-/// Parses `now`, `+30m`, `11:00` or an RFC 3339 time.
+/// Parses `now`, `+30m`, `11:00`, `2027-01-31T09:00` or an RFC 3339 time.
 pub(super) fn moment(text: &str) -> Result<Moment, String> {
     if text == "now" {
         return Ok(Moment::Now);
@@ -40,11 +69,17 @@ pub(super) fn moment(text: &str) -> Result<Moment, String> {
     if let Ok(time) = Time::strptime("%H:%M", text) {
         return Ok(Moment::OfDay(time));
     }
-    text.parse().map(Moment::At).map_err(|_| {
-        format!(
-            "`{text}` is not a time; write now, +30m, 14:00, or 2027-01-31T09:00:00+05:30 (with its offset)"
-        )
-    })
+    let local = || {
+        text.parse()
+            .ok()
+            .filter(|_| text.contains(':'))
+            .map(Moment::Local)
+    };
+    text.parse()
+        .ok()
+        .map(Moment::At)
+        .or_else(local)
+        .ok_or_else(|| format!("`{text}` is not a time; write now, +30m, 14:00, or 2027-01-31T09:00"))
 }
 
 /// Parses a duration such as `60m` or `1h30m` into milliseconds, which must not be zero.
@@ -79,26 +114,27 @@ pub(super) fn length(ms: i64) -> String {
     format!("{:#}", SignedDuration::from_secs(ms / 1000))
 }
 
-/// Formats a time with its date, in Indian Standard Time.
+/// Formats a time with its date.
 pub(super) fn shown(ms: i64) -> String {
-    formatted(ms, "%d %b %Y %H:%M:%S IST")
+    formatted(ms, "%d %b %Y %H:%M:%S %Z")
 }
 
-/// Formats a time of day, in Indian Standard Time.
+/// Formats a time of day.
 pub(super) fn clock(ms: i64) -> String {
     formatted(ms, "%H:%M:%S")
 }
 
 fn formatted(ms: i64, format: &str) -> String {
-    in_india(ms).map_or_else(|| format!("{ms} ms"), |at| at.strftime(format).to_string())
+    SHOWN_ZONE.with_borrow(|zone| zone.format(Instant(ms), format))
 }
 
-fn in_india(ms: i64) -> Option<Zoned> {
-    Some(
-        Timestamp::from_millisecond(ms)
-            .ok()?
-            .to_zoned(TimeZone::get(india::ZONE).ok()?),
-    )
+/// Returns the zone in which this thread formats times.
+pub(super) fn shown_zone() -> Zone {
+    SHOWN_ZONE.with_borrow(Clone::clone)
+}
+
+pub(super) fn show_in(zone: Zone) {
+    SHOWN_ZONE.set(zone);
 }
 
 pub(super) fn now_ms() -> i64 {
@@ -106,9 +142,9 @@ pub(super) fn now_ms() -> i64 {
     daemon::SystemClock.wall_ms()
 }
 
-/// Returns today's date in India, such as `2027-01-31`.
-pub(super) fn today() -> String {
-    formatted(now_ms(), "%Y-%m-%d")
+/// Returns today's date, such as `2027-01-31`.
+pub(super) fn today(zone: &Zone) -> String {
+    zone.format(Instant(now_ms()), "%Y-%m-%d")
 }
 
 #[cfg(test)]
@@ -118,9 +154,21 @@ mod tests {
     #[test]
     fn a_close_counts_from_the_opening_and_an_offset_is_heeded() {
         assert_eq!(moment("now"), Ok(Moment::Now));
-        assert_eq!(moment("06:30").unwrap().resolve_ms(7), 3_600_000);
-        assert_eq!(moment("+2h").unwrap().resolve_ms(1_000), 7_201_000);
-        assert_eq!(moment("1970-01-01T05:30:01+05:30").unwrap().resolve_ms(0), 1_000);
+        assert_eq!(
+            moment("06:30").unwrap().resolve_ms(&Zone::INDIA, 7).unwrap(),
+            3_600_000
+        );
+        assert_eq!(
+            moment("+2h").unwrap().resolve_ms(&Zone::INDIA, 1_000).unwrap(),
+            7_201_000
+        );
+        assert_eq!(
+            moment("1970-01-01T05:30:01+05:30")
+                .unwrap()
+                .resolve_ms(&Zone::INDIA, 0)
+                .unwrap(),
+            1_000
+        );
         assert!(moment("tomorrow").unwrap_err().contains("now, +30m"));
         assert_eq!(duration_ms("1h30m"), Ok(5_400_000));
         assert!(duration_ms("0s").is_err());
@@ -130,9 +178,22 @@ mod tests {
     }
 
     #[test]
-    fn the_zone_and_the_fixed_offset_agree() {
-        for ms in [1_800_000_000_000, 1_815_000_000_000] {
-            assert_eq!(in_india(ms).unwrap().offset().seconds(), india::OFFSET_SECONDS);
-        }
+    fn a_time_without_an_offset_is_in_the_installations_zone() {
+        let berlin = Zone::named("Europe/Berlin", Instant(0)).unwrap();
+        let resolve = |text: &str, from_ms| moment(text).unwrap().resolve_ms(&berlin, from_ms);
+        let at = |text| resolve(text, 0).unwrap();
+        assert_eq!(at("2027-03-28T09:00"), at("2027-03-28T07:00:00Z"));
+        assert_eq!(at("2027-03-27 09:00"), at("2027-03-27T08:00:00Z"));
+        assert_eq!(
+            resolve("09:00", at("2027-03-27T23:30:00Z")).unwrap(),
+            at("2027-03-28T07:00:00Z")
+        );
+        let refused = |text| resolve(text, at("2027-03-28T09:00")).unwrap_err().to_string();
+        assert!(refused("02:30").contains("does not exist"));
+        assert!(refused("2027-10-31T02:30").ends_with("add its offset from UTC"));
+        assert!(moment("2027-03-28").is_err());
+        let autumn = at("2027-10-31T02:30+01:00");
+        show_in(berlin);
+        assert_eq!(shown(autumn), "31 Oct 2027 02:30:00 CET");
     }
 }

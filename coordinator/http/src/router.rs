@@ -18,7 +18,7 @@ use daemon::blocking::blocking_stream;
 use futures::future::BoxFuture;
 use ops_api::{
     CA_HEADER, COORDINATORS_HEADER, Download, Method, OFFICER_HEADER, Output, Parameters, Permission, Reply,
-    Spec, Visit, WARNINGS_HEADER, download::JSON, dry_run, operations,
+    Spec, Visit, WARNINGS_HEADER, ZONE_HEADER, download::JSON, dry_run, operations,
 };
 use service::{Caller, Credentials, Handler, Service, ServiceError};
 
@@ -117,6 +117,9 @@ impl Route {
         if !matches!(self.spec.permission, Permission::Anyone | Permission::Host) {
             set_header(&mut response, COORDINATORS_HEADER, service.urls().join(" "));
             set_header(&mut response, CA_HEADER, service.ca_mark().unwrap_or_default());
+        }
+        if let Some(zone) = Some(service.zone()).filter(|zone| !zone.is_india()) {
+            set_header(&mut response, ZONE_HEADER, zone.to_string());
         }
         Ok(response)
     }

@@ -89,7 +89,14 @@ impl PublicSite {
             Route::Api(route) => {
                 let address = self.forwarded_for(&head.headers).unwrap_or(peer.address);
                 let done = visitors::respond(self, route, head, body, address).await;
-                done.unwrap_or_else(|error| refusal::to_visitor(&self.portal, error))
+                let mut reply = done.unwrap_or_else(|error| refusal::to_visitor(&self.portal, error));
+                let zone = self.portal.snapshot().catalogue.board.zone();
+                if !zone.is_india()
+                    && let Ok(name) = HeaderValue::from_str(zone.name())
+                {
+                    reply.headers_mut().insert(protocol::zone::HEADER, name);
+                }
+                reply
             }
         }
     }

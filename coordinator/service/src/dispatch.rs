@@ -64,7 +64,11 @@ impl Service {
                 self.audit_reading(&caller, O::SPEC, &parameters).await;
                 Ok(output)
             }
-            Err(error) => Err(self.audit_refusal(&caller, O::SPEC, &parameters, error).await),
+            Err(error) => {
+                let mut error = self.audit_refusal(&caller, O::SPEC, &parameters, error).await;
+                error.message = self.zone().restate(&error.message);
+                Err(error)
+            }
         }
     }
 }

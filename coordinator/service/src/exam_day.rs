@@ -4,7 +4,7 @@
 pub(crate) mod amendments;
 pub(crate) mod board_days;
 pub(crate) mod cases;
-mod days;
+pub(crate) mod days;
 pub(crate) mod deliveries;
 pub(crate) mod halls;
 pub(crate) mod status;

@@ -13,3 +13,4 @@ pub(crate) mod one_pc;
 pub(crate) mod tls;
 mod upgrade;
 mod venue_nodes;
+pub(crate) mod zone;

@@ -132,6 +132,11 @@ impl Maintenance {
         }
         self.propose_with_retry("init", Command::FinishUpgrade { level: LEVEL })
             .await;
+        let zone = founding_file::read_zone(&self.data).context("founding-zone.json cannot be read")?;
+        if let Some(zone) = zone.filter(|_| self.centre.read(|state| state.zone_history().is_empty())) {
+            let command = state::SubjectCommand::Zone(state::zone::ZoneCommand::Found(zone));
+            self.propose_with_retry("init", Command::Subject(command)).await;
+        }
         if founding_file::is_one_pc(&self.data) && !self.centre.read(State::is_one_pc) {
             let command = state::SubjectCommand::OnePc(state::one_pc::OnePcCommand::Found);
             self.propose_with_retry("init", Command::Subject(command)).await;

@@ -170,7 +170,7 @@ fn others(status: &HostStatus, identity: &Identity, settings: &CoordinatorSettin
     ))?;
     let mut findings = Vec::from_iter(way.names("echo 'ADDRESS NAME' | sudo tee -a /etc/hosts"));
     findings.extend(way.lines(Finding::fault));
-    findings.push(way.clock());
+    findings.push(way.clock(&protocol::zone::Zone::INDIA));
     findings.extend(way.without_tcp(&limits).iter().map(|name| {
         let said = format!(
             "{name} cannot be reached at TCP {}, which offices without UDP need. See there who has the port:",

@@ -14,7 +14,11 @@ use ops_api::{
     access::officer_secret::token_hash,
     context_file::{CONTEXT_FILE, ContextFile},
 };
-use protocol::{hash::Hash, time::Instant};
+use protocol::{
+    hash::Hash,
+    time::Instant,
+    zone::{UnknownZone, Zone},
+};
 use state::Command;
 
 use super::place::MachineArguments;
@@ -33,9 +37,16 @@ pub(super) struct Init {
     /// The file with the main server's key; made if there is none. Keep it apart from the data directory and its backups
     #[arg(long, value_name = "FILE")]
     pub(super) cluster_key: PathBuf,
+    /// The time zone in which people read and type times, such as Europe/Berlin [default: Asia/Kolkata]
+    #[arg(long, value_parser = zone)]
+    pub(super) zone: Option<Zone>,
     /// For `pariksha serve`: one officer may approve alone
     #[arg(long, hide = true)]
     pub(super) one_pc: bool,
+}
+
+pub(super) fn zone(name: &str) -> Result<Zone, UnknownZone> {
+    Zone::named(name, Instant(SystemClock.wall_ms()))
 }
 
 pub(super) fn run(init: &Init) -> Result<()> {
@@ -77,6 +88,9 @@ pub(super) fn found(init: &Init) -> Result<PathBuf> {
     founding_file::write(&place.data, &founding)?;
     if init.one_pc {
         founding_file::mark_one_pc(&place.data)?;
+    }
+    if let Some(zone) = init.zone.as_ref().filter(|zone| !zone.is_india()) {
+        founding_file::write_zone(&place.data, zone)?;
     }
     make_identity(place, &ca, FOUNDER, now)?.save(&directory)?;
     let context = ContextFile {

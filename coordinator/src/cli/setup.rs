@@ -50,6 +50,9 @@ pub(super) struct Setup {
     /// For the first machine: the installation's name
     #[arg(long, value_name = "NAME", conflicts_with = "invitation")]
     cluster: Option<String>,
+    /// For the first machine: the time zone, such as Europe/Berlin [default: Asia/Kolkata]
+    #[arg(long, value_parser = init::zone, conflicts_with_all = ["invitation", "cluster_key"])]
+    zone: Option<protocol::zone::Zone>,
     /// For a further machine: a copy of the first one's /etc/pariksha/cluster.key
     #[arg(long, value_name = "FILE", conflicts_with = "cluster")]
     cluster_key: Option<PathBuf>,
@@ -114,6 +117,7 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
             place,
             cluster: said,
             cluster_key: KEY_FILE.into(),
+            zone: flags.zone.clone(),
             one_pc: false,
         })?;
         stdout::line(format_args!(
@@ -187,7 +191,7 @@ fn further(
     ))?;
     findings.add(way.names("sudo pariksha-coordinator setup --main-server ADDRESS:7400"));
     findings.add(way.lines(Finding::fault));
-    findings.add([way.clock()]);
+    findings.add([way.clock(&protocol::zone::Zone::INDIA)]);
     findings.add(way.token_finding("sudo parikshactl coordinator invite"));
     if way
         .token()

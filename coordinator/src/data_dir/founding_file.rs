@@ -4,7 +4,7 @@
 
 use std::{io, path::Path};
 
-use protocol::codec;
+use protocol::{codec, zone::Zone};
 use state::Command;
 use store::whole_file;
 
@@ -12,6 +12,21 @@ const FOUNDING_FILE: &str = "founding.bin";
 
 /// An empty file beside `founding.bin`, which exists if the cluster is founded on one PC.
 const ONE_PC_MARK: &str = "founding-one-pc";
+
+/// A file beside `founding.bin` with the cluster's time zone as JSON, unless that is India's.
+const ZONE_FILE: &str = "founding-zone.json";
+
+pub(crate) fn write_zone(data: &Path, zone: &Zone) -> io::Result<()> {
+    whole_file::create(&data.join(ZONE_FILE), &serde_json::to_vec(zone)?)
+}
+
+pub(crate) fn read_zone(data: &Path) -> io::Result<Option<Zone>> {
+    match std::fs::read(data.join(ZONE_FILE)) {
+        Ok(bytes) => Ok(Some(serde_json::from_slice(&bytes)?)),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    }
+}
 
 pub(crate) fn mark_one_pc(data: &Path) -> io::Result<()> {
     whole_file::create(&data.join(ONE_PC_MARK), b"")
@@ -35,8 +50,10 @@ pub(crate) fn read(data: &Path) -> io::Result<Option<Command>> {
 }
 
 pub(crate) fn remove(data: &Path) -> io::Result<()> {
-    if is_one_pc(data) {
-        std::fs::remove_file(data.join(ONE_PC_MARK))?;
+    for file in [ONE_PC_MARK, ZONE_FILE].map(|name| data.join(name)) {
+        if file.exists() {
+            std::fs::remove_file(file)?;
+        }
     }
     std::fs::remove_file(data.join(FOUNDING_FILE))
 }

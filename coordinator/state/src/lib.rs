@@ -75,7 +75,7 @@ pub use subjects::{
     access, banks, cases, class_lists, closings, countersigned, debarments, deliveries, departures,
     differences, exam, examiners, hall_codes, histories, incidents, irregularities, joint_draws, keys, lan,
     languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, shares, shifts,
-    shown_marks, sites, slips, test_banks, venues,
+    shown_marks, sites, slips, test_banks, venues, zone,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -161,6 +161,8 @@ pub enum SubjectCommand {
     ShownMarks(shown_marks::ShownMarksCommand) = 29,
     /// Records the IDs and further columns of a test's list.
     ClassLists(class_lists::ClassListCommand) = 30,
+    /// Sets the installation's time zone.
+    Zone(zone::ZoneCommand) = 31,
 }
 
 impl SubjectCommand {
@@ -197,6 +199,7 @@ impl SubjectCommand {
             Self::TestBanks(command) => command,
             Self::ShownMarks(command) => command,
             Self::ClassLists(command) => command,
+            Self::Zone(command) => command,
         }
     }
 }
@@ -233,6 +236,7 @@ storage::any_table::tables! {
         test_banks: test_banks::TestBanks = test_banks::TestBanks::new(),
         shown_marks: shown_marks::ShownMarks = shown_marks::ShownMarks::new(),
         class_lists: class_lists::ClassLists = class_lists::ClassLists::new(),
+        zones: zone::Zones = zone::Zones::new(),
     }
 }
 
@@ -269,6 +273,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     test_banks::golden,
     shown_marks::golden,
     class_lists::golden,
+    zone::golden,
 ];
 
 #[cfg(test)]

@@ -36,3 +36,4 @@ pub mod sites;
 pub mod slips;
 pub mod test_banks;
 pub mod venues;
+pub mod zone;

@@ -1,4 +1,5 @@
 // Calls the district's nodes: the one that answered last, then the others.
+import { noteZone } from "./texts.js";
 
 const ANSWER_WITHIN_MS = 4_000;
 /** After so long without any reply, the page suspects the certificate. */
@@ -86,5 +87,6 @@ async function exchange(url, init) {
   const { status, headers } = response;
   // A Wi-Fi portal answers in the node's place.
   if (headers.get("Content-Type")?.includes("html")) return null;
+  if (response.ok) noteZone(headers);
   return { status, value: status === 204 ? null : await (headers.get("Content-Type")?.includes("json") ? response.json() : response.blob()) };
 }

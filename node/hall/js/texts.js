@@ -1,4 +1,4 @@
-// The page's texts in three languages, and times as they are in India. All are loaded at once: the node may be gone later.
+// The page's texts in three languages, and times in the installation's zone. All are loaded at once: the node may be gone later.
 
 export const LANGUAGES = { en: "English", hi: "हिन्दी", mr: "मराठी" };
 
@@ -29,12 +29,31 @@ export function t(key, values = {}) {
   return (text ?? key).replace(/\{(\w+)\}/gu, (_, name) => String(values[name] ?? ""));
 }
 
+const INDIA = "Asia/Kolkata";
+let timeZone = localStorage.getItem("hall-zone") ?? INDIA;
+
+/**
+ * Takes the zone from a node's response, which names it unless it is India's. A browser that does not know the zone uses its own.
+ * @param {Headers} headers
+ */
+export function noteZone(headers) {
+  const named = headers.get("Pariksha-Zone") ?? INDIA;
+  if (named === timeZone) return;
+  try {
+    new Intl.DateTimeFormat("en", { timeZone: named }).format();
+    timeZone = named;
+  } catch {
+    ({ timeZone } = new Intl.DateTimeFormat().resolvedOptions());
+  }
+  localStorage.setItem("hall-zone", timeZone);
+}
+
 /** @param {number} ms */
-export const seconds = (ms) => new Date(ms + 19_800_000).toISOString().slice(11, 19);
+export const seconds = (ms) => new Date(ms).toLocaleTimeString("en-GB", { timeZone });
 /** @param {number} ms */
 export const clock = (ms) => seconds(ms).slice(0, 5);
 /** @param {number} ms */
-export const day = (ms) => new Date(ms).toLocaleDateString(`${root.lang}-IN-u-nu-latn`, { dateStyle: "long", timeZone: "Asia/Kolkata" });
+export const day = (ms) => new Date(ms).toLocaleDateString(`${root.lang}-IN-u-nu-latn`, { dateStyle: "long", timeZone });
 /** A minute that has begun counts. @param {number} ms */
 export const minutes = (ms) => Math.ceil(ms / 60_000);
 /** Such as 5 min, or 1 min 30 s. @param {number} ms */

@@ -74,9 +74,9 @@ fn reply(outcome: Result<impl serde::Serialize, Error>) -> Response {
     };
     let sentence = match error {
         Error::ClockWasSet => format!("{error}: give the command again, and compare what it shows now"),
-        Error::ClockIsBehind(_) => format!(
+        Error::ClockIsBehind(_, ref zone) => format!(
             "{error}. {}\nThen give this command again",
-            upkeep::centre::set_clock_by_hand()
+            upkeep::centre::set_clock_by_hand(zone)
         ),
         _ => error.to_string(),
     };
@@ -105,7 +105,7 @@ fn status_of(error: &Error) -> StatusCode {
         | Error::NoHalls
         | Error::Unable(_)
         | Error::Code(_)
-        | Error::ClockIsBehind(_)
+        | Error::ClockIsBehind(..)
         | Error::Paper(UnlockError::NoCheck(_) | UnlockError::Withdrawn(_)) => StatusCode::CONFLICT,
         Error::Paper(UnlockError::Shares(_)) | Error::AnswersFile(ImportError::File(_)) => {
             StatusCode::UNPROCESSABLE_ENTITY
@@ -143,8 +143,11 @@ mod tests {
         assert_eq!(sent(Error::ClockWasSet).await, (409, was_set.to_owned()));
         let behind = format!(
             "this machine's clock is behind: this exam server knows that it was Thursday, 1 January 1970, 05:30 in India already. {}\nThen give this command again\n",
-            upkeep::centre::set_clock_by_hand()
+            upkeep::centre::set_clock_by_hand(&protocol::zone::Zone::INDIA)
         );
-        assert_eq!(sent(Error::ClockIsBehind(Instant(0))).await, (409, behind));
+        assert_eq!(
+            sent(Error::ClockIsBehind(Instant(0), protocol::zone::Zone::INDIA)).await,
+            (409, behind)
+        );
     }
 }

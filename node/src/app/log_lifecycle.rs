@@ -10,7 +10,7 @@ use std::{
 };
 
 use daemon::Tasks;
-use protocol::{ids::Sequence, time::Instant};
+use protocol::{ids::Sequence, time::Instant, zone::Zone};
 use store::frames::FrameReader;
 use tokio::time::timeout;
 
@@ -65,10 +65,10 @@ struct RotationFacts {
 }
 
 impl RotationFacts {
-    fn is_time(&self) -> bool {
+    fn is_time(&self, zone: &Zone) -> bool {
         self.is_measured
-            && day::is_of_an_earlier_day(self.begun, self.now)
-            && day::is_rotation_window(self.now, self.node)
+            && day::is_of_an_earlier_day(zone, self.begun, self.now)
+            && day::is_rotation_window(zone, self.now, self.node)
             && !self.is_any_open
     }
 }
@@ -115,22 +115,23 @@ impl<'a> LogLifecycle<'a> {
     fn start_nightly_rotation(&self, new_day: NewDay, tasks: &Tasks) {
         let (node, time, attempts) = (self.own.node.0, self.time.clone(), self.attempts.clone());
         let (reader, shutdown) = (attempts.log().reader(), tasks.shutdown_token());
+        let feed = self.feed.clone();
         tasks.spawn("night-watch", async move {
             let mut begun = None;
             while timeout(POLL_EVERY, shutdown.cancelled()).await.is_err() {
                 if begun.is_none() {
                     begun = first_record(&reader).await;
                 }
-                let now = time.now();
+                let (now, zone) = (time.now(), feed.catalogue().zone.clone());
                 let night = RotationFacts {
                     begun,
                     now,
                     is_measured: time.is_measured(),
                     node,
                     // `is_any_open` is expensive, so it is evaluated only in this node's rotation hour.
-                    is_any_open: day::is_rotation_window(now, node) && attempts.table().is_any_open(now),
+                    is_any_open: day::is_rotation_window(&zone, now, node) && attempts.table().is_any_open(now),
                 };
-                if night.is_time() {
+                if night.is_time(&zone) {
                     tracing::info!(log = %reader.id(), "it is night and nobody sits: the node starts anew to begin the new day's log");
                     new_day.has_come.store(true, Ordering::Release);
                     shutdown.cancel();
@@ -162,7 +163,7 @@ mod tests {
             node: 1,
             is_any_open: false,
         };
-        assert!(night.is_time());
+        assert!(night.is_time(&Zone::INDIA));
         let not = [
             RotationFacts { begun: None, ..night },
             RotationFacts {
@@ -183,7 +184,7 @@ mod tests {
             },
         ];
         for night in not {
-            assert!(!night.is_time(), "{night:?}");
+            assert!(!night.is_time(&Zone::INDIA), "{night:?}");
         }
     }
 }

@@ -51,6 +51,7 @@ impl Storage {
             directory: &directory,
             node: own.node,
             now,
+            zone: &feed.catalogue().zone,
             may_end: &may_end,
             settings: &settings.answer_log,
             store: &settings.store,

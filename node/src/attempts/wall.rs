@@ -5,7 +5,6 @@
 
 use protocol::{
     exam::ExamId,
-    hall::Day,
     ids::{AttemptKey, CandidateId},
     sitting::Sitting,
     time::Instant,
@@ -42,8 +41,11 @@ pub fn is_only_in_tests(catalogue: &Catalogue, table: &AttemptTable, id: Candida
 /// allowing for extra time of up to its duration. The centre predicts this in `State::board_days`.
 pub fn has_board_day(catalogue: &Catalogue, from: Instant, until: Instant) -> bool {
     catalogue.sittings.values().any(|sitting| {
-        Day::of(sitting.opens) <= Day::of(until)
-            && Day::of(from) <= Day::of(sitting.closes.plus_ms(sitting.duration_ms.into()))
+        catalogue.zone.day(sitting.opens) <= catalogue.zone.day(until)
+            && catalogue.zone.day(from)
+                <= catalogue
+                    .zone
+                    .day(sitting.closes.plus_ms(sitting.duration_ms.into()))
             && claims_its_days(catalogue, sitting)
     })
 }

@@ -4,7 +4,7 @@ mod extend;
 mod reopen;
 mod unlock;
 
-use protocol::{india, time::Instant};
+use protocol::{time::Instant, zone::Zone};
 
 use super::{Failure, operator_port::NodeArgs};
 
@@ -35,8 +35,7 @@ pub(super) fn run(command: &AttemptCommand) -> Result<(), Failure> {
     }
 }
 
-/// Formats `at` as a time of day in Indian time.
-pub(super) fn clock(at: Instant) -> anyhow::Result<String> {
-    let at = jiff::Timestamp::from_millisecond(at.0)?.in_tz(india::ZONE)?;
-    Ok(at.strftime("%H:%M:%S").to_string())
+/// Formats `at` as a time of day.
+pub(super) fn clock(zone: &Zone, at: Instant) -> String {
+    zone.format(at, "%H:%M:%S")
 }

@@ -7,7 +7,7 @@ use std::{
 
 use anyhow::{Context, bail};
 use daemon::{Clock, SystemClock, stdout};
-use protocol::{india, time::Instant};
+use protocol::{time::Instant, zone::Zone};
 
 use super::{Failure, attempt, operator_port::NodeArgs};
 use crate::service::{ConfirmClockForm, ConfirmedClock};
@@ -31,6 +31,7 @@ pub(super) struct Confirm {
 }
 
 pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Failure> {
+    let zone = flags.here.zone();
     let shown = Instant(SystemClock.wall_ms());
     let confirm = |preview| {
         let form = ConfirmClockForm { shown, preview };
@@ -42,7 +43,7 @@ pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Fai
         let would = confirm(true)?;
         // Do not ask about the machine's clock if the node already knows the time.
         if !would.already {
-            ask(shown, &would.consequence())?;
+            ask(&zone, shown, &would.consequence())?;
         }
     }
     let answer = confirm(false)?;
@@ -50,7 +51,7 @@ pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Fai
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
         return Ok(());
     }
-    let now = attempt::clock(answer.now)?;
+    let now = attempt::clock(&zone, answer.now);
     if answer.already {
         stdout::line(format_args!(
             "The exam server knew the time already: it is {now}. Nothing has changed."
@@ -64,18 +65,17 @@ pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Fai
     Ok(())
 }
 
-fn ask(shown: Instant, consequence: &str) -> anyhow::Result<()> {
-    let clock = jiff::Timestamp::from_millisecond(shown.0)?.in_tz(india::ZONE)?;
-    let clock = clock.strftime("%A, %-d %B %Y, %H:%M");
+fn ask(zone: &Zone, shown: Instant, consequence: &str) -> anyhow::Result<()> {
+    let (clock, place) = (zone.format(shown, "%A, %-d %B %Y, %H:%M"), zone.place());
     if !io::stdin().is_terminal() {
         bail!(
-            "nothing was confirmed. This machine's clock shows {clock} in India. {consequence} If a watch says the same, add --yes"
+            "nothing was confirmed. This machine's clock shows {clock} in {place}. {consequence} If a watch says the same, add --yes"
         );
     }
     let mut terminal = io::stderr().lock();
     write!(
         terminal,
-        "This machine's clock shows {clock} in India.\n{consequence}\nDo a watch and a calendar say the same? [y/N] "
+        "This machine's clock shows {clock} in {place}.\n{consequence}\nDo a watch and a calendar say the same? [y/N] "
     )?;
     terminal.flush()?;
     let mut answer = String::new();
@@ -88,6 +88,6 @@ fn ask(shown: Instant, consequence: &str) -> anyhow::Result<()> {
     }
     bail!(
         "nothing was confirmed. {}\nThen give this command again",
-        upkeep::centre::set_clock_by_hand()
+        upkeep::centre::set_clock_by_hand(zone)
     )
 }

@@ -178,7 +178,7 @@ fn centre(
     let mut findings = Vec::from_iter(way.names(by_address));
     // An unreachable centre is only a warning, because exams continue without it.
     findings.extend(way.lines(Finding::warning));
-    findings.push(way.clock());
+    findings.push(way.clock(&status.map(|status| status.zone.clone()).unwrap_or_default()));
     if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
         findings.push(not_linked(&way, settings.link.address));
     }

@@ -11,11 +11,11 @@ use protocol::{
     feed::NodeEntry,
     hash::Hash,
     ids::SittingId,
-    india,
     wire::{
         peer::{Drill, DrillStage},
         preparation::DrillOutcome,
     },
+    zone::Zone,
 };
 use upkeep::{Package, within};
 
@@ -100,7 +100,7 @@ pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
     stdout::line(if here.json {
         serde_json::to_string_pretty(&serde_json::json!({ "passed": passed, "steps": run.steps }))?
     } else {
-        sheet(&diagnostics, &run, passed)?
+        sheet(&here.zone(), &diagnostics, &run, passed)?
     })?;
     if passed {
         Ok(())
@@ -232,14 +232,13 @@ impl Run<'_> {
     }
 }
 
-fn sheet(diagnostics: &Diagnostics, run: &Run<'_>, passed: bool) -> Result<String> {
-    let day = jiff::Timestamp::from_millisecond(diagnostics.now.0)?.in_tz(india::ZONE)?;
+fn sheet(zone: &Zone, diagnostics: &Diagnostics, run: &Run<'_>, passed: bool) -> Result<String> {
     let names: Vec<&str> = run.nodes.iter().map(|node| node.name.as_str()).collect();
     let mut sheet = format!(
         "\nPariksha {}: drill at {}, {}\n\n",
         env!("CARGO_PKG_VERSION"),
         names.join(" and "),
-        day.strftime("%-d %B %Y, %H:%M")
+        zone.format(diagnostics.now, "%-d %B %Y, %H:%M")
     );
     for Step { what, passed, said } in &run.steps {
         let verdict = passed.map_or("not tried", |passed| if passed { "passed" } else { "FAILED" });

@@ -14,7 +14,7 @@ use bytes::Bytes;
 use daemon::stdout;
 use http_body_util::StreamBody;
 use hyper::body::Frame;
-use protocol::{bundle::FILE_BYTES_MAX, india};
+use protocol::{bundle::FILE_BYTES_MAX, zone::Zone};
 
 use super::{Failure, operator_port::NodeArgs};
 use crate::{admin::ImportedBundle, feed::bundles::Delivery};
@@ -57,7 +57,7 @@ pub(super) fn run(FeedCommand::Import(flags): &FeedCommand) -> Result<(), Failur
     if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
     } else {
-        stdout::line(words(&answer)?)?;
+        stdout::line(words(&flags.here.zone(), &answer))?;
     }
     Ok(())
 }
@@ -93,10 +93,9 @@ fn body_of(path: &Path) -> anyhow::Result<reqwest::Body> {
     ))))
 }
 
-fn words(answer: &ImportedBundle) -> anyhow::Result<String> {
+fn words(zone: &Zone, answer: &ImportedBundle) -> String {
     let imported = &answer.imported;
-    let made = jiff::Timestamp::from_millisecond(imported.made.0)?.in_tz(india::ZONE)?;
-    let made = made.strftime("%-d %B %Y, %H:%M");
+    let made = zone.format(imported.made, "%-d %B %Y, %H:%M");
     let has_changed = imported.documents_changed + imported.papers_added > 0;
     let outcome = match (imported.older, has_changed) {
         (false, true) => "Imported.",
@@ -120,5 +119,5 @@ fn words(answer: &ImportedBundle) -> anyhow::Result<String> {
         Delivery::Refused(why) => format!("{} does NOT take it: {why}", peer.name),
     }));
     lines.extend(answer.not_ready.iter().map(|why| format!("Not ready yet: {why}")));
-    Ok(lines.join("\n"))
+    lines.join("\n")
 }

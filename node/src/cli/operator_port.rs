@@ -111,6 +111,11 @@ impl NodeArgs {
         Ok(report.context("the exam server's answer cannot be read; is it of this version?")?)
     }
 
+    /// Returns the installation's time zone. It is India's if the node does not answer.
+    pub(super) fn zone(&self) -> protocol::zone::Zone {
+        self.status().map(|status| status.zone).unwrap_or_default()
+    }
+
     /// Fetches the node's status as raw JSON.
     pub(super) fn status_text(&self) -> Result<String, Failure> {
         let text = super::runtime()?.block_on(ask_status(self.address()?));

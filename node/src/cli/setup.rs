@@ -216,7 +216,7 @@ fn way_to_the_centre(invitation: &Invitation) -> Result<Vec<Finding>> {
     ))?;
     let mut findings = Vec::from_iter(way.names("sudo pariksha-node setup --main-server ADDRESS:7400"));
     findings.extend(way.lines(Finding::fault));
-    findings.push(way.clock());
+    findings.push(way.clock(&protocol::zone::Zone::INDIA));
     findings.extend(way.token_finding("sudo parikshactl node invite NAME --district DISTRICT"));
     Ok(findings)
 }

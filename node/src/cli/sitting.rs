@@ -46,10 +46,11 @@ pub(super) fn run(SittingCommand::Code { here, digits }: &SittingCommand) -> Res
         entered.sitting, entered.title, entered.change
     )];
     if let Some((opens, closes)) = entered.window {
+        let zone = here.zone();
         lines.push(format!(
             "Candidates can begin from {} until {}.",
-            clock(opens)?,
-            clock(closes)?
+            clock(&zone, opens),
+            clock(&zone, closes)
         ));
         lines.extend(entered.sealed.map(|paper| format!("The paper is still sealed here. Open it with the officers' shares: pariksha-node paper unlock {paper}")));
         if entered.clock_unconfirmed {

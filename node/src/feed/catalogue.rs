@@ -23,6 +23,7 @@ use protocol::{
     roster::Candidate,
     site::SiteInfo,
     sitting::Sitting,
+    zone::Zone,
 };
 
 use super::{document_file::Documents, paged::Paged, retired_tests, stored::Stored};
@@ -39,6 +40,8 @@ pub struct Catalogue {
     /// Whether the centre has removed this node. If so, `district` is `None`.
     pub has_left: bool,
     pub directory: Directory,
+    /// The installation's time zone.
+    pub zone: Zone,
     /// The roster: the district's candidates for sittings that admit a whole batch rather than an exam's list. It is
     /// empty at a venue's own nodes. It is shared between catalogues, because it is large and seldom changes.
     pub candidates: Arc<Paged<Candidate>>,
@@ -158,6 +161,7 @@ impl Catalogue {
                 Document::Test(exam, notice) => catalogue.tests.extend([(*exam, notice.clone())]),
                 Document::Lock(lock) => catalogue.locks.extend([(lock.exam, *lock)]),
                 Document::Edition(notice) => catalogue.closed.extend(&notice.sittings),
+                Document::Zone(zone) => catalogue.zone = zone.clone(),
                 Document::HallCodes(codes) => catalogue.hall_codes = codes.clone(),
                 Document::TelephoneKey(key) => catalogue.telephone_key = Some(*key),
                 Document::Replacement(sitting, replacement) => {

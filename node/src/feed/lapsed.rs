@@ -128,6 +128,7 @@ fn is_needed(key: &DocumentKey) -> bool {
         | HallCodes
         | DocumentKey::Lock(_)
         | DocumentKey::RetiredTests
+        | DocumentKey::Zone
         | DocumentKey::Retired => false,
     }
 }

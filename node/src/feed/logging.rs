@@ -56,6 +56,7 @@ pub(super) fn log_change(stored: &Stored) {
                 "past sittings are retired"
             );
         }
+        Document::Zone(zone) => tracing::info!(revision, %zone, "time zone known"),
         Document::HallCodes(_) => tracing::info!(revision, "a hall's code was replaced"),
         Document::Seats(page) => tracing::info!(revision, page = page.page, "seats changed"),
         Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),

@@ -71,6 +71,12 @@ impl Routes {
         if kind == Kind::Save {
             metrics.save(response.status(), seconds);
         } else {
+            let zone = &self.backend.feed().catalogue().zone;
+            if !zone.is_india()
+                && let Ok(name) = header::HeaderValue::from_str(zone.name())
+            {
+                response.headers_mut().insert(protocol::zone::HEADER, name);
+            }
             let route = response.extensions_mut().remove::<MatchedPath>();
             metrics.routed(route.as_ref(), response.status(), seconds);
         }

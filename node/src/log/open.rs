@@ -75,6 +75,7 @@ pub struct Opening<'a> {
     pub node: NodeId,
     /// The current district time, which decides the day and goes into the names of quarantined directories.
     pub now: Instant,
+    pub zone: &'a protocol::zone::Zone,
     /// Returns true if no attempt is open, in which case an earlier day's log may end and a large log may be packed. It
     /// is called after all frames have been replayed.
     pub may_end: &'a dyn Fn() -> bool,
@@ -231,7 +232,7 @@ fn open_incarnations(
 
 /// Returns whether a log that could be continued must be sealed because a new day has begun.
 fn ends_with_its_day(opening: &Opening<'_>, log: LogId, begun: Option<Instant>) -> bool {
-    if !day::is_of_an_earlier_day(begun, opening.now) {
+    if !day::is_of_an_earlier_day(opening.zone, begun, opening.now) {
         return false;
     }
     let may_end = (opening.may_end)();

@@ -82,9 +82,9 @@ impl Service {
         if clock.since_ms(form.shown).unsigned_abs() > LOOKED_AT_MAX_MS {
             return Err(Error::ClockWasSet);
         }
-        let now = time
-            .confirm()
-            .map_err(|behind| Error::ClockIsBehind(behind.certain))?;
+        let now = time.confirm().map_err(|behind| {
+            Error::ClockIsBehind(behind.certain, self.deps.feed.catalogue().zone.clone())
+        })?;
         tracing::warn!(%now, "a person has confirmed this machine's clock");
         let note = format!(
             "a person compared this machine's clock with a watch and confirmed it, because neither the main server nor another exam server could be asked. {}",

@@ -2,8 +2,8 @@
 
 use protocol::{
     ids::{CandidateId, SittingId},
-    india,
     time::Instant,
+    zone::Zone,
 };
 
 use super::answers_file::ImportError;
@@ -47,8 +47,8 @@ pub enum Error {
     NobodyToExtend,
     #[error("this machine's clock was set meanwhile")]
     ClockWasSet,
-    #[error("this machine's clock is behind: this exam server knows that it was {} in India already", in_india(*.0))]
-    ClockIsBehind(Instant),
+    #[error("this machine's clock is behind: this exam server knows that it was {} in {} already", .1.format(*.0, "%A, %-d %B %Y, %H:%M"), .1.place())]
+    ClockIsBehind(Instant, Zone),
     #[error("this is not today's code of a hall that this exam server serves")]
     WrongCode,
     #[error("the board has replaced this code; ask them for the new one")]
@@ -102,12 +102,4 @@ pub enum CorrectionRefusal {
     Over,
     #[error("the candidate has all of this already")]
     NoChange,
-}
-
-fn in_india(at: Instant) -> String {
-    let zoned = jiff::Timestamp::from_millisecond(at.0).and_then(|at| at.in_tz(india::ZONE));
-    zoned.map_or_else(
-        |_| at.to_string(),
-        |at| at.strftime("%A, %-d %B %Y, %H:%M").to_string(),
-    )
 }

@@ -20,6 +20,9 @@ pub struct Report {
     /// The venue that this node belongs to. Absent if the node serves the rest of the district.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub venue: Option<String>,
+    /// The installation's time zone.
+    #[serde(default)]
+    pub zone: protocol::zone::Zone,
     pub candidates: Candidates,
     /// The number of answers in this node's own logs.
     pub acknowledged: u64,
@@ -200,6 +203,7 @@ impl Service {
         let durability = if has_peer { "district" } else { "node" };
         Report {
             node: NodeReport { id: deps.node, name },
+            zone: catalogue.zone.clone(),
             district: catalogue.district.as_ref().map(|it| DistrictReport {
                 id: it.id,
                 name: it.name.clone(),

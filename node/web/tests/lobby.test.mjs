@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startExam } from "../js/lobby/start_exam.js";
 import { dayAndHour, hourOf, isSameDay, needsPaper, paperDelay } from "../js/lobby/rules.js";
+import { noteZone } from "../js/zone.js";
 import { Problem } from "../js/district/problems.js";
 
 const STATES = ["waiting", "open", "started", "submitted", "closed", "withdrawn"];
@@ -125,4 +126,18 @@ test("a start that was left does nothing more", async () => {
     isGone = true;
   } });
   assert.deepEqual(told, ["busy"]);
+});
+
+test("times follow the zone that the node names, and are in UTC if the browser does not know it", () => {
+  const instant = Date.UTC(2027, 2, 28, 1, 30);
+  process.env.TZ = "Europe/Paris";
+  noteZone(new Headers({ "Pariksha-Zone": "Europe/Berlin" }));
+  assert.deepEqual([hourOf(instant - 3_600_000), hourOf(instant)], ["01:30", "03:30"]);
+  noteZone(new Headers({ "Pariksha-Zone": "America/Los_Angeles" }));
+  assert.equal(hourOf(instant), "18:30 (America/Los Angeles)");
+  assert.ok(isSameDay(instant, Date.UTC(2027, 2, 27, 16)));
+  noteZone(new Headers({ "Pariksha-Zone": "Europe/Atlantis" }));
+  assert.equal(hourOf(instant), "01:30 (UTC)");
+  noteZone(new Headers());
+  assert.equal(hourOf(instant), "07:00 IST");
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { number } from "../js/question/number.js";
+import { number, understoodAs } from "../js/question/number.js";
 
 test("a number is taken as people write it", () => {
   for (const [typed, meant] of [
@@ -14,4 +14,11 @@ test("what means none is none", () => {
   for (const typed of ["12 5", "1,2,3", "1.2.3", "1.234,5", "12,50,00", "0,123,456", "5 km", "1/2", "½", "12%", "--1", "1-2", ",", "- "]) {
     assert.deepEqual(number(typed), { invalid: true }, typed);
   }
+});
+
+test("a point that could separate thousands is explained", () => {
+  const shown = (typed) => understoodAs(typed, number(typed).response.number, (name, values) => `${name} ${values.number}`);
+  assert.deepEqual(number("10.000").response, { number: "10.000" });
+  assert.deepEqual(["10.000", "-1.500", "12.345"].map(shown), ["numberWithPoint 10", "numberWithPoint -1.5", "numberWithPoint 12.345"]);
+  assert.deepEqual(["0.125", "10.5", "1234.567", "10,000"].map(shown), ["", "", "", "numberAs 10000"]);
 });

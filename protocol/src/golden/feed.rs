@@ -327,6 +327,7 @@ fn keys_of_documents() {
         ("190301", DocumentKey::Languages(PAPER)),
         ("1a09", DocumentKey::Test(ExamId(9))),
         ("1b", DocumentKey::RetiredTests),
+        ("1c", DocumentKey::Zone),
     ]);
 }
 
@@ -403,6 +404,10 @@ fn of_tests() -> Vec<(&'static str, Document)> {
     vec![
         ("1c09 01 00 010178", Document::Test(ExamId(9), notice)),
         ("1d 04 0109", Document::RetiredTests(retired)),
+        (
+            "1e 0c417369612f4b6f6c6b617461 fbb09a",
+            Document::Zone(crate::zone::Zone::INDIA),
+        ),
     ]
 }
 

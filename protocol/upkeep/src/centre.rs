@@ -7,12 +7,12 @@ use daemon::{Clock, SystemClock};
 use futures::{StreamExt, future::join_all, stream::FuturesUnordered};
 use link::{Carrier, Closed, ConnectError, Limits, TrustAnchor};
 use protocol::{
-    india,
     time::Instant,
     wire::{
         join::JoinToken,
         probe::{GoodToken, Probe, ProbeAnswer},
     },
+    zone::Zone,
 };
 use tokio::time::timeout;
 
@@ -266,21 +266,18 @@ impl Reachability {
     }
 
     /// Compares this machine's clock with the centre's.
-    pub fn clock(&self) -> Finding {
+    pub fn clock(&self, zone: &Zone) -> Finding {
         let Some(ahead_ms) = self
             .answers()
             .map(|(_, ahead_ms)| ahead_ms)
             .min_by_key(|ms| ms.abs())
         else {
-            let shown = jiff::Timestamp::from_millisecond(SystemClock.wall_ms())
-                .and_then(|now| now.in_tz(india::ZONE));
-            let shown = shown
-                .map(|now| now.strftime("%-d %B %Y, %H:%M").to_string())
-                .unwrap_or_default();
+            let shown = zone.format(Instant(SystemClock.wall_ms()), "%-d %B %Y, %H:%M");
             let said = format!(
-                "It shows {shown} in India, and nobody can be asked. Compare it with a watch, and set it if they differ."
+                "It shows {shown} in {}, and nobody can be asked. Compare it with a watch, and set it if they differ.",
+                zone.place()
             );
-            return Finding::warning("clock", said, set_clock("YYYY-MM-DD HH:MM"));
+            return Finding::warning("clock", said, set_clock(zone, "YYYY-MM-DD HH:MM"));
         };
         clock_finding(ahead_ms)
     }
@@ -294,21 +291,21 @@ impl Reachability {
     }
 }
 
-/// Returns the shell command that sets this machine's clock to `time`, in Indian time. It turns NTP off meanwhile,
+/// Returns the shell command that sets this machine's clock to `time` in `zone`. It turns NTP off meanwhile,
 /// because `set-time` is refused while NTP is on, even if no time server is reachable. It sets `TZ`, because the
 /// machine's zone is often UTC and Debian 12's systemd refuses a zone within the time.
-pub fn set_clock(time: &str) -> String {
+fn set_clock(zone: &Zone, time: &str) -> String {
     format!(
         "sudo timedatectl set-ntp false; sudo TZ={} timedatectl set-time '{time}'; sudo timedatectl set-ntp true",
-        india::ZONE
+        zone.name()
     )
 }
 
 /// Returns the advice for setting the clock by hand, when there is no connection.
-pub fn set_clock_by_hand() -> String {
+pub fn set_clock_by_hand(zone: &Zone) -> String {
     format!(
         "Set the clock right, for example: {}",
-        set_clock("2027-01-31 09:45")
+        set_clock(zone, "2027-01-31 09:45")
     )
 }
 
@@ -329,7 +326,7 @@ fn clock_finding(ahead_ms: i64) -> Finding {
     } else {
         ("behind", format!("+{seconds}s"))
     };
-    let remedy = set_clock(&step);
+    let remedy = set_clock(&Zone::INDIA, &step);
     let said = format!("It is {far} {way} the main server's. Type this once.");
     if ahead_ms.abs() > 10 * CLOCK_OFF_MS_MAX {
         Finding::fault("clock", said, remedy)

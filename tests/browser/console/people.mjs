@@ -20,7 +20,7 @@ const ALLOWED = [
   [/ \/banks/u, "officer"],
   [/slips\/hall-code$/u, "district officer"],
   [/\/report(\/file)?$/u, "district officer auditor"],
-  [/one-pc|slips|make-up|draws| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
+  [/one-pc| \/zone$|slips|make-up|draws| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
   [/portal\/(invite|remove)| \/time$/u, "officer engineer"],
   [/ \/portal$/u, "viewer officer engineer auditor"],
   [/(schedule|shifts|releases)$/u, "officer"],

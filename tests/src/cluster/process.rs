@@ -54,6 +54,8 @@ pub(super) fn spawn(
         .arg(&plan.data)
         .args(arguments)
         .args(topology_flags(&plan.topology))
+        // A new system takes its machine's time zone, and the tests expect India's.
+        .env("TZ", "UTC")
         .envs(settings.iter().map(|(key, value)| (key, value)))
         .stdin(Stdio::null())
         .stdout(words.try_clone()?)

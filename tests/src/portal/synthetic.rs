@@ -139,6 +139,7 @@ impl Board {
             notices: Vec::new(),
             objections_url: Some(url.into()),
             takes_sheet_objections: true,
+            zones: Vec::new(),
         };
         board.write(this.create(&FileName::Board)?, THEN.0, &this.key)?;
         let invitation = Invitation {

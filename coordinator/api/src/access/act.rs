@@ -59,6 +59,8 @@ pub enum ActKind {
     Debarment,
     /// Changes who runs a test, or its options.
     Test,
+    /// Changes the installation's time zone.
+    Zone,
     /// The centre is older and sends no kind, or is newer and sends a kind that this client does not know.
     #[default]
     #[serde(other)]

@@ -108,6 +108,9 @@ pub struct PendingRequest {
     /// For a request to stop waiting for a site's answers, the site and the candidates who could be affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub write_off: Option<Box<OutstandingSite>>,
+    /// For a change of the time zone, the coming sittings and what to print again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub zone: Option<Box<crate::machines::zone::ZonePreview>>,
     /// For a closing, its preview as of now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closing: Option<Box<ClosingPreview>>,

@@ -172,7 +172,7 @@ pub struct HallSheet {
     pub centre: String,
     /// The hall's name; may be empty.
     pub hall: String,
-    /// The day in Indian time, such as `2027-01-31`.
+    /// The day in the installation's time zone, such as `2027-01-31`.
     pub day: String,
     /// A secret of twelve digits, such as `4729-1806-3355`.
     pub code: String,

@@ -300,7 +300,7 @@ pub enum PlanWarning {
     },
     /// Some candidates' electives give them a different maximum score than the others have.
     OtherMaximum(OtherMaximum),
-    /// It opens between 22:00 and 06:00 in India, an hour or more from now.
+    /// It opens between 22:00 and 06:00 local time, an hour or more from now.
     OpensAtNight,
     /// It stays open for more than a day longer than an attempt lasts.
     LongWindow {

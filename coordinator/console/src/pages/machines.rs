@@ -3,3 +3,4 @@
 pub(crate) mod invitations;
 pub(crate) mod members;
 pub(crate) mod one_pc;
+pub(crate) mod zone;

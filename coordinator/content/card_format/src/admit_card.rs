@@ -35,6 +35,9 @@ pub struct AdmitCard {
     /// The file name of the person's photo in the typesetter's photo folder. The centre omits it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub photo: Option<String>,
+    /// The IANA name of the time zone in which the times are printed. It is omitted for India's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub zone: Option<String>,
 }
 
 /// One exam on a card, or a sitting by batch (a standalone sitting outside any exam).

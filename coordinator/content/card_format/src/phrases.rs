@@ -21,6 +21,8 @@ pub(crate) struct Phrases {
     pub(crate) window: &'static str,
     pub(crate) extra: &'static str,
     pub(crate) zone: &'static str,
+    /// Replaces `zone` outside India, where each date names its zone.
+    pub(crate) local_zone: &'static str,
     pub(crate) keep: &'static str,
     pub(crate) portal: &'static str,
     pub(crate) mock_test: &'static str,
@@ -98,6 +100,7 @@ static ENGLISH: Phrases = Phrases {
     privacy: "Privacy notice",
     paste_photo: "Paste your photo here",
     zone: "All times are Indian Standard Time, by the 24-hour clock.",
+    local_zone: "All times are local, by the 24-hour clock.",
     weekdays: [
         "Monday",
         "Tuesday",
@@ -134,6 +137,7 @@ static MARATHI: Phrases = Phrases {
     privacy: "गोपनीयता सूचना",
     paste_photo: "तुमचा फोटो येथे चिकटवा",
     zone: "सर्व वेळा भारतीय प्रमाणवेळेनुसार, 24 तासांच्या घड्याळाप्रमाणे आहेत.",
+    local_zone: "सर्व वेळा स्थानिक वेळेनुसार, 24 तासांच्या घड्याळाप्रमाणे आहेत.",
     weekdays: ["सोमवार", "मंगळवार", "बुधवार", "गुरुवार", "शुक्रवार", "शनिवार", "रविवार"],
 };
 
@@ -162,6 +166,7 @@ static HINDI: Phrases = Phrases {
     privacy: "गोपनीयता सूचना",
     paste_photo: "अपनी फ़ोटो यहाँ चिपकाएँ",
     zone: "सभी समय भारतीय मानक समय में, 24 घंटे की घड़ी के अनुसार हैं।",
+    local_zone: "सभी समय स्थानीय समय में, 24 घंटे की घड़ी के अनुसार हैं।",
     weekdays: ["सोमवार", "मंगलवार", "बुधवार", "गुरुवार", "शुक्रवार", "शनिवार", "रविवार"],
 };
 

@@ -94,7 +94,7 @@ fn distinct(facts: impl IntoIterator<Item = Fact>) -> Vec<Fact> {
 }
 
 impl CardText {
-    /// Renders `card` in `language`. Returns `None` if one of its timestamps is out of range.
+    /// Renders `card` in `language`. Returns `None` if one of its timestamps is out of range, or its zone is unknown.
     pub fn of(card: &AdmitCard, language: Language) -> Option<Self> {
         let (words, phrases) = (words::of(language), phrases::of(language));
         let applications = card
@@ -102,7 +102,10 @@ impl CardText {
             .iter()
             .map(|exam| fact(phrases.application, &exam.application));
         let rolls = card.exams.iter().map(|exam| fact(words.roll, &exam.roll));
-        let exams = card.exams.iter().map(|exam| ExamText::of(exam, language));
+        let exams = card
+            .exams
+            .iter()
+            .map(|exam| ExamText::of(exam, language, card.zone.as_deref()));
         let contact = card.contact.iter().flat_map(|one| one.labelled(language));
         let privacy = card.contact.as_ref().and_then(|one| one.privacy_in(language));
         Some(Self {
@@ -114,7 +117,11 @@ impl CardText {
             access_code: fact(words.access_code, &card.access_code),
             sign_ins: sign_ins(card, words),
             exams: exams.collect::<Option<_>>()?,
-            zone: phrases.zone,
+            zone: if card.zone.is_some() {
+                phrases.local_zone
+            } else {
+                phrases.zone
+            },
             keep: if card.opens_portal { phrases.keep } else { "" },
             contact: distinct(contact.map(|(label, value)| fact(label, value))),
             privacy: privacy.map(|text| fact(phrases.privacy, text)),
@@ -165,7 +172,7 @@ fn sign_ins(card: &AdmitCard, words: &Words) -> Vec<Fact> {
 }
 
 impl ExamText {
-    fn of(exam: &CardExam, language: Language) -> Option<Self> {
+    fn of(exam: &CardExam, language: Language, zone: Option<&str>) -> Option<Self> {
         let (words, phrases) = (words::of(language), phrases::of(language));
         let place = if exam.venue.is_empty() || exam.district.is_empty() {
             [
@@ -195,17 +202,23 @@ impl ExamText {
             note: String::new(),
         };
         if let Some(times) = &exam.times {
-            text.add_times(times, words, phrases)?;
+            text.add_times(times, zone, words, phrases)?;
         }
         Some(text)
     }
 
-    fn add_times(&mut self, times: &CardTimes, words: &Words, phrases: &Phrases) -> Option<()> {
-        let opens = when::in_india(times.opens_ms)?;
+    fn add_times(
+        &mut self,
+        times: &CardTimes,
+        zone: Option<&str>,
+        words: &Words,
+        phrases: &Phrases,
+    ) -> Option<()> {
+        let opens = when::in_zone(times.opens_ms, zone)?;
         let day = |at: &Zoned| when::day(at, words);
         // A time that is not on the opening day is printed with its date.
         let clock = |ms: i64| {
-            let at = when::in_india(ms)?;
+            let at = when::in_zone(ms, zone)?;
             let time = format!("{:02}:{:02}", at.hour(), at.minute());
             Some(if at.date() == opens.date() {
                 time
@@ -217,6 +230,9 @@ impl ExamText {
             .weekdays
             .get(usize::try_from(opens.weekday().to_monday_zero_offset()).ok()?)?;
         self.date.value = format!("{weekday}, {}", day(&opens)?);
+        if let Some(zone) = zone {
+            self.date.value = format!("{} ({zone})", self.date.value);
+        }
         let (begins, ends, note, note_ms) = match times.full_time_until_ms() {
             Some(latest) => (phrases.begins_from, phrases.ends_by, phrases.window, latest),
             None => (phrases.begins, phrases.ends, phrases.fixed, times.ends_ms),
@@ -282,7 +298,7 @@ mod tests {
             times: Some(times),
             ..CardExam::default()
         };
-        let text = ExamText::of(&exam, Language::English).unwrap();
+        let text = ExamText::of(&exam, Language::English, None).unwrap();
         assert_eq!(text.date.value, "Sunday, 31 January 2027");
         let facts = text
             .times
@@ -310,6 +326,33 @@ mod tests {
         );
         assert!(said(240, 50).contains("the full 200 minutes only if you begin by 12:00"));
         assert!(said(24 * 60, 0).contains("begin by 1 February 2027, 08:00"));
+    }
+
+    #[test]
+    fn a_card_outside_india_has_local_times_and_names_their_zone() {
+        // 01:30 in Berlin, half an hour before the clocks go forward.
+        let opens_ms = 1_806_193_800_000;
+        let times = CardTimes {
+            opens_ms,
+            ends_ms: opens_ms + 60 * MINUTE,
+            duration_ms: 60 * MINUTE,
+            ..CardTimes::default()
+        };
+        let mut card = AdmitCard {
+            exams: vec![CardExam {
+                times: Some(times),
+                ..CardExam::default()
+            }],
+            zone: Some("Europe/Berlin".into()),
+            ..AdmitCard::default()
+        };
+        let text = CardText::of(&card, Language::English).unwrap();
+        assert_eq!(text.exams[0].date.value, "Sunday, 28 March 2027 (Europe/Berlin)");
+        let times: Vec<_> = text.exams[0].times.iter().map(|fact| &fact.value).collect();
+        assert_eq!(times, ["01:30", "03:30", "60 minutes"]);
+        assert!(!text.zone.contains("India"));
+        card.zone = Some("Europe/Atlantis".into());
+        assert_eq!(CardText::of(&card, Language::English), None);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Formats timestamps for cards, always in Indian Standard Time, wherever the cards are made.
+//! Formats timestamps for cards, in the installation's time zone, wherever the cards are made.
 
 use jiff::{Timestamp, Zoned, tz::TimeZone};
 
@@ -8,7 +8,7 @@ const ZONE: &str = "Asia/Kolkata";
 
 /// Formats `ms` as in `31 January 2027, 09:00 IST`. Returns `None` if the timestamp is out of range.
 pub fn shown(ms: i64, words: &Words) -> Option<String> {
-    let there = in_india(ms)?;
+    let there = in_zone(ms, None)?;
     Some(format!(
         "{}, {:02}:{:02} IST",
         day(&there, words)?,
@@ -17,12 +17,10 @@ pub fn shown(ms: i64, words: &Words) -> Option<String> {
     ))
 }
 
-pub(crate) fn in_india(ms: i64) -> Option<Zoned> {
-    Some(
-        Timestamp::from_millisecond(ms)
-            .ok()?
-            .to_zoned(TimeZone::get(ZONE).ok()?),
-    )
+/// Returns `None` if `ms` is out of range or the zone is unknown. Without a zone it uses India's.
+pub(crate) fn in_zone(ms: i64, zone: Option<&str>) -> Option<Zoned> {
+    let zone = TimeZone::get(zone.unwrap_or(ZONE)).ok()?;
+    Some(Timestamp::from_millisecond(ms).ok()?.to_zoned(zone))
 }
 
 /// Formats the date as in `31 January 2027`.

@@ -2,7 +2,8 @@
 //! in.
 
 use ops_api::exam_day::halls::HallSheet;
-use papers::cards::{Language, qr, when, words};
+use papers::cards::qr;
+use protocol::{time::Instant, zone::Zone};
 
 use crate::proof::html::escaped;
 
@@ -11,22 +12,22 @@ pub const BEGINNING: &str =
     "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Hall sheets</title>";
 
 /// Renders `sheets` as one self-contained HTML file.
-pub fn document(sheets: &[HallSheet]) -> String {
+pub fn document(sheets: &[HallSheet], zone: &Zone) -> String {
     format!(
         "{BEGINNING}<style>{}</style>{}</html>\n",
         include_str!("hall_sheets/sheet.css"),
-        pages(sheets)
+        pages(sheets, zone)
     )
 }
 
 /// Renders `sheets` as an HTML fragment, for a page that supplies its own styles. All text is escaped.
-pub fn pages(sheets: &[HallSheet]) -> String {
-    sheets.iter().map(page).collect()
+pub fn pages(sheets: &[HallSheet], zone: &Zone) -> String {
+    sheets.iter().map(|sheet| page(sheet, zone)).collect()
 }
 
-fn page(sheet: &HallSheet) -> String {
+fn page(sheet: &HallSheet, zone: &Zone) -> String {
     let exams = sheet.exams.iter().map(|exam| {
-        let opens = when::shown(exam.opens, words::of(Language::English)).unwrap_or_default();
+        let opens = zone.format(Instant(exam.opens), "%-d %B %Y, %H:%M %Z");
         format!(
             "<p><b>{}</b>: opens {opens}. Candidates: {}</p>",
             escaped(&exam.title),

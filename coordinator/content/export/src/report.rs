@@ -1,8 +1,7 @@
 //! A report as a workbook: its table, a list with one row for each figure, and what it covers.
 
 use ops_api::publish::reports::{ANSWERS_MIN, ExamsReport, Figure, QUESTIONS_MIN, Report, ReportRow};
-use protocol::time::Instant;
-use results::listed::day;
+use protocol::{time::Instant, zone::Zone};
 use rust_xlsxwriter::{Color, Format, FormatAlign, Workbook, Worksheet, XlsxError};
 
 use crate::Error;
@@ -19,7 +18,7 @@ const TOTAL: &str = "All questions";
 const JOINED: &str = "joined by name and roll number";
 
 /// Returns the bytes of an `.xlsx` file.
-pub fn workbook(found: &ExamsReport) -> Result<Vec<u8>, Error> {
+pub fn workbook(found: &ExamsReport, zone: &Zone) -> Result<Vec<u8>, Error> {
     let (mut workbook, report) = (Workbook::new(), &found.report);
     let name = if report.has_gain {
         "After"
@@ -39,7 +38,7 @@ pub fn workbook(found: &ExamsReport) -> Result<Vec<u8>, Error> {
         table(workbook.add_worksheet().set_name("Gain in points")?, report, gain)?;
     }
     figures(workbook.add_worksheet().set_name("All figures")?, report)?;
-    about(workbook.add_worksheet().set_name("About")?, found)?;
+    about(workbook.add_worksheet().set_name("About")?, found, zone)?;
     Ok(workbook.save_to_buffer()?)
 }
 
@@ -189,7 +188,7 @@ fn figures(sheet: &mut Worksheet, report: &Report) -> Result<(), XlsxError> {
         .map(drop)
 }
 
-fn about(sheet: &mut Worksheet, found: &ExamsReport) -> Result<(), XlsxError> {
+fn about(sheet: &mut Worksheet, found: &ExamsReport, zone: &Zone) -> Result<(), XlsxError> {
     header(
         sheet,
         4,
@@ -203,7 +202,12 @@ fn about(sheet: &mut Worksheet, found: &ExamsReport) -> Result<(), XlsxError> {
         sheet.write_row(
             line,
             0,
-            [&exam.title, &exam.name, &exam.district, &day(Instant(exam.opens))],
+            [
+                &exam.title,
+                &exam.name,
+                &exam.district,
+                &zone.long_date(Instant(exam.opens)),
+            ],
         )?;
     }
     let mut general = "This report is computed from the present marks, and is not signed.".to_owned();

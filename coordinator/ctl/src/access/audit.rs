@@ -40,7 +40,7 @@ pub(crate) enum AuditCommand {
         /// Only entries with these words, e.g. "sitting 1" or refused
         #[arg(long, value_name = "WORDS")]
         find: Option<String>,
-        /// Only entries from this time on: 09:00 (today, IST), or 2027-01-31T09:00:00+05:30
+        /// Only entries from this time on: 09:00 (today), or 2027-01-31T09:00
         #[arg(long, value_name = "TIME", value_parser = times::moment)]
         since: Option<times::Moment>,
         /// Only entries before the one with this number
@@ -113,8 +113,11 @@ pub(crate) async fn run(command: AuditCommand, client: &Client, output: &Output)
             before,
             limit,
         } => {
-            let since =
-                since.map(|since| u64::try_from(since.resolve_ms(times::now_ms())).unwrap_or_default());
+            let zone = client.zone().await?;
+            let since = since
+                .map(|since| since.resolve_ms(&zone, times::now_ms()))
+                .transpose()?;
+            let since = since.map(|since| u64::try_from(since).unwrap_or_default());
             let entries = client
                 .call(ListAudit {
                     by,

@@ -71,7 +71,7 @@ pub(crate) struct DecideOptions {
     /// They sit again, with this paper's version, e.g. 2v1
     #[arg(long, group = "decision", value_name = "PAPER", requires_all = ["opens", "closes"])]
     resit: Option<String>,
-    /// From when the resit may be begun: +30m, 14:00 (today, IST), or 2027-02-07T09:00:00+05:30
+    /// From when the resit may be begun: +30m, 14:00 (today), or 2027-02-07T09:00
     #[arg(long, value_parser = times::moment, requires = "resit")]
     opens: Option<times::Moment>,
     /// Until when: +2h (after the opening), or 16:00 (that day)
@@ -173,12 +173,13 @@ async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Res
         approver.review(preview, "Withhold these results?").await?;
         return release::decide(GiveOrder { exam, body }, dry_run, client, output).await;
     };
-    let (sitting, opens) = (first.sitting, opens.resolve_ms(times::now_ms()));
+    let zone = client.zone().await?;
+    let (sitting, opens) = (first.sitting, opens.resolve_ms(&zone, times::now_ms())?);
     let body = ResitRequest {
         candidates,
         paper,
         opens,
-        closes: closes.resolve_ms(opens),
+        closes: closes.resolve_ms(&zone, opens)?,
         reason,
         ..ResitRequest::default()
     };

@@ -74,7 +74,8 @@ pub(crate) enum HallCommand {
 }
 
 pub(crate) async fn run(command: HallCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let date = |day: Option<String>| day.map(|day| if day == "today" { times::today() } else { day });
+    let zone = client.zone().await?;
+    let date = |day: Option<String>| day.map(|day| if day == "today" { times::today(&zone) } else { day });
     match command {
         HallCommand::Sheet { district, day, out } => {
             let made = client
@@ -162,7 +163,7 @@ pub(crate) fn show_sheets(made: &HallSheets, out: Option<&Path>, output: &Output
     }
     if let Some(path) = out.filter(|_| !made.sheets.is_empty()) {
         NewFile::replacing(path, hall_sheets::BEGINNING)?
-            .save(hall_sheets::document(&made.sheets).as_bytes())?;
+            .save(hall_sheets::document(&made.sheets, &times::shown_zone()).as_bytes())?;
     }
     output.show(&made.sheets, |sheets| match out {
         _ if sheets.is_empty() => {

@@ -15,7 +15,7 @@ pub(crate) enum ClockCommand {
     Show,
     /// Confirms the time after the PC has started without network time
     Confirm {
-        /// The right time, if the PC's clock is wrong: 14:00, or 2027-01-31T14:00:00+05:30
+        /// The right time, if the PC's clock is wrong: 14:00, or 2027-01-31T14:00
         #[arg(long, value_name = "TIME", value_parser = times::moment)]
         at: Option<Moment>,
         /// Only shows what would follow
@@ -41,13 +41,15 @@ pub(crate) async fn run(command: ClockCommand, client: &Client, output: &Output)
             }
         });
     };
-    let at = at.map(|at| match at.resolve_ms(installation.machine_time) {
+    let zone = client.zone().await?;
+    let at = at.map(|at| match at.resolve_ms(&zone, installation.machine_time)? {
         // A clock that runs ahead may already be past midnight. A typed evening time then belongs to the day before.
         ms if matches!(at, Moment::OfDay(_)) && ms > installation.machine_time + HALF_DAY_MS => {
-            ms - 2 * HALF_DAY_MS
+            at.resolve_ms(&zone, ms - 2 * HALF_DAY_MS)
         }
-        ms => ms,
+        ms => Ok(ms),
     });
+    let at = at.transpose()?;
     let request = |dry_run| ConfirmTime {
         body: NewTime { at, dry_run },
     };

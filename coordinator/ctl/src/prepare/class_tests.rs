@@ -156,7 +156,7 @@ async fn make_up(options: MakeUpOptions, client: &Client, output: &Output) -> Re
     let body = NewMakeUp {
         candidates: options.candidates.into_iter().collect(),
         paper: options.paper,
-        opens: options.opens.resolve_ms(times::now_ms()),
+        opens: options.opens.resolve_ms(&client.zone().await?, times::now_ms())?,
         draws: options.draw,
     };
     show_all(

@@ -65,7 +65,7 @@ pub(crate) enum ReleaseCommand {
     Schedule {
         /// The paper's version, e.g. 1v1
         paper: String,
-        /// When: +30m, or 2027-01-31T08:45:00+05:30
+        /// When: +30m, or 2027-01-31T08:45
         #[arg(long, value_parser = times::moment)]
         at: times::Moment,
         #[command(flatten)]
@@ -211,7 +211,7 @@ pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             review_and_decide(request, way, dry_run, &officer.on(client)?, output).await
         }
         ReleaseCommand::Schedule { paper, at, officer } => {
-            let at = at.resolve_ms(times::now_ms());
+            let at = at.resolve_ms(&client.zone().await?, times::now_ms())?;
             schedule(paper, at, &officer.on(client)?, output).await
         }
         ReleaseCommand::Unschedule { paper, officer } => {

@@ -84,10 +84,10 @@ pub(crate) struct Plan {
     /// What people call it
     #[arg(long)]
     title: String,
-    /// From when attempts may start: now, +30m, 09:00 (today, IST), or 2027-01-31T09:00:00+05:30
+    /// From when attempts may start: now, +30m, 09:00 (today), or 2027-01-31T09:00
     #[arg(long, value_parser = times::moment)]
     opens: times::Moment,
-    /// Until when: +2h (after the opening), 11:00 (that day), or 2027-01-31T11:00:00+05:30
+    /// Until when: +2h (after the opening), 11:00 (that day), or 2027-01-31T11:00
     #[arg(long, value_parser = times::moment)]
     closes: times::Moment,
     /// How long an attempt lasts, e.g. 60m
@@ -122,7 +122,7 @@ pub(crate) struct NewPlan {
     /// What people call it
     #[arg(long, group = "change")]
     title: Option<String>,
-    /// From when attempts may start: 14:30 (on the day that is planned, IST), now, +30m (from now), or 2027-01-31T09:00:00+05:30
+    /// From when attempts may start: 14:30 (on the day that is planned), now, +30m (from now), or 2027-01-31T09:00
     #[arg(long, group = "change", value_parser = times::moment)]
     opens: Option<times::Moment>,
     /// Until when: +2h (after the opening), 11:00 (that day), or date and time [default: as long after opening as
@@ -184,8 +184,9 @@ pub(crate) async fn run(command: SittingCommand, client: &Client, output: &Outpu
 }
 
 async fn create(plan: Plan, client: &Client, output: &Output) -> Result<(), Failure> {
-    let opens = plan.opens.resolve_ms(times::now_ms());
-    let closes = plan.closes.resolve_ms(opens);
+    let zone = client.zone().await?;
+    let opens = plan.opens.resolve_ms(&zone, times::now_ms())?;
+    let closes = plan.closes.resolve_ms(&zone, opens)?;
     if closes <= opens {
         return Err(Failure::Usage("the sitting would close before it opens".into()));
     }
@@ -223,13 +224,16 @@ async fn replan(plan: NewPlan, client: &Client, output: &Output) -> Result<(), F
         .iter()
         .find(|row| row.id == plan.sitting.0)
         .map_or(0, |row| row.opens);
+    let zone = client.zone().await?;
     let opens = plan.opens.map(|moment| match moment {
-        times::Moment::OfDay(_) => moment.resolve_ms(planned_opens),
-        _ => moment.resolve_ms(times::now_ms()),
+        times::Moment::OfDay(_) => moment.resolve_ms(&zone, planned_opens),
+        _ => moment.resolve_ms(&zone, times::now_ms()),
     });
+    let opens = opens.transpose()?;
     let closes = plan
         .closes
-        .map(|moment| moment.resolve_ms(opens.unwrap_or(planned_opens)));
+        .map(|moment| moment.resolve_ms(&zone, opens.unwrap_or(planned_opens)));
+    let closes = closes.transpose()?;
     let body = Replan {
         title: plan.title,
         opens,

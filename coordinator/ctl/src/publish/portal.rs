@@ -122,7 +122,7 @@ async fn schedule(
     let exam = &options.exam;
     let held = scheduled(exam, number, client).await?;
     let now = times::now_ms();
-    let body = timing(options, held.live_at, now);
+    let body = timing(options, &client.zone().await?, held.live_at, now)?;
     let what = format!("publication {number} of exam {exam}, the {},", held.stage);
     let planned = view::timing(
         body.live_at.or(held.live_at).unwrap_or(now),
@@ -159,11 +159,17 @@ async fn schedule(
 
 /// Resolves the times in `options`. A relative deadline for objections counts from when the publication goes live, or
 /// from now if it is live already. `held_live_at` is the time that was scheduled before, if any.
-fn timing(options: &ScheduleOptions, held_live_at: Option<i64>, now: i64) -> NewTiming {
-    let live_at = options.at.map(|at| at.resolve_ms(now));
+fn timing(
+    options: &ScheduleOptions,
+    zone: &protocol::zone::Zone,
+    held_live_at: Option<i64>,
+    now: i64,
+) -> Result<NewTiming, Failure> {
+    let live_at = options.at.map(|at| at.resolve_ms(zone, now)).transpose()?;
     let from = live_at.or(held_live_at).map_or(now, |at| at.max(now));
-    NewTiming {
+    let until = options.objections_until.map(|until| until.resolve_ms(zone, from));
+    Ok(NewTiming {
         live_at,
-        objections_until: options.objections_until.map(|until| until.resolve_ms(from)),
-    }
+        objections_until: until.transpose()?,
+    })
 }

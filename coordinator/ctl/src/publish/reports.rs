@@ -70,7 +70,10 @@ pub(crate) async fn run(options: ReportOptions, client: &Client, output: &Output
     };
     let found = output.spin("computing the report", client.call(request)).await?;
     if let Some(path) = &options.out {
-        table_file::create(path, &export::report::workbook(&found)?)?;
+        table_file::create(
+            path,
+            &export::report::workbook(&found, &crate::times::shown_zone())?,
+        )?;
         output.note(&format!("the workbook is in {}", path.display()));
     }
     output.show(&found, text)

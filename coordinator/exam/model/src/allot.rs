@@ -13,8 +13,8 @@ mod tests;
 use std::ops::Range;
 
 use protocol::{
-    hall::Day,
     ids::{CandidateId, DistrictId, SittingId},
+    zone::Zone,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -40,6 +40,8 @@ pub struct Request {
     pub taken: Vec<Taken>,
     /// The candidates who need a seat, in any order.
     pub applicants: Vec<Applicant>,
+    /// Decides which sittings are on one day.
+    pub zone: Zone,
 }
 
 /// The position of a hall within [`Request::venues`].
@@ -150,7 +152,7 @@ pub fn draw(request: &Request) -> Allotment {
     let lot = Lot(*key.as_bytes());
     let mut halls = Halls::new(request, lot);
     let mut queue: Vec<&Applicant> = request.applicants.iter().collect();
-    let class = |one: &Applicant| one.class(&request.shifts);
+    let class = |one: &Applicant| one.class(request);
     queue.sort_by_cached_key(|one| (class(one), one.sitting.is_none(), lot.draw(&[one.id.0]), one.id));
     let mut allotment = Allotment::default();
     for class in queue.chunk_by(|a, b| class(a) == class(b)) {
@@ -191,11 +193,12 @@ impl Lot {
 
 impl Applicant {
     /// Returns the applicant's priority class, as a sort key. Applicants with fewer allowed seats come first.
-    fn class(&self, shifts: &[Shift]) -> [bool; 4] {
+    fn class(&self, request: &Request) -> [bool; 4] {
         let is_bound = self.venue.is_some()
-            || shifts
+            || request
+                .shifts
                 .iter()
-                .any(|shift| self.venues_on_day(shift).next().is_some());
+                .any(|shift| self.venues_on_day(shift, &request.zone).next().is_some());
         [
             !is_bound,
             !self.has_scribe,
@@ -234,17 +237,17 @@ impl Applicant {
         }
     }
 
-    fn venues_on_day(&self, shift: &Shift) -> impl Iterator<Item = Elsewhere> {
-        let day = Day::of(shift.opens);
+    fn venues_on_day(&self, shift: &Shift, zone: &Zone) -> impl Iterator<Item = Elsewhere> {
+        let day = zone.day(shift.opens);
         let papers = self
             .other_papers
             .iter()
-            .filter(move |(stay, _)| Day::of(stay.from) == day);
+            .filter(move |(stay, _)| zone.day(stay.from) == day);
         papers.filter_map(|(_, venue)| *venue)
     }
 
-    fn bond(&self, shift: &Shift) -> Bond {
-        let mut venues = self.venues_on_day(shift).chain(self.venue);
+    fn bond(&self, shift: &Shift, request: &Request) -> Bond {
+        let mut venues = self.venues_on_day(shift, &request.zone).chain(self.venue);
         match venues.next() {
             None => Bond::Free,
             Some(first) if venues.all(|other| other == first) => Bond::To(first),
@@ -254,9 +257,9 @@ impl Applicant {
 
     /// Returns whether the applicant may be seated in `shift`. Its district must be that of the venue they are tied to,
     /// or otherwise one that they prefer. If they have an assigned sitting, the shift must belong to it.
-    fn may_get(&self, shift: &Shift, venues: &[Venue]) -> bool {
-        let is_wanted = match self.bond(shift) {
-            Bond::To(Elsewhere::Listed(index)) => venues[index].district == shift.district,
+    fn may_get(&self, shift: &Shift, request: &Request) -> bool {
+        let is_wanted = match self.bond(shift, request) {
+            Bond::To(Elsewhere::Listed(index)) => request.venues[index].district == shift.district,
             Bond::Free | Bond::To(Elsewhere::Unlisted) => {
                 self.preferences.is_empty() || self.preferences.contains(&shift.district)
             }
@@ -270,10 +273,7 @@ impl Applicant {
     }
 
     fn reason(&self, request: &Request) -> Reason {
-        let theirs = request
-            .shifts
-            .iter()
-            .filter(|shift| self.may_get(shift, &request.venues));
+        let theirs = request.shifts.iter().filter(|shift| self.may_get(shift, request));
         let timely = theirs.clone().filter(|shift| self.has_time(shift));
         let has_venue = |shift: &Shift| {
             request
@@ -285,7 +285,10 @@ impl Applicant {
             Reason::NoSitting
         } else if timely.clone().next().is_none() {
             Reason::OtherExam
-        } else if timely.clone().all(|shift| self.bond(shift) != Bond::Free) {
+        } else if timely
+            .clone()
+            .all(|shift| self.bond(shift, request) != Bond::Free)
+        {
             Reason::BoundToVenue
         } else if !timely.clone().any(has_venue) {
             Reason::NoVenue

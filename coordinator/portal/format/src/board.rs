@@ -4,6 +4,7 @@
 use std::io::Write;
 
 use exams::{board::Contact, portal::Notice, tlog::BoardKey};
+use protocol::{time::Instant, zone::Zone};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -28,9 +29,23 @@ pub struct Board {
     /// to objections. A centre of 0.5.0 cannot, and omits this field.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub takes_sheet_objections: bool,
+    /// Each time zone of the installation with the time from which it was in force, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub zones: Vec<(Instant, Zone)>,
 }
 
 impl Board {
+    /// Returns the time zone that is in force.
+    pub fn zone(&self) -> Zone {
+        self.zone_at(Instant(i64::MAX))
+    }
+
+    /// Returns the time zone that was in force at `at`. A certificate's dates use it, so that they never change.
+    pub fn zone_at(&self, at: Instant) -> Zone {
+        let found = self.zones.iter().rfind(|(since, _)| *since <= at);
+        found.map(|(_, zone)| zone.clone()).unwrap_or_default()
+    }
+
     pub fn write(&self, out: impl Write, revision: Revision, key: &BoardKey) -> Result<(), Error> {
         let mut writer = Writer::new(out);
         writer.json(SECTION, self)?;

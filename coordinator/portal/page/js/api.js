@@ -82,7 +82,7 @@
  * @typedef {{
  *   status: CertificateStatus, name: string, former_names: string[], mothers_name: string, board: string, title: string, marks: OutOf | null,
  *   publication: Heading, root: string, particulars: Particulars | null, declared_at: number | null, changed_at: number | null,
- *   earlier: EarlierCertificate[], lists: {stage: Stage, live_at: number, root: string}[], checked_at: number,
+ *   earlier: EarlierCertificate[], lists: {stage: Stage, live_at: number, root: string}[], checked_at: number, zone: string,
  * }} CertificateCheck
  * @typedef {{elective: string, sections: {name: string, titles: Record<string, string>}[]}} Subject
  * @typedef {{

@@ -1,43 +1,38 @@
-// Times and numbers as people read them: in India's time zone whatever the phone's is, and in Latin digits, as on the exam page. Pure.
-import { OFFSET_MINUTES, TIME_ZONE } from "../../../../node/web/js/india.js";
+// Times and numbers as people read them: in the installation's time zone whatever the phone's is, and in Latin digits, as on the exam page.
+import { INDIA, timeZone, zoneLabel } from "../../../../node/web/js/zone.js";
 
 /**
  * How each language says a time, and its parts of the day by their first hour. Browsers write "pm" in all of them.
  * The hours after midnight are "early morning", because "night" would be read as the end of that date.
- * @type {Record<string, {pattern: string, parts: Record<number, string>}>}
+ * @type {Record<string, {pattern: string, india: string, parts: Record<number, string>}>}
  */
 const CLOCKS = {
-  en: { pattern: "{day}, {clock}\u00a0{part}\u00a0IST", parts: { 0: "am", 12: "pm" } },
-  mr: { pattern: "{day}, {part}\u00a0{clock} (भारतीय\u00a0वेळ)", parts: { 0: "पहाटे", 6: "सकाळी", 12: "दुपारी", 17: "सायंकाळी", 20: "रात्री" } },
-  hi: { pattern: "{day}, {part}\u00a0{clock} (भारतीय\u00a0समय)", parts: { 0: "तड़के", 5: "सुबह", 12: "दोपहर", 16: "शाम", 20: "रात" } },
-  ur: { pattern: "{day}، {part}\u00a0{clock} (ہندوستانی\u00a0وقت)", parts: { 0: "علی الصبح", 5: "صبح", 12: "دوپہر", 16: "شام", 20: "رات" } },
+  en: { pattern: "{day}, {clock}\u00a0{part}", india: "\u00a0IST", parts: { 0: "am", 12: "pm" } },
+  mr: { pattern: "{day}, {part}\u00a0{clock}", india: " (भारतीय\u00a0वेळ)", parts: { 0: "पहाटे", 6: "सकाळी", 12: "दुपारी", 17: "सायंकाळी", 20: "रात्री" } },
+  hi: { pattern: "{day}, {part}\u00a0{clock}", india: " (भारतीय\u00a0समय)", parts: { 0: "तड़के", 5: "सुबह", 12: "दोपहर", 16: "शाम", 20: "रात" } },
+  ur: { pattern: "{day}، {part}\u00a0{clock}", india: " (ہندوستانی\u00a0وقت)", parts: { 0: "علی الصبح", 5: "صبح", 12: "دوپہر", 16: "شام", 20: "رات" } },
 };
 
 /**
  * @param {number} ms
  * @param {string} language
- * @param {Intl.DateTimeFormatOptions} options
+ * @param {string} [zone] the installation's, unless it is given
  */
-const inIndia = (ms, language, options) =>
-  new Intl.DateTimeFormat([`${language}-IN-u-nu-latn`, "en-IN"], { timeZone: TIME_ZONE, ...options }).format(ms);
-
-/**
- * @param {number} ms
- * @param {string} language
- */
-export const dayOf = (ms, language) => inIndia(ms, language, { day: "numeric", month: "long", year: "numeric" });
+export const dayOf = (ms, language, zone) =>
+  new Intl.DateTimeFormat([`${language}-IN-u-nu-latn`, "en-IN"], { timeZone: timeZone(zone), day: "numeric", month: "long", year: "numeric" }).format(ms);
 
 /**
  * @param {number} ms
  * @param {string} language
  */
 export function timeOf(ms, language) {
-  const { pattern, parts } = CLOCKS[language] ?? CLOCKS.en;
-  const local = new Date(ms + OFFSET_MINUTES * 60_000);
-  const hour = local.getUTCHours();
+  const { pattern, india, parts } = CLOCKS[language] ?? CLOCKS.en;
+  const [hours, minutes] = new Date(ms).toLocaleTimeString("en-GB", { timeZone: timeZone() }).split(":");
+  const hour = Number(hours);
   const part = parts[Math.max(...Object.keys(parts).map(Number).filter((first) => first <= hour))];
-  const clock = `${hour % 12 || 12}:${String(local.getUTCMinutes()).padStart(2, "0")}`;
-  return pattern.replace("{day}", dayOf(ms, language)).replace("{part}", part).replace("{clock}", clock);
+  const clock = `${hour % 12 || 12}:${minutes}`;
+  const zone = timeZone() === INDIA ? india : ` ${zoneLabel()}`;
+  return pattern.replace("{day}", dayOf(ms, language)).replace("{part}", part).replace("{clock}", clock) + zone;
 }
 
 /** @param {number} count */

@@ -2,6 +2,7 @@
 // API may be sent twice.
 import { wait } from "../../../../node/web/js/waiting.js";
 import { CLASS_WORDS } from "../../../../node/web/js/words.js";
+import { noteZone } from "../../../../node/web/js/zone.js";
 import { stampFor } from "./stamp.js";
 
 /**
@@ -103,6 +104,7 @@ async function read(response, isBlob) {
   const isForeign = response.headers.get("Content-Type")?.startsWith("text/html");
   const content = isForeign ? undefined : await (isBlob ? response.blob() : response.json()).catch(() => undefined);
   if (content === undefined) throw new Refused("offline");
+  noteZone(response.headers);
   return content;
 }
 

@@ -75,4 +75,7 @@ pub struct CertificateCheck {
     pub lists: Vec<SignedList>,
     /// The portal's time at the check.
     pub checked_at: Instant,
+    /// The IANA time zone of the certificate's dates: the one in force at `declared_at`.
+    #[serde(default)]
+    pub zone: String,
 }

@@ -192,6 +192,7 @@ impl Centre {
                 notices: Vec::new(),
                 objections_url: Some(URL.into()),
                 takes_sheet_objections: false,
+                zones: Vec::new(),
             },
             codes: [ASHA, BINA, ABSENT].map(|one| (one, code(one.0 as u8))).into(),
             corrected_names: BTreeMap::new(),

@@ -55,6 +55,34 @@ fn a_check_has_the_subject_the_medium_the_day_of_the_exam_and_its_own_time() {
 }
 
 #[test]
+fn a_certificate_keeps_its_dates_when_the_time_zone_changes() {
+    let dates = |portal: &Running, paper| {
+        let checked: CertificateCheck = check(portal, paper).json();
+        (
+            checked.zone,
+            checked.particulars.unwrap().exam_day,
+            checked.changed_at,
+        )
+    };
+    let (mut portal, paper) = qualified();
+    let issued = dates(&portal, &paper);
+    assert_eq!(issued.0, "Asia/Kolkata");
+    // She began at 17:30 in India, which is 01:00 on the next day in Auckland.
+    let auckland = protocol::zone::Zone::named("Pacific/Auckland", START).unwrap();
+    portal.centre.board.zones = vec![(portal.now().plus_ms(1), auckland.clone())];
+    revise(&mut portal);
+    assert_eq!(dates(&portal, &paper), issued);
+
+    portal.centre.board.zones = vec![(Instant(0), auckland)];
+    revise(&mut portal);
+    let next_day = issued.1.map(|day| day.plus_ms(24 * HOUR_MS));
+    assert_eq!(
+        dates(&portal, &paper),
+        ("Pacific/Auckland".into(), next_day, None)
+    );
+}
+
+#[test]
 fn a_certificate_keeps_the_date_of_the_first_result_that_qualified_its_holder() {
     let mut portal = Running::with(|_| ());
     portal.publish(Stage::Final);

@@ -60,6 +60,7 @@ impl Snapshot {
             live_at: one.since(),
             root: one.live.file.root,
         });
+        let declared_at = versions.iter().rfind(|one| one.stands()).map(Version::since);
         Ok(Some(CertificateCheck {
             status: newest.status,
             name: person.name.clone(),
@@ -71,11 +72,16 @@ impl Snapshot {
             publication: heading(newest.live),
             root: newest.live.file.root,
             particulars: current.cloned(),
-            declared_at: versions.iter().rfind(|one| one.stands()).map(Version::since),
+            declared_at,
             changed_at: changed_at(&versions),
             earlier: earlier(&versions, current),
             lists: lists.collect(),
             checked_at: self.now,
+            zone: self
+                .catalogue
+                .board
+                .zone_at(declared_at.unwrap_or(self.now))
+                .to_string(),
         }))
     }
 

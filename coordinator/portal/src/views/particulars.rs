@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use exams::sheet::{Sheet, SheetAttempt};
+use portal_format::board::Board;
 use protocol::{ids::ItemNo, time::Instant};
 use results::publication::Declared;
 
@@ -17,9 +18,6 @@ use crate::{
     library::Live,
 };
 
-const DAY_MS: i64 = 86_400_000;
-const INDIA_OFFSET_MS: i64 = 19_800_000;
-
 impl Snapshot {
     pub(super) fn particulars(&self, declaration: &Declaration<'_>) -> Result<Particulars, Error> {
         let (sheet, leaf) = (declaration.sheet()?, declaration.record.leaf()?);
@@ -30,7 +28,7 @@ impl Snapshot {
             title: manifest.title.clone(),
             person: declaration.person(&sheet)?,
             subjects: subjects.transpose()?.unwrap_or_default(),
-            exam_day: declared.and_then(|one| exam_day(sheet.attempt(one.sitting)?)),
+            exam_day: declared.and_then(|one| exam_day(&self.catalogue.board, sheet.attempt(one.sitting)?)),
             marks: declared.map(Declared::total),
             awarded: declared.and_then(|one| one.awarded),
             is_normalised: declared.is_some_and(|one| one.equated.is_some()),
@@ -86,11 +84,11 @@ impl SignedIn<'_> {
     }
 }
 
-/// Returns the start of the day, in Indian time, on which the attempt began or else was handed in. `None` if the sheet
-/// has neither time. Only the day is printed, so that a log which arrives late with the exact start does not revise the
+/// Returns the date on which the attempt began or else was handed in, as its midnight in India. `None` if the sheet has
+/// neither time. Only the day is printed, so that a log which arrives late with the exact start does not revise the
 /// certificate.
-fn exam_day(attempt: &SheetAttempt) -> Option<Instant> {
+fn exam_day(board: &Board, attempt: &SheetAttempt) -> Option<Instant> {
     let handed_in = attempt.receipt.as_ref().map(|receipt| receipt.at);
     let at = attempt.time.map(|[start, _]| start).or(handed_in)?;
-    Some(at.plus_ms(-at.plus_ms(INDIA_OFFSET_MS).0.rem_euclid(DAY_MS)))
+    Some(board.zone_at(at).date(at).begins())
 }

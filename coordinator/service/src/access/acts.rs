@@ -15,9 +15,10 @@ use protocol::{
     sitting::Sitting,
 };
 use state::{
-    AccessChange, Act, Command, Profile, State, SubjectCommand, cases::CaseCommand, closings::ClosingCommand,
-    deliveries::DeliveryCommand, departures::DepartureCommand, examiners::ExaminerCommand,
-    locks::LockCommand, results::ResultCommand, shares::ShareCommand, shifts::ShiftCommand,
+    AccessChange, Act, Command, Profile, State, SubjectCommand, banks::BankCommand, cases::CaseCommand,
+    closings::ClosingCommand, deliveries::DeliveryCommand, departures::DepartureCommand,
+    examiners::ExaminerCommand, locks::LockCommand, results::ResultCommand, shares::ShareCommand,
+    shifts::ShiftCommand, zone::ZoneCommand,
 };
 
 use crate::{
@@ -26,6 +27,7 @@ use crate::{
     blocking,
     close::closings::{self, conditions},
     exam_day::{amendments::preview, deliveries},
+    machines::zone,
     mark::keys,
     prepare::{
         releases::{self, Way},
@@ -127,17 +129,16 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
             about_exam(ActKind::Schedule, state, *exam)
                 .preview(crate::prepare::shifts::preview(service, *exam, times))
         }
-        SubjectCommand::Banks(state::banks::BankCommand::Draw(sources, blueprint)) => {
-            Declaration::new(ActKind::Draw, None)
-                .warns(crate::prepare::banks::in_words(service, sources, blueprint))
-                .needs(crate::prepare::banks::require_enough(service, sources, blueprint))
-        }
+        SubjectCommand::Banks(BankCommand::Draw(sources, blueprint)) => Declaration::new(ActKind::Draw, None)
+            .warns(crate::prepare::banks::in_words(service, sources, blueprint))
+            .needs(crate::prepare::banks::require_enough(service, sources, blueprint)),
         SubjectCommand::Examiners(command) => of_test(state, command),
         SubjectCommand::TestBanks(command) => Declaration::new(ActKind::Sharing, None)
             .with(|request| request.warning = crate::prepare::test_banks::in_words(state, command)),
         SubjectCommand::ShownMarks(state::shown_marks::ShownMarksCommand::Show(exam, _)) => {
             about_exam(ActKind::Publication, state, *exam).needs_code()
         }
+        SubjectCommand::Zone(ZoneCommand::Change(to)) => of_zone(service, to),
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),
         _ => undeclared(),
@@ -149,6 +150,12 @@ fn common_exam(state: &State, sittings: impl Iterator<Item = SittingId>) -> Opti
     let mut exams = sittings.map(|id| state.sitting(id).and_then(Sitting::exam_name));
     let first = exams.next()?;
     first.filter(|_| exams.all(|other| other == first))
+}
+
+fn of_zone<'a>(service: &'a Service, to: &'a protocol::zone::Zone) -> Declaration<'a> {
+    Declaration::new(ActKind::Zone, None)
+        .preview(zone::preview(service, to))
+        .needs(zone::require_nodes(service))
 }
 
 fn of_test<'a>(state: &State, command: &ExaminerCommand) -> Declaration<'a> {

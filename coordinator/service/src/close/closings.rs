@@ -72,7 +72,7 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
     let (nodes, outstanding) = reconciliation::missing(service, &sittings).await;
     let refusal = match conditions::require_over(service, exam, sittings.clone()).await {
         Ok(()) => None,
-        Err(error) if error.kind == ErrorKind::Conflict => Some(error.message),
+        Err(error) if error.kind == ErrorKind::Conflict => Some(service.zone().restate(&error.message)),
         Err(error) => return Err(error),
     };
     let signs_differently = match refusal {

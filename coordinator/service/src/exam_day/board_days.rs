@@ -2,7 +2,6 @@
 //! too old. The texts name only days and nodes, never an exam or a paper of the board.
 
 use protocol::{
-    gate::VersionRange,
     ids::{DistrictId, SittingId},
     time::Instant,
 };
@@ -61,15 +60,11 @@ fn taken_days(state: &State, district: DistrictId, opens: Instant, closes: Insta
 /// Names the district's own nodes that are known to run a version which is sent no examiner's test.
 pub(crate) async fn too_old(service: &Service, district: DistrictId) -> Option<String> {
     let sessions = heartbeats::all_sessions(service).await;
-    let serving = VersionRange {
-        min: SERVED_SINCE.into(),
-        max: String::new(),
-    };
     let old: Vec<_> = service.centre.read(|state| {
         let old = state.nodes_at(district.into()).filter(|(id, _)| {
             sessions
                 .get(id)
-                .is_some_and(|heard| !heard.version.is_empty() && serving.refuses(&heard.version).is_some())
+                .is_some_and(|heard| heartbeats::is_older(heard, SERVED_SINCE))
         });
         old.map(|(_, row)| row.name.clone()).collect()
     });

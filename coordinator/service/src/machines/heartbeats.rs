@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster::sessions::{NodeSession, freshest, visitors::Visitors};
 use protocol::{
+    gate::VersionRange,
     ids::{CoordinatorId, NodeId},
     time::Instant,
 };
@@ -36,4 +37,13 @@ pub(crate) async fn sessions_and_answers(service: &Service) -> (Vec<NodeSession>
 pub(crate) fn is_connected(session: &NodeSession, now: Instant) -> bool {
     let silent_ms = now.since_ms(session.last_heard);
     session.links > 0 && session.checkpoint.is_some() && silent_ms < CUT_AFTER_MS
+}
+
+/// Whether a node is known to run a version before `version`.
+pub(crate) fn is_older(session: &NodeSession, version: &str) -> bool {
+    let since = VersionRange {
+        min: version.into(),
+        max: String::new(),
+    };
+    !session.version.is_empty() && since.refuses(&session.version).is_some()
 }

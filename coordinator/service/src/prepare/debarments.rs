@@ -9,7 +9,7 @@ use ops_api::prepare::debarments::{
     ChangeDebarments, DebarmentList, DebarmentRow, ExportDebarments, ImportDebarments, ListDebarments,
     PreviewDebarment, PreviewDebarmentFile,
 };
-use protocol::{ids::CandidateId, time::Instant};
+use protocol::{ids::CandidateId, time::Instant, zone::Zone};
 use state::{State, results::Approved};
 
 use self::change::Change;
@@ -27,7 +27,10 @@ impl Handler for ListDebarments {
             let entry = wanted
                 .strip_prefix("entry ")
                 .and_then(|number| number.trim().parse::<u32>().ok());
-            rows.retain(|row| entry.map_or_else(|| has_words(row, &wanted), |entry| entry == row.entry));
+            let zone = service.zone();
+            rows.retain(|row| {
+                entry.map_or_else(|| has_words(&zone, row, &wanted), |entry| entry == row.entry)
+            });
             DebarmentList {
                 total: rows.len(),
                 ended,
@@ -40,7 +43,10 @@ impl Handler for ListDebarments {
 
 impl Handler for ExportDebarments {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let rows = blocking::run(move || spreadsheet::rows(all_rows(&service).iter().map(cells))).await?;
+        let zone = service.zone();
+        let rows =
+            blocking::run(move || spreadsheet::rows(all_rows(&service).iter().map(|row| cells(&zone, row))))
+                .await?;
         Ok(blocking::csv(
             HEADER.into(),
             std::iter::once(rows.map_err(Into::into)),
@@ -98,7 +104,7 @@ pub(crate) fn of_candidate(state: &State, id: CandidateId, now: Instant) -> Vec<
                     && (one.name.is_empty() || held.confirms(&one.name, &one.date_of_birth))
             })
     };
-    let today = day_of(now);
+    let today = day_of(state.zone(), now);
     state
         .debarments()
         .filter(|(_, held)| {
@@ -111,7 +117,7 @@ pub(crate) fn of_candidate(state: &State, id: CandidateId, now: Instant) -> Vec<
 }
 
 fn all_rows(service: &Service) -> Vec<DebarmentRow> {
-    let today = day_of(service.now());
+    let today = day_of(&service.zone(), service.now());
     service
         .centre
         .read(|state| state.debarments().map(|held| row(held, &today)).collect())
@@ -127,14 +133,14 @@ fn row((entry, held): (u32, &Approved<Debarment>), today: &str) -> DebarmentRow 
     }
 }
 
-fn has_words(row: &DebarmentRow, wanted: &str) -> bool {
+fn has_words(zone: &Zone, row: &DebarmentRow, wanted: &str) -> bool {
     wanted.is_empty() || {
-        let text = cells(row).join(" ").to_lowercase();
+        let text = cells(zone, row).join(" ").to_lowercase();
         wanted.split_whitespace().all(|word| text.contains(word))
     }
 }
 
-fn cells(row: &DebarmentRow) -> Vec<String> {
+fn cells(zone: &Zone, row: &DebarmentRow) -> Vec<String> {
     let one = row.person.clone();
     vec![
         row.entry.to_string(),
@@ -145,6 +151,6 @@ fn cells(row: &DebarmentRow) -> Vec<String> {
         one.mothers_name,
         one.until,
         one.reason,
-        day_of(Instant(row.at)),
+        day_of(zone, Instant(row.at)),
     ]
 }

@@ -18,6 +18,7 @@ use protocol::{
     ids::{CandidateId, Revision},
     time::Instant,
     wording::first_few,
+    zone::Zone,
 };
 use state::State;
 
@@ -48,12 +49,9 @@ pub(crate) struct Matcher {
     sanctions: Arc<Sanctions>,
 }
 
-/// Returns the day in India, written like `2032-01-01`.
-pub(crate) fn day_of(at: Instant) -> String {
-    state::time_in_india(at)
-        .chars()
-        .take_while(|letter| *letter != ' ')
-        .collect()
+/// Returns the date at `at`, written like `2032-01-01`.
+pub(crate) fn day_of(zone: &Zone, at: Instant) -> String {
+    zone.format(at, "%Y-%m-%d")
 }
 
 impl Matcher {
@@ -69,7 +67,7 @@ impl Matcher {
         }
         Self {
             exam,
-            day: day_of(span.map_or(now, |span| span.from.min(now))),
+            day: day_of(state.zone(), span.map_or(now, |span| span.from.min(now))),
             sanctions: held.clone(),
         }
     }

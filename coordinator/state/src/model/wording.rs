@@ -4,7 +4,8 @@
 use jiff::{Timestamp, tz::Offset};
 use protocol::{india, time::Instant};
 
-/// Formats a time in Indian Standard Time, such as `2027-01-31 09:00:00 IST`.
+/// Formats a time in Indian Standard Time, such as `2027-01-31 09:00:00 IST`, whatever the installation's zone is.
+/// The service converts refusals with [`Zone::restate`](protocol::zone::Zone::restate).
 pub fn time(at: Instant) -> String {
     Timestamp::from_millisecond(at.plus_ms(india::OFFSET_MS).0).map_or_else(
         |_| at.to_string(),

@@ -143,6 +143,7 @@ impl State {
         index.extend(single.filter(|(revision, _)| *revision > Revision(0)));
         let codes = self.hall_codes_revision(district);
         index.extend(codes.map(|revision| (revision, DocumentKey::HallCodes)));
+        index.extend(self.zone_revision().map(|revision| (revision, DocumentKey::Zone)));
         if site.venue.is_none() {
             index.extend(self.roster_documents(district));
         }
@@ -278,6 +279,7 @@ impl State {
             DocumentKey::RetiredTests => Document::RetiredTests(self.retired_tests(district)?.1.clone()),
             // Only `document_for` builds this document, because it depends on the audience.
             DocumentKey::Retired => return None,
+            DocumentKey::Zone => Document::Zone(self.zone_revision().map(|_| self.zone().clone())?),
             DocumentKey::HallCodes => Document::HallCodes(self.hall_codes(district)?),
             DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
             DocumentKey::Seats(page) => Document::Seats(registry.seats_page(district, page)),

@@ -70,7 +70,7 @@ impl State {
     pub fn may_replace_test_code(&self, district: DistrictId, at: Instant) -> bool {
         let row = self.subjects.hall_codes.by_district.get(&district);
         let all = row.into_iter().flat_map(|(_, all)| all.keys());
-        all.filter(|(_, day)| day.0 >= Day::of(at).0 - 1).count() < REPLACED_MAX / 4 * 3
+        all.filter(|(_, day)| day.0 >= self.zone().day(at).0 - 1).count() < REPLACED_MAX / 4 * 3
     }
 
     pub(crate) fn hall_codes_revision(&self, district: DistrictId) -> Option<Revision> {
@@ -110,7 +110,7 @@ impl State {
         key: (HallId, Day),
         at: Instant,
     ) -> Result<Generations, Rejection> {
-        let days = Day(Day::of(at).0 - 1)..=Day(Day::of(at).0 + DAYS_AHEAD_MAX);
+        let days = Day(self.zone().day(at).0 - 1)..=Day(self.zone().day(at).0 + DAYS_AHEAD_MAX);
         if !days.contains(&key.1) {
             return Err(Rejection::Invalid(
                 "a code can be replaced for yesterday, today or a day of the next year; name such a day"

@@ -23,5 +23,6 @@ pub mod process;
 mod provision;
 pub mod role;
 mod serve;
+mod zone;
 
 pub use teacher;

@@ -112,6 +112,7 @@ fn bench_set(own: &Settings) -> Bench {
         store::Settings::default().with_cache_bytes(1 << 20),
     );
     let opening = Opening {
+        zone: &protocol::zone::Zone::INDIA,
         directory: &directory.path().join("log"),
         node: OWN,
         now: Instant(1),

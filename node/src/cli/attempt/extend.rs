@@ -4,7 +4,10 @@ use std::time::Duration;
 
 use anyhow::anyhow;
 use daemon::stdout;
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    zone::Zone,
+};
 
 use super::{super::NOT_SOUND, Failure, NodeArgs, clock};
 use crate::service::{CANDIDATES_MAX, ExtendForm, ExtendReply, ExtendedAttempt, MINUTES_MAX};
@@ -58,7 +61,7 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
     if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
     } else {
-        print_result(&answer)?;
+        print_result(&flags.here.zone(), &answer)?;
     }
     if answer.not_begun > 0 {
         daemon::telemetry::say(format_args!(
@@ -79,7 +82,7 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
 
 /// Formats one extended attempt, such as
 /// `candidate 7 (…), sitting 1: 5 minutes added; 15 minutes more than planned, until 12:15; 75 min = 60 min + 15 min for lost time`.
-fn describe(one: &ExtendedAttempt) -> anyhow::Result<String> {
+fn describe(zone: &Zone, one: &ExtendedAttempt) -> String {
     let added = match one.gain.map(|gain| gain.added_ms / 1000) {
         _ if one.already => "NOTHING added; ".into(),
         Some(seconds) if seconds.is_multiple_of(60) => format!("{} minutes added; ", seconds / 60),
@@ -87,7 +90,7 @@ fn describe(one: &ExtendedAttempt) -> anyhow::Result<String> {
         None => String::new(),
     };
     let parts = one.gain.map(|gain| format!("; {}", gain.time));
-    Ok(format!(
+    format!(
         "candidate {} ({}, admit card {}), sitting {}: {added}{} minutes more than planned{}, until {}{}",
         one.candidate,
         one.name,
@@ -95,14 +98,14 @@ fn describe(one: &ExtendedAttempt) -> anyhow::Result<String> {
         one.sitting,
         one.minutes,
         if one.already { ", as before" } else { "" },
-        clock(one.deadline)?,
+        clock(zone, one.deadline),
         parts.unwrap_or_default()
-    ))
+    )
 }
 
-fn print_result(answer: &ExtendReply) -> anyhow::Result<()> {
+fn print_result(zone: &Zone, answer: &ExtendReply) -> anyhow::Result<()> {
     for one in &answer.extended {
-        stdout::line(describe(one)?)?;
+        stdout::line(describe(zone, one))?;
     }
     let unchanged = answer.extended.iter().filter(|one| one.already).count();
     if unchanged > 0 {

@@ -51,7 +51,7 @@ pub(super) fn run(flags: &Reopen) -> Result<(), Failure> {
     let minutes = (deadline.since_ms(now) + 30_000) / 60_000;
     stdout::line(format_args!(
         "candidate {candidate} ({name}, admit card {roll}), sitting {sitting}: open again, until {}: {minutes} minutes from now",
-        clock(deadline)?
+        clock(&flags.here.zone(), deadline)
     ))?;
     Ok(())
 }

@@ -3,7 +3,10 @@
 use std::time::Duration;
 
 use daemon::stdout;
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    zone::Zone,
+};
 
 use super::{Failure, NodeArgs, clock};
 use crate::{
@@ -38,12 +41,12 @@ pub(super) fn run(flags: &Unlock) -> Result<(), Failure> {
     if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
     } else {
-        print_result(&answer)?;
+        print_result(&flags.here.zone(), &answer)?;
     }
     Ok(())
 }
 
-fn print_result(answer: &UnlockReply) -> anyhow::Result<()> {
+fn print_result(zone: &Zone, answer: &UnlockReply) -> anyhow::Result<()> {
     let UnlockReply {
         candidate,
         name,
@@ -55,10 +58,10 @@ fn print_result(answer: &UnlockReply) -> anyhow::Result<()> {
             "candidate {candidate} ({name}, admit card {roll}), sitting {} \"{}\": another device may go on, once, until {}",
             one.sitting,
             one.title,
-            clock(one.until)?
+            clock(zone, one.until)
         ))?;
         let came = match one.last_answer {
-            Some(at) => format!("Answers that were given after {}", clock(at)?),
+            Some(at) => format!("Answers that were given after {}", clock(zone, at)),
             None => "No answer has come yet: all that were given".to_owned(),
         };
         stdout::line(format_args!(

@@ -55,7 +55,7 @@ impl IntoResponse for Error {
             Self::Photo(PhotoError::NotOfDistrict(_)) => (refused, "not-of-district"),
             Self::Invalid(_)
             | Self::Unable(_)
-            | Self::ClockIsBehind(_)
+            | Self::ClockIsBehind(..)
             | Self::Paper(_)
             | Self::AnswersFile(_)
             | Self::Photo(_)

@@ -333,6 +333,7 @@ fn attempts(
     let store = store::Settings::default().with_cache_bytes(1024 * 1024);
     let settings = log::Settings::default();
     let opening = Opening {
+        zone: &protocol::zone::Zone::INDIA,
         directory: &directory.join("log"),
         node: OWN,
         now: time.now(),

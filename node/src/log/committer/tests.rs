@@ -43,6 +43,7 @@ fn open_at(directory: &Path, settings: &Settings, random: u64, now: Instant, may
     let closing = CancellationToken::new();
     let store = store::Settings::default().with_cache_bytes(1024 * 1024);
     let opening = Opening {
+        zone: &protocol::zone::Zone::INDIA,
         directory,
         node: NODE,
         now,

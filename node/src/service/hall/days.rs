@@ -42,7 +42,10 @@ pub(super) fn originals_of(catalogue: &Catalogue, test: Option<ExamId>) -> impl 
 /// day, for which the hall code was printed.
 pub(super) fn days_of(catalogue: &Catalogue, sitting: &Sitting) -> RangeInclusive<Day> {
     let late_ms = i64::from(catalogue.amendment(sitting.id).opens_late_ms);
-    Day::of(sitting.opens.plus_ms(-late_ms))..=Day::of(sitting.closes.plus_ms(sitting.duration_ms.into()))
+    catalogue.zone.day(sitting.opens.plus_ms(-late_ms))
+        ..=catalogue
+            .zone
+            .day(sitting.closes.plus_ms(sitting.duration_ms.into()))
 }
 
 /// Returns whether a sitting has opened, or opens within [`DUE_WITHIN_MS`].
@@ -74,13 +77,14 @@ impl Service {
     pub(super) fn is_code_valid(&self, catalogue: &Catalogue, scope: Scope) -> bool {
         let Scope { hall, day, test } = scope;
         let (now, next) = (self.deps.time.now(), Day(day.0 + 1));
-        let morning = next.begins().plus_ms(NIGHT_MS);
+        let morning = catalogue.zone.begins(next).plus_ms(NIGHT_MS);
         let goes_on = |sitting: &Sitting| {
             days_of(catalogue, sitting).contains(&day)
                 && sitting.closes.min(now) < morning
                 && self.is_on(catalogue, hall, sitting)
         };
-        Day::of(now) == day || (Day::of(now) == next && originals_of(catalogue, test).any(goes_on))
+        catalogue.zone.day(now) == day
+            || (catalogue.zone.day(now) == next && originals_of(catalogue, test).any(goes_on))
     }
 
     fn is_on(&self, catalogue: &Catalogue, hall: HallId, sitting: &Sitting) -> bool {

@@ -3,7 +3,7 @@
 //! A hall's code must not allow listing other halls' candidates. So only a complete number or name matches, and the
 //! reply contains no name.
 
-use protocol::{hall::Day, roster::Candidate, time::Instant};
+use protocol::{roster::Candidate, time::Instant};
 use serde::Serialize;
 
 use super::{days::originals_of, seat::Exam};
@@ -44,7 +44,7 @@ impl Service {
             .get(&who.session.hall)
             .map(|(hall, _)| &hall.centre);
         let mut sittings: Vec<_> = originals_of(catalogue, who.session.test)
-            .filter(|one| Day::of(one.closes) >= who.session.day)
+            .filter(|one| catalogue.zone.day(one.closes) >= who.session.day)
             .collect();
         sittings.sort_by_key(|one| (one.opens, one.id));
         let mut places = Vec::new();

@@ -197,12 +197,12 @@ impl Service {
 
     /// Returns the scopes whose codes a typed code is compared with. A test has codes only for the days of its batches.
     fn scopes(&self, catalogue: &Catalogue) -> Vec<Scope> {
-        let today = Day::of(self.deps.time.now());
+        let today = catalogue.zone.day(self.deps.time.now());
         let near = [Day(today.0 - 1), today];
         let mut days = BTreeSet::from(near);
         if self.deps.time.is_in_question() {
             let board = originals_of(catalogue, None);
-            days.extend(board.flat_map(|one| Day::between(one.opens, one.closes).take(DAYS_MAX)));
+            days.extend(board.flat_map(|one| catalogue.zone.days(one.opens, one.closes).take(DAYS_MAX)));
         }
         let mut all = BTreeSet::new();
         for hall in catalogue.halls().keys() {

@@ -91,6 +91,7 @@ impl Surroundings {
         let removed = removed_in(self.path());
         let store = store::Settings::default().with_cache_bytes(1 << 20);
         let opening = Opening {
+            zone: &protocol::zone::Zone::INDIA,
             directory: &self.path().join("log"),
             node: OWN,
             now: time.now(),

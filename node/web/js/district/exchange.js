@@ -1,6 +1,7 @@
 // One request to one node and its whole answer. Filters of schools stand in between: some keep answers although they must not,
 // answer with a page of their own, or cut one off. So every request has an address that no other ever had, a node repeats in its
 // answer what was drawn for it, and anything else that comes counts as no answer at all.
+import { noteZone } from "../zone.js";
 import { unreachable } from "./problems.js";
 
 /**
@@ -49,6 +50,7 @@ export class Exchange {
       hasCome = true;
       const isOwn = drawn === null || this.#isOwn(node, drawn, response.headers.get("Asked"));
       if (!isOwn && !(response.ok && bytes === "shared")) throw new TypeError("not what was asked for");
+      if (drawn !== null && isOwn && response.ok) noteZone(response.headers);
       return { status: response.status, headers: response.headers, content: await contentOf(response, bytes !== undefined) };
     } catch (error) {
       throw Object.assign(unreachable(performance.now() - sent), { isForeign: hasCome, isBlocked: !hasCome && error instanceof TypeError });

@@ -1,5 +1,5 @@
 // What the lobby decides. Pure: time and chance come in as arguments.
-import { OFFSET_MINUTES, TIME_ZONE } from "../india.js";
+import { INDIA, timeZone, zoneLabel } from "../zone.js";
 
 /** Sealed papers of a hall are fetched over so long while the opening is far. */
 const SPREAD_MS = 60_000;
@@ -71,12 +71,12 @@ export function paperDelay(opensInMs, random = Math.random) {
 }
 
 /**
- * Whether two instants are on one day in India.
+ * Whether two instants are on one day in the installation's zone.
  * @type {(one: number, other: number) => boolean}
  */
 export const isSameDay = (one, other) => dayOf(one) === dayOf(other);
 
-const dayOf = (/** @type {number} */ instant) => Math.floor((instant + OFFSET_MINUTES * 60_000) / 86_400_000);
+const dayOf = (/** @type {number} */ instant) => new Date(instant).toLocaleDateString("en", { timeZone: timeZone() });
 
 /**
  * The day and hour of an instant, with latin digits in every language.
@@ -94,14 +94,16 @@ export function dayAndHour(instant, language) {
 export const hourOf = (instant) => formatted(instant, "en", {});
 
 /**
- * India's time. It says so on a computer whose own clock shows another zone.
+ * The time in the installation's zone. It names that zone on a computer whose own clock shows another zone.
  * @param {number} instant
  * @param {string} language
  * @param {Intl.DateTimeFormatOptions} day
  */
 function formatted(instant, language, day) {
-  const text = new Date(instant).toLocaleString(`${language}-IN-u-nu-latn`, {
-    ...day, timeZone: TIME_ZONE, hour: "2-digit", minute: "2-digit", hourCycle: "h23",
+  /** @param {string} [zone] */
+  const inZone = (zone) => new Date(instant).toLocaleString(`${language}-IN-u-nu-latn`, {
+    ...day, timeZone: zone, hour: "2-digit", minute: "2-digit", hourCycle: "h23",
   });
-  return new Date(instant).getTimezoneOffset() === -OFFSET_MINUTES ? text : `${text} IST`;
+  const text = inZone(timeZone());
+  return text === inZone() ? text : `${text} ${timeZone() === INDIA ? "IST" : zoneLabel()}`;
 }

@@ -41,6 +41,17 @@ export function number(typed) {
 }
 
 /**
+ * Says how `typed` was understood, if somebody could expect another number. Where a point separates thousands, 10.000 means 10000.
+ * @param {string} typed
+ * @param {string} meant
+ * @param {import("./ask.js").Say} say
+ */
+export function understoodAs(typed, meant, say) {
+  if (/^[+-]?[1-9]\d{0,2}\.\d{3}$/u.test(meant)) return say("numberWithPoint", { number: String(Number(meant)) });
+  return meant === typed.trim() ? "" : say("numberAs", { number: meant });
+}
+
+/**
  * The field. What is no number, or not one that is asked for, leaves the answer that stood before it.
  * @param {{name: string, say: import("./ask.js").Say, give: import("./ask.js").Give}} ask
  * @param {(number: string) => string} [objection] why a number is not one that is asked for; empty where it is
@@ -64,9 +75,9 @@ export function numberInput({ name, say, give }, objection = () => "") {
     const words = wordsOf(meant);
     const { response = null } = meant;
     isDraft = words !== "";
-    const isRead = response !== null && response.number !== input.value.trim();
-    setText(told, words || (isRead ? say("numberAs", response) : ""));
-    told.hidden = !isDraft && !isRead;
+    const understood = response === null ? "" : understoodAs(input.value, response.number, say);
+    setText(told, words || understood);
+    told.hidden = !isDraft && understood === "";
     told.className = isDraft ? "error" : "hint";
     input.setAttribute("aria-invalid", String(isDraft));
     return response;

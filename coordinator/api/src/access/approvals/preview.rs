@@ -7,6 +7,7 @@ use crate::{
     ChangedMark, KeyPreview, OutstandingSite,
     close::closings::{ClosingPreview, ExceptionPreview},
     exam_day::amendments::AmendmentPreview,
+    machines::zone::ZonePreview,
     prepare::{debarments::DebarmentPreview, shifts::ReleasesPreview},
     publish::{
         publications::PublicationPreview,
@@ -82,6 +83,8 @@ previews! {
     Debarment(DebarmentPreview) in debarment,
     /// When each paper would be released, and all its sittings.
     Releases(ReleasesPreview) in releases,
+    /// The coming sittings in the new time zone, and what to print again.
+    Zone(ZonePreview) in zone,
 }
 
 impl ActPreview {

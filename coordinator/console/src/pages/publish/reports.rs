@@ -84,7 +84,7 @@ pub(crate) async fn of_exam(cx: Context) -> PageResult {
 
 pub(crate) async fn file(cx: Context) -> PageResult {
     let report = cx.call(request(&cx.form)).await?;
-    blocking::run(move || Reply::workbook("report", export::report::workbook(&report))).await?
+    blocking::run(move || Reply::workbook("report", export::report::workbook(&report, &zone()))).await?
 }
 
 /// Returns the address of the workbook for the report that the page shows.

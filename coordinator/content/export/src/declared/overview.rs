@@ -6,10 +6,8 @@ use ops_api::publish::{
     publications::PublicationRow,
     results::{Counts, Status, Summary},
 };
-use papers::{
-    cards::{Language, when, words},
-    medium_names,
-};
+use papers::medium_names;
+use protocol::{time::Instant, zone::Zone};
 
 /// Identifies the board, exam and publication that a list of results belongs to.
 #[derive(Debug, Clone)]
@@ -20,6 +18,7 @@ pub struct Heading {
     pub exam: String,
     /// `None` marks the list as not published.
     pub publication: Option<PublicationRow>,
+    pub zone: Zone,
 }
 
 pub(super) struct Table {
@@ -55,7 +54,7 @@ impl Heading {
                 "This list is a draft. It is not signed, and may still change.".to_owned(),
             ];
         };
-        let date = when::shown(one.at, words::of(Language::English)).unwrap_or_default();
+        let date = self.zone.format(Instant(one.at), "%-d %B %Y, %H:%M %Z");
         let mut lines = vec![
             exam,
             format!("Date: {date}"),

@@ -36,6 +36,7 @@ fn summary() -> Summary {
 
 fn published() -> Heading {
     Heading {
+        zone: protocol::zone::Zone::INDIA,
         board: "Board & Council".into(),
         title: "TET </title>".into(),
         exam: "tet-1".into(),

@@ -26,6 +26,7 @@ impl View for ActPreview {
             Self::Adjustment(preview) => results::view::adjustment_preview(preview),
             Self::Publication(preview) => publications::view::preview(preview),
             Self::WriteOff(site) => printable(&site.to_string()),
+            Self::Zone(preview) => crate::machines::zone::preview(preview),
             Self::Marks(marks) => marks.iter().map(changed_mark).collect::<Vec<_>>().join("\n"),
         };
         own + &crate::prepare::namesakes::other_exams(self.other_exams())

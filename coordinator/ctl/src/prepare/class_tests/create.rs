@@ -32,7 +32,7 @@ use crate::{
 pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let (listed, file) = people(&options, &Electives::new())?;
     warn_of_list(output, &file);
-    let mut body = request(&options, listed)?;
+    let mut body = request(&options, listed, &client.zone().await?)?;
     let plan = client.call(CheckClassTest { body: body.clone() }).await?;
     warn_of(output, "not read", &file.not_read(&plan));
     plan.warnings.iter().for_each(|warning| output.warn(warning));
@@ -108,7 +108,11 @@ fn warn_of(output: &Output, what: &str, all: &[impl std::borrow::Borrow<str>]) {
     }
 }
 
-fn request(options: &CreateOptions, people: ClassPeople) -> Result<NewClassTest, Failure> {
+fn request(
+    options: &CreateOptions,
+    people: ClassPeople,
+    zone: &protocol::zone::Zone,
+) -> Result<NewClassTest, Failure> {
     let questions = if !options.bank.is_empty() {
         Some(ClassQuestions::Papers(options.bank.clone()))
     } else if options.file.is_empty() {
@@ -126,13 +130,8 @@ fn request(options: &CreateOptions, people: ClassPeople) -> Result<NewClassTest,
         })
     });
     let now = times::now_ms();
-    let starts: Vec<_> = options
-        .opens
-        .iter()
-        .map(|at| BatchStart {
-            opens: at.resolve_ms(now),
-        })
-        .collect();
+    let start = |at: &times::Moment| at.resolve_ms(zone, now).map(|opens| BatchStart { opens });
+    let starts: Vec<_> = options.opens.iter().map(start).collect::<Result<_, _>>()?;
     Ok(NewClassTest {
         name: options.name.clone(),
         title: options.title.clone().unwrap_or_default(),

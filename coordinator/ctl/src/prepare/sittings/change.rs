@@ -24,7 +24,7 @@ use crate::{
 pub(crate) struct ChangeOptions {
     /// Its number, as `sitting list` shows it
     sitting: SittingId,
-    /// The new opening, before it has opened: 11:00 (that day, IST), +30m (after the planned one), or 2027-01-31T11:00:00+05:30
+    /// The new opening, before it has opened: 11:00 (that day), +30m (after the planned one), or 2027-01-31T11:00
     #[arg(long = "move", group = "change", value_name = "TIME", value_parser = times::moment)]
     move_to: Option<times::Moment>,
     /// Total delay of the end, e.g. 2h, so that those who begin late get the full time. Before the opening, it also
@@ -231,11 +231,12 @@ async fn new_opening(
             sitting: options.sitting,
         })
         .await?;
+    let zone = client.zone().await?;
     let mut all = detail.districts.iter().map(|row| &row.terms);
     let mut days = all
         .clone()
         .chain(detail.venues.iter().map(|row| &row.terms))
-        .map(|terms| moment.resolve_ms(terms.opens));
+        .map(|terms| moment.resolve_ms(&zone, terms.opens).ok());
     let first = days.next();
     if !options.venues.names()?.is_empty()
         && matches!(moment, times::Moment::OfDay(_))
@@ -263,9 +264,11 @@ async fn new_opening(
         .or_else(|| all.find(|terms| terms.cancelled.is_none()))
         .map_or(detail.sitting.opens, |terms| match moment {
             times::Moment::After(_) => terms.opens - terms.moved_ms,
-            times::Moment::Now | times::Moment::OfDay(_) | times::Moment::At(_) => terms.opens,
+            times::Moment::Now | times::Moment::OfDay(_) | times::Moment::Local(_) | times::Moment::At(_) => {
+                terms.opens
+            }
         });
-    Ok(moment.resolve_ms(from_ms))
+    moment.resolve_ms(&zone, from_ms)
 }
 
 /// Splits `Question 14: read 50` into the number and the rest.

@@ -33,7 +33,7 @@ pub(crate) struct ResitOptions {
     /// The paper's version, e.g. 2v1
     #[arg(long)]
     paper: String,
-    /// From when attempts may start: +30m, 14:00 (today, IST), or 2027-02-07T09:00:00+05:30
+    /// From when attempts may start: +30m, 14:00 (today), or 2027-02-07T09:00
     #[arg(long, value_parser = times::moment)]
     opens: times::Moment,
     /// Until when: +2h (after the opening), or 16:00 (that day)
@@ -50,7 +50,8 @@ pub(crate) struct ResitOptions {
 }
 
 pub(super) async fn run(options: ResitOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (sitting, opens) = (options.sitting, options.opens.resolve_ms(times::now_ms()));
+    let zone = client.zone().await?;
+    let (sitting, opens) = (options.sitting, options.opens.resolve_ms(&zone, times::now_ms())?);
     let listed = options
         .file
         .as_deref()
@@ -66,7 +67,7 @@ pub(super) async fn run(options: ResitOptions, client: &Client, output: &Output)
         paper: options.paper,
         title: options.title,
         opens,
-        closes: options.closes.resolve_ms(opens),
+        closes: options.closes.resolve_ms(&zone, opens)?,
         reason: options.reason,
     };
     options

@@ -76,7 +76,7 @@ pub(crate) struct ScheduleOptions {
     /// The publication, as `exam publications` shows it
     #[arg(value_name = "PUBLICATION")]
     pub(super) number: Option<u32>,
-    /// When it goes live: now, +30m, 14:00, or 2027-02-05T11:00:00+05:30 [default: now]
+    /// When it goes live: now, +30m, 14:00, or 2027-02-05T11:00 [default: now]
     #[arg(long, value_name = "TIME", value_parser = times::moment, requires = "number")]
     pub(super) at: Option<Moment>,
     /// The deadline for objections; +5d counts from when it goes live, or from now if it is live [default: it takes none]

@@ -56,7 +56,13 @@ fn a_closing_time_counts_from_going_live_or_from_now_once_that_is_past() {
         let Some(PortalCommand::Schedule(options)) = parse(&format!("schedule tet-1 1 {flags}")) else {
             panic!("{flags}");
         };
-        let new = timing(&options, held.map(|hours| hours * HOUR), 10 * HOUR);
+        let new = timing(
+            &options,
+            &protocol::zone::Zone::INDIA,
+            held.map(|hours| hours * HOUR),
+            10 * HOUR,
+        )
+        .unwrap();
         let hours = |at: Option<i64>| at.map(|at| at / HOUR);
         assert_eq!(
             (hours(new.live_at), hours(new.objections_until)),

@@ -60,6 +60,9 @@ fn check(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
         report
     };
     output.show(&report, view::report)?;
+    if !report.listed.is_empty() && !output.is_json() {
+        output.note("the dates are those in India (IST)");
+    }
     refuse_faults(&report)
 }
 

@@ -151,6 +151,7 @@ async fn heading(options: &ListOptions, client: &Client) -> Result<Heading, Fail
         title: exam.title,
         exam: exam.name,
         publication,
+        zone: crate::times::shown_zone(),
     })
 }
 

@@ -98,9 +98,7 @@ impl<'a> Halls<'a> {
         let shifts: Vec<usize> = (0..request.shifts.len())
             .filter(|index| {
                 let shift = &request.shifts[*index];
-                districts.contains(&shift.district)
-                    && one.may_get(shift, &request.venues)
-                    && one.has_time(shift)
+                districts.contains(&shift.district) && one.may_get(shift, request) && one.has_time(shift)
             })
             .collect();
         one.hall_kinds().iter().find_map(|is_accessible| {
@@ -120,7 +118,7 @@ impl<'a> Halls<'a> {
         is_accessible: bool,
         from: usize,
     ) -> Option<Offer> {
-        let venues = match one.bond(&self.request.shifts[shift]) {
+        let venues = match one.bond(&self.request.shifts[shift], self.request) {
             Bond::Free => from..usize::MAX,
             Bond::To(Elsewhere::Listed(index)) if from <= index => index..index + 1,
             Bond::To(_) => return None,

@@ -109,7 +109,7 @@ pub fn draw_together(requests: &[Request]) -> Vec<Allotment> {
 
 impl<'a> Person<'a> {
     fn new(id: CandidateId, papers: Vec<Paper<'a>>, requests: &[Request]) -> Self {
-        let class_of = |paper: &Paper<'_>| paper.applicant.class(&requests[paper.exam].shifts);
+        let class_of = |paper: &Paper<'_>| paper.applicant.class(&requests[paper.exam]);
         // Choose the registration whose district choices count for the person: one that is tied to a venue, or else the
         // first that has preferences.
         let leading = papers
@@ -135,7 +135,7 @@ fn choices(one: &Applicant, request: &Request) -> Vec<Range<DistrictId>> {
             .filter(|shift| districts.contains(&shift.district));
         one.preferences.is_empty()
             || one.preferences.contains(&districts.start)
-            || there.any(|shift| one.may_get(shift, &request.venues))
+            || there.any(|shift| one.may_get(shift, request))
     };
     (0..usize::MAX)
         .map_while(|round| one.choice(round, request))

@@ -105,6 +105,7 @@ fn request() -> impl Strategy<Value = Request> {
                 stay: shift(9, 1, hour).stay(0),
             };
             Request {
+                zone: Zone::INDIA,
                 exam: "tet-1".into(),
                 seed,
                 spare_percent,
@@ -160,7 +161,7 @@ fn is_allowed(request: &Request, used: &[(CandidateId, HallIndex, u16, Stay)], s
     let same_day = one
         .other_papers
         .iter()
-        .filter(|(other, _)| Day::of(other.from) == Day::of(stay.from));
+        .filter(|(other, _)| Zone::INDIA.day(other.from) == Zone::INDIA.day(stay.from));
     let bound: Vec<Elsewhere> = same_day
         .filter_map(|(_, venue)| *venue)
         .chain(one.venue)

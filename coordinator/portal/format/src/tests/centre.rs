@@ -248,6 +248,7 @@ pub(super) fn board() -> Board {
         }],
         objections_url: Some("https://results.example.org".into()),
         takes_sheet_objections: false,
+        zones: Vec::new(),
     }
 }
 

@@ -9,7 +9,7 @@ use protocol::{
     sitting::Sitting,
     time::Instant,
 };
-use state::{State, time_in_india};
+use state::State;
 
 use crate::{Service, ServiceError, blocking, machines::heartbeats, query::CANDIDATES_AT_ONCE, verdicts};
 
@@ -154,7 +154,7 @@ fn why_running(service: &Service, sitting: &Sitting) -> (usize, String) {
     let text = format!(
         "sitting {} still runs, because {why}. It is over by {}",
         sitting.id,
-        time_in_india(until)
+        service.zone().stamp(until)
     );
     (begun, text)
 }

@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster::clock::Confidence;
-use jiff::{Timestamp, tz::Offset};
 use ops_api::close::endings::{TestWait, WaitKind};
 use papers::plural;
 use protocol::{
     exam::ExamId,
     ids::{NodeId, SittingId},
-    india,
     time::Instant,
+    zone::Zone,
 };
 use state::{State, Terms};
 
@@ -45,7 +44,7 @@ impl Waits {
             if found.obstacle.is_none()
                 && let Err(why) = state.check_close(exam, &sittings, now)
             {
-                found.add_obstacle(WaitKind::Other, &why.to_string());
+                found.add_obstacle(WaitKind::Other, &state.zone().restate(&why.to_string()));
             }
             found.add_servers(state, exam, &sessions, now);
         });
@@ -82,7 +81,7 @@ impl Waits {
             for sitting in state.unclosed_sittings(exam) {
                 let held = state.all_terms(sitting).filter(Terms::takes_place);
                 if let Some(opens) = held.map(|terms| terms.opens()).find(|opens| now < *opens) {
-                    let text = format!("“{}” opens on {}.", sitting.title, moment(opens));
+                    let text = format!("“{}” opens on {}.", sitting.title, moment(state.zone(), opens));
                     found.add_obstacle(WaitKind::Batch, &text);
                 } else {
                     opened.insert(sitting.id);
@@ -96,7 +95,7 @@ impl Waits {
             let over = format!(
                 "“{}” is over by {} at the latest (with any extra time)",
                 sitting.title,
-                moment(until)
+                moment(&service.zone(), until)
             );
             if begun == 0 {
                 let text = format!("{over}. Until then its absentees can begin.");
@@ -129,7 +128,7 @@ impl Waits {
                     WaitKind::ExamServer,
                     format!(
                         "may hold answers, and has not been connected since {}",
-                        moment(one.last_heard)
+                        moment(state.zone(), one.last_heard)
                     ),
                 ),
                 None => (
@@ -144,13 +143,9 @@ impl Waits {
     }
 }
 
-/// Formats a time in India as the console's pages do, such as `4 Jan 2027, 13:20`.
-fn moment(at: Instant) -> String {
-    let Ok(shifted) = Timestamp::from_millisecond(at.plus_ms(india::OFFSET_MS).0) else {
-        return at.to_string();
-    };
-    let local = Offset::UTC.to_datetime(shifted);
-    local.strftime("%-d %b %Y, %H:%M").to_string()
+/// Formats a time as the console's pages do, such as `4 Jan 2027, 13:20`.
+fn moment(zone: &Zone, at: Instant) -> String {
+    zone.format(at, "%-d %b %Y, %H:%M")
 }
 
 /// Builds a wait whose text is a whole sentence, also if `text` is an error's message.

@@ -3,7 +3,7 @@
 use exams::fold;
 use ops_api::exam_day::halls::{HallSheets, NewHallCode, ReplaceHallCode};
 use protocol::{
-    hall::{Day, GENERATIONS_AHEAD, Hall},
+    hall::{GENERATIONS_AHEAD, Hall},
     site::Site,
 };
 use state::{Command, SubjectCommand, hall_codes::HallCodeCommand};
@@ -20,7 +20,7 @@ impl Handler for ReplaceHallCode {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let NewHallCode { hall, day, reason } = self.body;
         let (district, now) = (districts::find(&service, &self.district)?, service.now());
-        let day = day.as_deref().map_or(Ok(Day::of(now)), parse_day)?;
+        let day = day.as_deref().map_or(Ok(service.zone().day(now)), parse_day)?;
         let worker = service.clone();
         let mut halls = blocking::run(move || {
             let ids = worker.centre.read(|state| working_roster(state, now));

@@ -9,7 +9,6 @@ use ops_api::{
 };
 use protocol::{
     feed::NodeEntry,
-    gate::VersionRange,
     hall::{Day, Hall},
     hash::Hash,
     ids::{CandidateId, DistrictId},
@@ -20,7 +19,7 @@ use state::{Command, Entrant, Group, State, Terms};
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, blocking,
     exam_day::days::{format_day, parse_day},
-    machines::{districts, heartbeats},
+    machines::{districts, heartbeats, zone},
     query::{CANDIDATES_AT_ONCE, district_name, full_title, working_roster},
 };
 
@@ -58,15 +57,16 @@ impl Handler for MakeHallSheets {
             service.clone(),
             service.centre.read(|state| working_roster(state, service.now())),
         );
+        let zone = service.zone();
         let (timetable, first) = (
             service.centre.read(State::timetable),
-            day.unwrap_or(Day::of(service.now())),
+            zone.begins(day.unwrap_or(zone.day(service.now()))),
         );
         let is_wanted = move |one: &Entrant<'_>| {
             let span = one.group.exam().and_then(|exam| timetable.span(exam));
             is_wanted(one.district)
                 && one.district != DistrictId(0)
-                && span.is_none_or(|span| first.begins() <= span.until)
+                && span.is_none_or(|span| first <= span.until)
         };
         let sheets = blocking::run(move || sheets(&worker, &halls(&worker, &ids, is_wanted), day)).await??;
         warnings.extend(service.centre.read(|state| without_address(state, &sheets)));
@@ -168,7 +168,12 @@ fn of_hall(
         return Vec::new();
     };
     let venue = exams::Venue::site_named(site.district, &hall.centre);
-    let mut days = exams(state, venue, candidates, only.unwrap_or(Day::of(service.now())));
+    let mut days = exams(
+        state,
+        venue,
+        candidates,
+        only.unwrap_or(state.zone().day(service.now())),
+    );
     if let Some(day) = only {
         days = [(day, days.remove(&day).unwrap_or_default())].into();
     }
@@ -244,7 +249,7 @@ fn exams(
 ) -> BTreeMap<Day, Vec<HallExam>> {
     let mut coming: Vec<_> = state
         .terms_in(venue)
-        .filter(|terms| terms.takes_place() && first.begins() <= terms.ends())
+        .filter(|terms| terms.takes_place() && state.zone().begins(first) <= terms.ends())
         .collect();
     coming.sort_by_key(Terms::opens);
     let mut days = BTreeMap::<_, Vec<_>>::new();
@@ -256,7 +261,11 @@ fn exams(
         if candidates == 0 {
             continue;
         }
-        for day in Day::between(terms.opens().max(first.begins()), terms.ends()).take(DAYS_MAX) {
+        for day in state
+            .zone()
+            .days(terms.opens().max(state.zone().begins(first)), terms.ends())
+            .take(DAYS_MAX)
+        {
             days.entry(day).or_default().push(HallExam {
                 title: full_title(state, terms.planned),
                 opens: terms.opens().0,
@@ -269,18 +278,21 @@ fn exams(
 
 async fn too_old(service: &Service, nodes: &[NodeEntry]) -> Option<String> {
     let sessions = heartbeats::all_sessions(service).await;
-    let serving = VersionRange {
-        min: SERVED_SINCE.into(),
-        max: String::new(),
+    let (since, lack) = if service.zone().is_india() {
+        (SERVED_SINCE, "have no hall page")
+    } else {
+        (
+            zone::FOLLOWED_SINCE,
+            "count their days in India's time, and may refuse these codes,",
+        )
     };
     let is_old = |node: &&NodeEntry| {
         sessions
             .get(&node.id)
-            .is_some_and(|heard| !heard.version.is_empty() && serving.refuses(&heard.version).is_some())
+            .is_some_and(|heard| heartbeats::is_older(heard, since))
     };
     let old = distinct(nodes.iter().filter(is_old).map(|node| &node.name));
-    (!old.is_empty())
-        .then(|| format!("these exam servers have no hall page until they run version {SERVED_SINCE}: {old}"))
+    (!old.is_empty()).then(|| format!("these exam servers {lack} until they run version {since}: {old}"))
 }
 
 fn distinct<'a>(names: impl Iterator<Item = &'a String>) -> String {

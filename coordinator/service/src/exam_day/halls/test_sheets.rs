@@ -35,7 +35,7 @@ struct TestHall {
 impl Handler for MakeTestSheets {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let test = TestHall::find(&service, &caller, &self.exam)?;
-        let today = Day::of(service.now());
+        let today = service.zone().day(service.now());
         let sheets = service.centre.read(|state| test.sheets(state, today));
         if !sheets.is_empty() {
             let subject = format!("test {}", self.exam);
@@ -51,7 +51,10 @@ impl Handler for MakeTestSheets {
 impl Handler for ReplaceTestCode {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (test, now) = (TestHall::find(&service, &caller, &self.exam)?, service.now());
-        let day = self.day.as_deref().map_or(Ok(Day::of(now)), parse_day)?;
+        let day = self
+            .day
+            .as_deref()
+            .map_or(Ok(service.zone().day(now)), parse_day)?;
         let (district, hall) = (test.district, test.exam.test_hall(&test.key));
         let id = hall.id();
         let generation = service.centre.read(|state| {
@@ -123,12 +126,16 @@ impl TestHall {
         let all = state.sittings_in(Some(self.exam));
         let mut coming: Vec<_> = all
             .map(|one| state.terms(one, self.district))
-            .filter(|terms| terms.takes_place() && first.begins() <= terms.ends())
+            .filter(|terms| terms.takes_place() && state.zone().begins(first) <= terms.ends())
             .collect();
         coming.sort_by_key(state::Terms::opens);
         let mut days = BTreeMap::<_, Vec<_>>::new();
         for terms in coming {
-            for day in Day::between(terms.opens().max(first.begins()), terms.ends()).take(DAYS_MAX) {
+            for day in state
+                .zone()
+                .days(terms.opens().max(state.zone().begins(first)), terms.ends())
+                .take(DAYS_MAX)
+            {
                 days.entry(day).or_default().push(HallExam {
                     title: terms.planned.title.clone(),
                     opens: terms.opens().0,

@@ -6,7 +6,7 @@ use ops_api::{
     machines::one_pc::{ConfirmTime, TimeChange},
 };
 use protocol::time::Instant;
-use state::{State, one_pc::OnePcCommand, time_in_india};
+use state::{State, one_pc::OnePcCommand};
 
 use crate::{Caller, Handler, Service, ServiceError};
 
@@ -45,7 +45,7 @@ impl Handler for ConfirmTime {
 
 fn effects(state: &State, from: Instant, to: Instant) -> Vec<String> {
     let back = (from.since_ms(to) > WATCH_ERROR_MS)
-        .then(|| format!("The time goes back from {}.", time_in_india(from)));
+        .then(|| format!("The time goes back from {}.", state.zone().stamp(from)));
     let released = state
         .due_releases(to)
         .into_iter()

@@ -166,6 +166,7 @@ impl<'a> Reader<'a> {
             .or_else(|| state.entrants(id).next());
         let mut card = AdmitCard::default();
         card.number = id.0;
+        card.zone = (!state.zone().is_india()).then(|| state.zone().to_string());
         card.opens_portal = self.by_batch.is_none();
         card.name = first.map(|one| one.name.to_owned()).unwrap_or_default();
         card.board = self.board(first.and_then(|one| one.group.exam()));

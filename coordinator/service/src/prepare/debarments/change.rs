@@ -44,7 +44,7 @@ impl Change {
             .centre
             .read(|state| completed(state, given))
             .map_err(ServiceError::bad_request)?;
-        if one.has_ended(&day_of(service.now())) {
+        if one.has_ended(&day_of(&service.zone(), service.now())) {
             return Err(ServiceError::bad_request(format!(
                 "{} has passed; give the last day of the debarment, or none for life",
                 one.until
@@ -70,7 +70,8 @@ impl Change {
         let rows = people::debarred(&file.body.0, &columns)
             .map_err(|errors| ServiceError::input(errors.into_iter().map(Into::into).collect()))?;
         check_defaults(&rows, &until, &reason)?;
-        let (today, mut people, mut errors) = (day_of(service.now()), Vec::new(), Vec::new());
+        let (today, mut people, mut errors) =
+            (day_of(&service.zone(), service.now()), Vec::new(), Vec::new());
         let mut known: BTreeSet<_> = all_rows(service).into_iter().map(|row| row.person).collect();
         let or = |own: &str, default: &str| if own.is_empty() { default } else { own }.to_owned();
         read_each(service, &rows, |state, row| {

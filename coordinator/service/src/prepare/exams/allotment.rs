@@ -23,6 +23,7 @@ use protocol::{
     hall::{Day, Seat},
     ids::CandidateId,
     time::Instant,
+    zone::Zone,
 };
 use state::{
     Command, State, SubjectCommand,
@@ -145,18 +146,18 @@ async fn write(
 /// Returns the names of the other exams that share an upcoming day with `exam` and still need seats drawn.
 pub(super) fn also_waiting(state: &State, exam: ExamId, now: Instant) -> Vec<String> {
     let timetable = state.timetable();
-    let days = coming_days(&timetable, exam, now);
+    let days = coming_days(state.zone(), &timetable, exam, now);
     let others = state.exams().into_iter().filter(|other| {
         other.id() != exam
-            && !days.is_disjoint(&coming_days(&timetable, other.id(), now))
+            && !days.is_disjoint(&coming_days(state.zone(), &timetable, other.id(), now))
             && super::counts(state, other, now).can(ExamAction::Draw)
     });
     others.rev().map(|other| other.name.clone()).collect()
 }
 
-fn coming_days(timetable: &Timetable, exam: ExamId, now: Instant) -> BTreeSet<Day> {
+fn coming_days(zone: &Zone, timetable: &Timetable, exam: ExamId, now: Instant) -> BTreeSet<Day> {
     let coming = timetable.shifts(exam).filter(|shift| now < shift.ends);
-    coming.map(|shift| Day::of(shift.opens)).collect()
+    coming.map(|shift| zone.day(shift.opens)).collect()
 }
 
 impl Handler for UnseatCandidates {
@@ -251,7 +252,7 @@ fn exams_of_one_day(service: &Service, names: &[String]) -> Result<Vec<Exam>, Se
     let (timetable, now) = (service.centre.read(State::timetable), service.now());
     let days: Vec<_> = exams
         .iter()
-        .map(|exam| coming_days(&timetable, exam.id(), now))
+        .map(|exam| coming_days(&service.zone(), &timetable, exam.id(), now))
         .collect();
     if let Some(unplanned) = days.iter().position(BTreeSet::is_empty) {
         return Err(no_sitting(&exams[unplanned]));

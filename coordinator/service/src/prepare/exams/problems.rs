@@ -18,6 +18,7 @@ use protocol::{
     ids::{CandidateId, DistrictId, PaperRef, SittingId},
     language::Language,
     needs::Need,
+    zone::Zone,
 };
 use state::{
     State,
@@ -96,11 +97,11 @@ impl Fill {
     }
 }
 
-/// Extends a time span to whole days in Indian time.
-pub(super) fn days_of(stay: Stay) -> Stay {
+/// Extends a time span to whole days.
+pub(super) fn days_of(zone: &Zone, stay: Stay) -> Stay {
     Stay {
-        from: Day::of(stay.from).begins(),
-        until: Day(Day::of(stay.until).0 + 1).begins(),
+        from: zone.begins(zone.day(stay.from)),
+        until: zone.begins(Day(zone.day(stay.until).0 + 1)),
     }
 }
 
@@ -158,7 +159,7 @@ impl Inspector {
             ));
         }
         let same_day: Vec<&Registration> = state
-            .other_stays(timetable, key, days_of(shift.stay(0)))
+            .other_stays(timetable, key, days_of(state.zone(), shift.stay(0)))
             .into_iter()
             .filter_map(|(.., other)| other)
             .collect();

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use ops_api::PlanWarning;
 use protocol::{
-    hall::Day,
     ids::{CandidateId, DistrictId, PaperRef},
     sitting::Sitting,
     time::Instant,
+    zone::Zone,
 };
 use state::{Group, State};
 
@@ -25,9 +25,9 @@ const HOUR_MS: i64 = 3_600_000;
 const DAY_MS: i64 = 24 * HOUR_MS;
 /// The allowance for a client's clock being behind. A client converts "now" to a time with its own clock.
 const CLIENT_SKEW_MS: i64 = 5 * 60_000;
-/// The hours of the day, in Indian time, at which exams normally open. Typing `2:30` for half past two in the afternoon
+/// The hours of the day at which exams normally open. Typing `2:30` for half past two in the afternoon
 /// is a common mistake.
-const DAYTIME: std::ops::Range<i64> = 6..22;
+const DAYTIME: std::ops::Range<u8> = 6..22;
 
 /// Returns all warnings about `plan`. Its id is 0 for a new sitting, or else that of the sitting being replanned.
 pub(super) async fn of(
@@ -53,7 +53,7 @@ pub(super) async fn of(
     }
     let service = service.clone();
     blocking::run(move || {
-        warnings.extend(times(&plan, service.now()));
+        warnings.extend(times(&plan, &service.zone(), service.now()));
         warnings.extend(
             service
                 .centre
@@ -75,7 +75,7 @@ pub(super) async fn of(
     .await?
 }
 
-fn times(plan: &Sitting, now: Instant) -> Vec<PlanWarning> {
+fn times(plan: &Sitting, zone: &Zone, now: Instant) -> Vec<PlanWarning> {
     let (mut warnings, window_ms) = (Vec::new(), plan.closes.since_ms(plan.opens));
     if window_ms < plan.duration_ms.into() {
         warnings.push(PlanWarning::ShortWindow);
@@ -86,8 +86,7 @@ fn times(plan: &Sitting, now: Instant) -> Vec<PlanWarning> {
         warnings.push(PlanWarning::OpensInPast);
     }
     // Do not warn about a sitting within the next hour, because its planner knows what time it is.
-    let hour = plan.opens.since_ms(Day::of(plan.opens).begins()) / HOUR_MS;
-    if !DAYTIME.contains(&hour) && plan.opens.since_ms(now) > HOUR_MS {
+    if !DAYTIME.contains(&zone.hour(plan.opens)) && plan.opens.since_ms(now) > HOUR_MS {
         warnings.push(PlanWarning::OpensAtNight);
     }
     if window_ms > i64::from(plan.duration_ms) + DAY_MS {
@@ -218,7 +217,8 @@ mod tests {
 
     #[test]
     fn a_start_at_night_and_a_close_months_later_are_questioned() {
-        let midnight = Day(21_000).begins();
+        let zone = Zone::named("America/Los_Angeles", Instant(0)).unwrap();
+        let midnight = zone.parse("2027-07-01T00:00").unwrap();
         let warnings = |opens_minutes: i64, window_minutes: i64, now: Instant| {
             let opens = midnight.plus_ms(opens_minutes * 60_000);
             let plan = Sitting {
@@ -232,7 +232,7 @@ mod tests {
                 batch: String::new(),
                 order_secret: Hash::ZERO,
             };
-            times(&plan, now)
+            times(&plan, &zone, now)
         };
         let before = midnight.plus_ms(-30 * DAY_MS);
         assert_eq!(warnings(14 * 60 + 30, 150, before), []);

@@ -11,10 +11,11 @@ use papers::{
     answer_key::{question_words, response_words},
     plural,
 };
-use protocol::paper::{Item, Paper};
-use results::{
-    Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys, listed::day, report::Shown,
+use protocol::{
+    paper::{Item, Paper},
+    zone::Zone,
 };
+use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys, report::Shown};
 
 use super::{handler::on_exam, topics, view::View};
 use crate::{Caller, Handler, Service, ServiceError, lookup, prepare::papers::publish};
@@ -87,7 +88,7 @@ fn explain(
                 .transpose()?
                 .unwrap_or_default(),
             mark_steps(view, entry, row),
-            status_steps(view, entry, row),
+            status_steps(&service.zone(), view, entry, row),
         ]
         .concat(),
         questions: questions.transpose()?.unwrap_or_default(),
@@ -105,7 +106,7 @@ fn questions(
     if !papers.contains_key(name) {
         papers.insert(name.clone(), publish::opened(service, lookup::paper_ref(name)?)?);
     }
-    let paper = &papers[name];
+    let (paper, zone) = (&papers[name], service.zone());
     let languages = [&[entry.medium.to_string()], paper.languages.as_slice()].concat();
     let versions: Vec<_> = view.inputs.keys.iter().filter(|one| one.paper == *name).collect();
     let scored = Scorer::new(&view.inputs)
@@ -118,7 +119,7 @@ fn questions(
                 .as_ref()
                 .map(|given| response_words(item, given, &languages))
         };
-        let mut notes = corrections(&versions, (item, &entry.medium), &languages);
+        let mut notes = corrections(&zone, &versions, (item, &entry.medium), &languages);
         notes.extend(decision(one));
         let question = question_words(item, &languages);
         let stem = languages.iter().find_map(|language| item.stem.get(language));
@@ -146,6 +147,7 @@ fn questions(
 }
 
 fn corrections(
+    zone: &Zone,
     versions: &[&keys::KeyVersion],
     (item, medium): (&Item, &str),
     languages: &[String],
@@ -159,7 +161,7 @@ fn corrections(
         } else {
             String::new()
         };
-        let (when, before) = (day(pair[1].at), old.words(item, languages));
+        let (when, before) = (zone.long_date(pair[1].at), old.words(item, languages));
         Some(format!(
             "Corrected{whom} on {when}, in version {} of the key. Before: {before}.",
             pair[1].version
@@ -190,7 +192,7 @@ fn sheet_steps(service: &Service, view: &View, entry: &Entry) -> Vec<String> {
         let step = |(edition, one): (&exams::edition::Edition, &exams::edition::Exception)| {
             format!(
                 "An exception changed the sheet on {}, by {}: {}",
-                day(edition.at),
+                service.zone().long_date(edition.at),
                 edition.by,
                 one.reason
             )
@@ -319,7 +321,7 @@ fn mark_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
     steps
 }
 
-fn status_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
+fn status_steps(zone: &Zone, view: &View, entry: &Entry, row: &Row) -> Vec<String> {
     let mut steps = Vec::new();
     if entry.removed {
         steps.push("The candidate had been taken out of the exam before it was closed.".to_owned());
@@ -329,7 +331,7 @@ fn status_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
         steps.push(format!(
             "{article} {} was ordered on {}, by {}: {}",
             one.what,
-            day(protocol::time::Instant(one.at)),
+            zone.long_date(protocol::time::Instant(one.at)),
             one.by,
             one.reason
         ));

@@ -7,12 +7,9 @@ use std::collections::{BTreeMap, HashMap};
 use ops_api::publish::reports::{ExamsReport, GetReport, Group, ListReportChoices, Listing, Matching};
 use papers::plural::counted;
 use protocol::{ids::SittingId, time::Instant};
-use results::{
-    listed::day,
-    report::{
-        Builder, Member,
-        topics::{Kinds, TOPICS_MAX},
-    },
+use results::report::{
+    Builder, Member,
+    topics::{Kinds, TOPICS_MAX},
 };
 use state::class_lists::ListRow;
 
@@ -131,7 +128,11 @@ fn add(
             .filter_map(|one| Some((one.candidate, state.list_row(exam.id, one.candidate)?.clone())))
             .collect()
     });
-    let (batches, unlisted, unknown) = (batches(&view, exam, choice), ListRow::default(), Group::default());
+    let (batches, unlisted, unknown) = (
+        batches(&service.zone(), &view, exam, choice),
+        ListRow::default(),
+        Group::default(),
+    );
     let only = Some(&batches)
         .filter(|all| all.len() == 1)
         .and_then(|all| all.keys().next().copied());
@@ -172,7 +173,12 @@ fn add(
 }
 
 /// Names an exam's sittings, without reserves and make-ups. Among several exams, a name also says which exam it is.
-fn batches(view: &View, exam: &Chosen, choice: &Choice) -> BTreeMap<SittingId, Group> {
+fn batches(
+    zone: &protocol::zone::Zone,
+    view: &View,
+    exam: &Chosen,
+    choice: &Choice,
+) -> BTreeMap<SittingId, Group> {
     let own = view
         .inputs
         .decisions
@@ -187,7 +193,7 @@ fn batches(view: &View, exam: &Chosen, choice: &Choice) -> BTreeMap<SittingId, G
             detail: String::new(),
         };
         if choice.exams.len() > 1 {
-            let parts = [exam.row.district.clone(), day(Instant(exam.row.opens))];
+            let parts = [exam.row.district.clone(), zone.long_date(Instant(exam.row.opens))];
             group.detail = parts
                 .into_iter()
                 .filter(|part| !part.is_empty())

@@ -43,6 +43,10 @@ impl State {
             bytes.push(0);
             bytes.extend(self.address_at(site, id).unwrap_or_default().bytes());
         }
+        if !self.zone().is_india() {
+            bytes.push(1);
+            bytes.extend(self.zone().name().bytes());
+        }
         first.copy_from_slice(&Hash::blake3(&bytes).as_bytes()[..8]);
         u64::from_be_bytes(first)
     }

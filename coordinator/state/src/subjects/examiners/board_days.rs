@@ -31,7 +31,7 @@ impl State {
             .filter(crate::Terms::takes_place);
         held.flat_map(|terms| {
             let last = terms.closes().plus_ms(terms.planned.duration_ms.into());
-            Day::between(terms.opens().max(from), last.min(until))
+            self.zone().days(terms.opens().max(from), last.min(until))
         })
         .collect()
     }

@@ -451,6 +451,13 @@ fn change_board(
     state.subjects.portal.board.put(changes, (), board);
 }
 
+impl State {
+    /// Raises the revision of the portals' file about the board, so that it is sent again.
+    pub(crate) fn touch_portal_board(&mut self, at: Instant, changes: &mut Changes) {
+        change_board(self, at, changes, |_| {});
+    }
+}
+
 fn collect(state: &mut State, exam: ExamId, all: &[(CandidateId, Objection)], changes: &mut Changes) {
     for (id, one) in all {
         if state.lacks_objection(exam, *id, one) {

@@ -100,6 +100,12 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::ShownMarks(_)) {
             founding = Some(with_a_test());
         }
+        if matches!(golden.commands[0].1, SubjectCommand::Zone(_)) {
+            must_apply(
+                founding.insert(being_founded()),
+                Command::FinishUpgrade { level: 12 },
+            );
+        }
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
             // An exam has only one first closing, so the second form of it needs a state of its own.

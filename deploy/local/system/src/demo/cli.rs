@@ -29,6 +29,9 @@ pub(crate) struct Up {
     /// Start without the sample's exams, officers and portal.
     #[arg(long)]
     empty: bool,
+    /// A new system's time zone, such as Europe/Berlin [default: this machine's; Asia/Kolkata if that is UTC]
+    #[arg(long, value_parser = crate::zone::parse)]
+    zone: Option<protocol::zone::Zone>,
     /// For tests: a new system gets the sample of 0.5.0, with sittings by batch, and without its portal.
     #[arg(long, hide = true, alias = "no-portal")]
     sample_by_batch: bool,
@@ -226,7 +229,7 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
             daemon::telemetry::say(format_args!("{what}"));
         }
     };
-    setup::cluster(system, &say).await?;
+    setup::cluster(system, options.zone.as_ref(), &say).await?;
     let teachers = options.candidates as usize;
     if !options.empty && seed::with_sample(system, options.sample(), teachers, &say).await? && teachers == 0 {
         simulation::start_background(&system.plan, &system.tasks)?;

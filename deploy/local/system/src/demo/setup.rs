@@ -4,7 +4,7 @@
 use std::{ffi::OsString, fs, os::unix::fs::PermissionsExt, time::Duration};
 
 use anyhow::{Context, anyhow, bail};
-use protocol::wire::invitation::Invitation;
+use protocol::{wire::invitation::Invitation, zone::Zone};
 use serde_json::Value;
 
 use crate::{
@@ -25,7 +25,7 @@ const READY_PAUSE: Duration = Duration::from_millis(250);
 const CATCH_UP_POLLS_MAX: usize = 3600;
 
 /// Starts the coordinators and nodes, first creating any that do not exist yet.
-pub async fn cluster(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
+pub async fn cluster(system: &mut System, zone: Option<&Zone>, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     let coordinators = system.plan.coordinators();
     for coordinator in &coordinators {
         if has_identity(coordinator) {
@@ -35,7 +35,7 @@ pub async fn cluster(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<
     if !system.plan.ops_context().exists() {
         if !has_identity(&coordinators[0]) {
             say("making the certificate authority and the main server's first machine");
-            init(system, &coordinators[0]).await?;
+            init(system, &coordinators[0], zone).await?;
         }
         write_context(system, &coordinators[0])?;
     }
@@ -54,8 +54,11 @@ fn has_identity(coordinator: &CoordinatorPlan) -> bool {
     coordinator.data.join("coordinator.toml").exists()
 }
 
-async fn init(system: &mut System, first: &CoordinatorPlan) -> anyhow::Result<()> {
+async fn init(system: &mut System, first: &CoordinatorPlan, zone: Option<&Zone>) -> anyhow::Result<()> {
+    let (zone, sentence) = crate::zone::choose(zone);
+    daemon::telemetry::say(format_args!("{sentence}"));
     let flags = vec![
+        format!("--zone={zone}").into(),
         "--cluster".into(),
         "pariksha-local".into(),
         "--link-address".into(),

@@ -77,6 +77,11 @@ impl Folder {
             "{} holds an installation already, and nothing is restored over one. Leave out --restore and --cluster-key to continue it, or move that folder away",
             data.display()
         );
+        if options.zone.is_some() {
+            say(format_args!(
+                "--zone counts only at the first start. Change the time zone in the console's menu."
+            ));
+        }
         let mut folder = Self::read(data)?;
         match options.address {
             Some(address) if is_own(address) => {
@@ -157,8 +162,11 @@ impl Folder {
                 "This PC has no backup yet. Set one up again: see \"Key and backup\" in the console."
             ));
         } else {
+            let (zone, sentence) = crate::zone::choose(options.zone.as_ref());
+            say(format_args!("{sentence}"));
             flags.extend([
                 key.into(),
+                format!("--zone={zone}").into(),
                 "--one-pc".into(),
                 format!("--cluster={}", options.name).into(),
             ]);

@@ -45,6 +45,10 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
     }
     lines.extend([
         format!("  Candidates type:  {address}"),
+        format!(
+            "  Time zone:        {}",
+            client::text(&client.get("zone").await?, "name")?
+        ),
         format!("  Command line:     {}\n", to_type(&folder.path, "ctl status")),
         about_the_warning(&lan)?,
     ]);

@@ -17,6 +17,9 @@ pub(crate) struct Options {
     /// What a new installation is called, such as "Modern College"
     #[arg(long, default_value = "Pariksha", value_parser = name)]
     pub(super) name: String,
+    /// A new installation's time zone, such as Europe/Berlin [default: this PC's; Asia/Kolkata if that is UTC]
+    #[arg(long, value_parser = crate::zone::parse, conflicts_with = "restore")]
+    pub(super) zone: Option<protocol::zone::Zone>,
     /// Begin with this backup of a PC that is lost: its file, or the folder on its drive
     #[arg(long, value_name = "FILE", requires = "cluster_key", conflicts_with = "name")]
     pub(super) restore: Option<PathBuf>,

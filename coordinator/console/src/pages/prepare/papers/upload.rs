@@ -61,10 +61,15 @@ impl Upload {
             .files()
             .first()
             .and_then(|(name, _)| format.language_of(name));
+        let field = if form.text("language") == "other" {
+            "language_code"
+        } else {
+            "language"
+        };
         Ok(Self {
             format,
             bytes,
-            language: named.map_or_else(|| form.text("language"), str::to_owned),
+            language: named.map_or_else(|| form.text(field), str::to_owned),
             options: Options {
                 key_from_emphasis: form.has("emphasis"),
                 columns: columns::mapping(form)?,

@@ -8,6 +8,7 @@
 
 use std::collections::BTreeMap;
 
+use jiff::{ToSpan, civil::Date};
 use ops_api::{
     CreateSitting, PaperRow, PlanWarning,
     prepare::{
@@ -16,7 +17,7 @@ use ops_api::{
         sittings::{ListSittings, PlanSitting, PreviewSitting},
     },
 };
-use protocol::wording::first_few;
+use protocol::{wording::first_few, zone::LocalTimeError};
 
 use super::plan::{Doubts, duration_ms, in_exams_words};
 use crate::{
@@ -26,7 +27,6 @@ use crate::{
 };
 
 const ROWS_MAX: usize = 100;
-const DAY_MS: i64 = 24 * 3_600_000;
 
 #[derive(Template)]
 #[template(path = "prepare/sittings/shifts.html")]
@@ -59,15 +59,17 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 }
 
 fn propose(form: &Form, exam: &ExamRow, papers: &[&PaperRow]) -> Result<Vec<Row>, ServiceError> {
-    let (day, times) = (form.text("day"), form.text("times").replace(',', " "));
-    let first_day: Option<Vec<_>> = times
+    let bad_pattern = || ServiceError::bad_request(t("shifts.bad_pattern"));
+    let first_day: Date = form.text("day").parse().map_err(|_| bad_pattern())?;
+    let times = form.text("times").replace(',', " ");
+    let mut times: Vec<_> = times
         .split_whitespace()
-        .map(|time| parse_time(&format!("{day}T{time:0>5}")))
+        .map(|time| format!("{time:0>5}"))
         .collect();
-    let mut first_day = first_day
-        .filter(|all| !all.is_empty())
-        .ok_or_else(|| ServiceError::bad_request(t("shifts.bad_pattern")))?;
-    first_day.sort_unstable();
+    if times.is_empty() {
+        return Err(bad_pattern());
+    }
+    times.sort_unstable();
     let window_ms = i64::from(form.get::<u16>("window")?) * 60_000;
     let planned = exam
         .sittings
@@ -75,17 +77,23 @@ fn propose(form: &Form, exam: &ExamRow, papers: &[&PaperRow]) -> Result<Vec<Row>
         .filter(|row| row.reserve_of.is_none())
         .count();
     let row = |index: usize| {
-        let opens = first_day[index % first_day.len()] + (index / first_day.len()) as i64 * DAY_MS;
-        Row {
+        // Each day's time is read on that day's clocks, which daylight saving may have moved.
+        let day = first_day.saturating_add(((index / times.len()) as i64).days());
+        let opens =
+            parse_time(&format!("{day}T{}", times[index % times.len()])).map_err(|error| match error {
+                LocalTimeError::Unreadable => bad_pattern(),
+                error => ServiceError::bad_request(error.to_string()),
+            })?;
+        Ok(Row {
             title: t("steps.shift_number").with("number", planned + index + 1),
             paper: papers.get(index).map(|one| one.paper.clone()).unwrap_or_default(),
             opens,
             closes: opens + window_ms,
-        }
+        })
     };
-    Ok((0..ROWS_MAX.min(form.get::<u16>("count")?.into()))
+    (0..ROWS_MAX.min(form.get::<u16>("count")?.into()))
         .map(row)
-        .collect())
+        .collect()
 }
 
 pub(crate) async fn plan(cx: Context) -> PageResult {

@@ -160,6 +160,7 @@ fn heading(chosen: Chosen) -> Heading {
         title: chosen.exam.title,
         exam: chosen.exam.name,
         publication: chosen.publication,
+        zone: zone(),
     }
 }
 

@@ -212,12 +212,13 @@ impl Gathering {
             spare_percent,
             venues,
             shifts,
+            zone: state.zone().clone(),
             ..Request::default()
         };
         Ok(Self {
             exam: exam.id(),
             timetable,
-            days: days_of(span),
+            days: days_of(state.zone(), span),
             request,
             places,
             fill,

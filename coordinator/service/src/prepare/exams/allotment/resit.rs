@@ -232,6 +232,7 @@ impl ResitGathering {
                     .filter(state::Terms::takes_place)
                     .map(|terms| terms.shift())
                     .collect(),
+                zone: state.zone().clone(),
                 ..Request::default()
             },
             timetable,

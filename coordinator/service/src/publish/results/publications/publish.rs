@@ -377,7 +377,7 @@ fn warnings(state: &State, view: &View) -> Vec<String> {
     if let Some(at) = state.restored_at().filter(|at| *at > closed) {
         found.push(format!(
             "this main server was restored on {}. If a publication {} has left the board before, take that back first: two with one number discredit both",
-            listed::day(at),
+            state.zone().long_date(at),
             state.next_publication(exam)
         ));
     }

@@ -118,7 +118,7 @@ impl Choice {
                         .test(exam.id())
                         .is_none_or(|test| districts.contains(&test.district))
             });
-            all.retain(|exam| days.contains(&Day::of(Instant(row(state, exam).opens))));
+            all.retain(|exam| days.contains(&state.zone().date(Instant(row(state, exam).opens))));
             let chosen: Vec<_> = all.into_iter().map(|exam| Chosen::new(state, exam)).collect();
             Ok::<_, ServiceError>((chosen, districts))
         })?;
@@ -254,8 +254,7 @@ fn bank(service: &Service, caller: &Caller, title: &str) -> Result<HashSet<u64>,
 
 fn parse_day(text: Option<&str>) -> Result<Option<Day>, ServiceError> {
     let parse = |text: &str| {
-        let noon = format!("{text}T06:30:00Z").parse::<jiff::Timestamp>();
-        noon.map(|at| Day::of(Instant(at.as_millisecond()))).map_err(|_| {
+        crate::exam_day::days::parse_day(text).map_err(|_| {
             ServiceError::bad_request(format!(
                 "`{}` is no day; write it as 2027-01-31",
                 text.escape_debug()

@@ -4,7 +4,7 @@ use std::{fmt::Write, fs, path::PathBuf};
 
 use anyhow::Context;
 use daemon::{Clock, SystemClock};
-use protocol::{hall::Day, time::Instant};
+use protocol::{time::Instant, zone::Zone};
 
 use super::{ensure_exam, ensure_paper, rows};
 use crate::demo::{plan::DISTRICTS, sample, system::System};
@@ -116,8 +116,13 @@ async fn register(system: &mut System, exams: &[Planned]) -> anyhow::Result<()> 
 async fn plan_sitting(system: &mut System, exam: &Planned) -> anyhow::Result<()> {
     let paper = ensure_paper(system, exam.paper_title).await?;
     let paper = paper["paper"].as_str().context("a paper has no name")?;
-    let day = Day(Day::of(Instant(SystemClock.wall_ms())).0 + 7).begins();
-    let opens = jiff::Timestamp::from_millisecond(day.plus_ms(exam.opens_minute * 60_000).0)?.to_string();
+    let zone: Zone = serde_json::from_value(system.ask(&["zone", "show"]).await?)?;
+    let day = zone.format(Instant(SystemClock.wall_ms()).plus_ms(7 * 86_400_000), "%Y-%m-%d");
+    let opens = format!(
+        "{day}T{:02}:{:02}",
+        exam.opens_minute / 60,
+        exam.opens_minute % 60
+    );
     let create = ["sitting", "create", "--exam", exam.name, "--paper", paper];
     let times = ["--opens", &opens, "--closes", "+60m", "--duration", "60m"];
     system

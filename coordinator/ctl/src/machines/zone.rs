@@ -1,0 +1,65 @@
+//! `parikshactl zone`: the time zone in which people read and type every time.
+
+use ops_api::machines::zone::{NewZone, PreviewZone, SetZone, ZonePreview};
+
+use crate::{
+    access::approver::Approver,
+    client::Client,
+    failure::Failure,
+    output::{Output, printable},
+    prepare::release::{OfficerToken, summary},
+};
+
+#[derive(Debug, clap::Subcommand)]
+pub(crate) enum ZoneCommand {
+    /// Shows the time zone
+    Show,
+    /// Changes the time zone, with a second officer. No sitting moves
+    Set {
+        /// Its IANA name, such as Europe/Berlin
+        zone: String,
+        /// Only show the coming sittings in that zone, and what to print again
+        #[arg(long)]
+        dry_run: bool,
+        #[command(flatten)]
+        officer: OfficerToken,
+    },
+}
+
+pub(crate) async fn run(command: ZoneCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    let ZoneCommand::Set {
+        zone,
+        dry_run,
+        officer,
+    } = command
+    else {
+        return output.show(&client.zone().await?, |zone| printable(zone.name()));
+    };
+    let (client, body) = (officer.on(client)?, NewZone { zone });
+    let approver = Approver::new(&client, output).dry_run(dry_run);
+    let preview = PreviewZone { body: body.clone() };
+    if approver.review(preview, "Change the time zone?").await?.is_none() {
+        return Ok(());
+    }
+    output.show(&approver.approve(SetZone { body }).await?, summary)
+}
+
+pub(crate) fn preview(preview: &ZonePreview) -> String {
+    let mut lines = vec![format!(
+        "The time zone changes from {} to {}. No sitting moves: its time is only written differently.",
+        preview.from, preview.to
+    )];
+    lines.extend(preview.sittings.iter().map(|one| {
+        let codes = if one.has_new_hall_codes {
+            "; its hall codes change"
+        } else {
+            ""
+        };
+        format!("  {}: {} becomes {}{codes}", one.title, one.before, one.after)
+    }));
+    lines.extend((preview.more_sittings > 0).then(|| format!("  and {} more", preview.more_sittings)));
+    lines.extend((!preview.reprint.is_empty()).then(|| "Print again:".to_owned()));
+    lines.extend(preview.reprint.iter().map(|line| format!("  {line}")));
+    let lines: Vec<_> = lines.iter().map(|line| printable(line)).collect();
+    lines.join("\n")
+}

@@ -15,6 +15,8 @@ export function askToSignIn(askedAt) {
   if (dialog()?.open || askedAt < changedAt) return true;
   if (!dialog()) document.body.append(template.content.cloneNode(true));
   dialog()?.addEventListener("cancel", (event) => event.preventDefault());
+  // Chromium would move a reader's caret into the dialog before the focus, and Orca would then not name the dialog.
+  getSelection()?.removeAllRanges();
   dialog()?.showModal();
   changedAt = Date.now();
   return true;

@@ -149,6 +149,11 @@ export class App {
     announce("");
   }
 
+  /** Without a notice the form puts the focus into a field, which Orca does not speak after another screen. */
+  #announceSignIn() {
+    if (document.activeElement?.matches("form input")) announce(this.say("signIn"));
+  }
+
   /**
    * @param {number} candidate
    * @param {string} code
@@ -207,7 +212,11 @@ export class App {
     this.#signInScreen(notice);
     this.#parts.sendLeft(this);
     // Whoever comes next finds the page as this device has it.
-    this.#readPreferences().then(() => this.visit || this.to(this.#stage.render));
+    this.#readPreferences().then(() => {
+      if (this.visit) return;
+      this.to(this.#stage.render);
+      this.#announceSignIn();
+    });
   }
 
   /** The roster has corrected who is signed in. */
@@ -239,6 +248,7 @@ export class App {
   goBack() {
     if (this.visit) this.visit.openSittings();
     else this.#signInScreen();
+    this.#announceSignIn();
   }
 
   /**

@@ -59,11 +59,29 @@ export function setText(element, text) {
  */
 export function show(...children) {
   const main = byId("main");
-  main.replaceChildren(...children);
+  // Orca takes a new `select` for the focus, unless a plain block holds both it and the heading. See `focusAloud` for the id.
+  main.replaceChildren(h("div", { id: "screen" }, children));
   main.dataset.width = main.querySelector(".exam") ? "wide" : main.querySelector(".stack") ? "narrow" : "text";
   focusHeading(main);
   // The bar at the top would cover a heading that was only scrolled into view.
   scrollTo(0, 0);
+}
+
+let headingCount = 0;
+
+/**
+ * Moves the focus to a heading, so that a screen reader speaks it.
+ *
+ * When the element that Orca was on is removed, Orca silently moves to the innermost element at the start of the new content. If that
+ * is the heading, its focus is no change to Orca, and nothing is spoken. So the words get an element of their own inside the heading.
+ * Only its id keeps Chromium from leaving it out of the accessibility tree; axe refuses `role="generic"`.
+ * @param {HTMLElement} heading
+ * @param {FocusOptions} [options]
+ */
+export function focusAloud(heading, options) {
+  if (!heading.querySelector("[id^=aloud-]")) heading.append(h("span", { id: `aloud-${(headingCount += 1)}` }, ...heading.childNodes));
+  heading.tabIndex = -1;
+  heading.focus(options);
 }
 
 /**
@@ -74,9 +92,20 @@ export function focusHeading(parent) {
   /** @type {HTMLElement | null} */
   const heading = parent.querySelector("h1, h2");
   if (!heading) return;
-  heading.tabIndex = -1;
-  heading.focus();
+  focusAloud(heading);
   document.title = [...new Set([heading.textContent, "Pariksha"])].join(" · ");
+}
+
+/**
+ * Opens a modal dialog, so that a screen reader speaks its name.
+ *
+ * Reading by lines leaves a caret in the page, which Chromium would move into the dialog before the focus. Orca follows a caret
+ * silently, and does not name a dialog that it is in already.
+ * @param {HTMLDialogElement} dialog
+ */
+export function openAloud(dialog) {
+  getSelection()?.removeAllRanges();
+  dialog.showModal();
 }
 
 /**

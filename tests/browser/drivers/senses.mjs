@@ -1,4 +1,5 @@
 // What a candidate can see without scrolling, and what a screen reader is given to speak.
+import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
@@ -44,3 +45,20 @@ export async function listenTo(page) {
 
 /** The tag of what has the focus. */
 export const focusedTag = (page) => page.evaluate(() => document.activeElement.localName);
+
+/**
+ * Asserts the two things without which Orca does not speak a new screen's heading; `focusAloud` and `show` of dom.js say why.
+ * `tests/run ear` checks the speech itself.
+ */
+export async function isHeadingAudible(page) {
+  const session = await page.context().newCDPSession(page);
+  const { nodes } = await session.send("Accessibility.getFullAXTree");
+  await session.detach();
+  const byId = new Map(nodes.map((node) => [node.nodeId, node]));
+  const above = (node) => (node.parentId ? [byId.get(node.parentId), ...above(byId.get(node.parentId))] : []);
+  const rolesOf = (all) => all.filter(({ ignored }) => !ignored).map(({ role }) => role.value);
+  const heading = nodes.find(({ role, properties }) => role?.value === "heading" && properties.some(({ name, value }) => name === "focused" && value.value));
+  assert.ok(heading, "a heading has the focus");
+  assert.deepEqual(rolesOf(heading.childIds.map((id) => byId.get(id))), ["generic"], `"${heading.name.value}" has its words in an element of their own`);
+  assert.match(rolesOf(above(heading)).join(" "), /generic main/u, "a plain block holds the screen");
+}

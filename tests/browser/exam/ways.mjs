@@ -6,6 +6,7 @@ import { FINGER, KEYS, MOUSE, standing } from "../drivers/hands.mjs";
 import { NODE, bringPhoto, somebodyAt, tell } from "../drivers/hall.mjs";
 import { allSaved, question, telling, withDevices } from "../drivers/page.mjs";
 import { Person } from "../drivers/person.mjs";
+import { isHeadingAudible } from "../drivers/senses.mjs";
 
 const PHONE = { viewport: { width: 360, height: 740 }, deviceScaleFactor: 2, hasTouch: true, isMobile: true };
 
@@ -13,11 +14,13 @@ const PHONE = { viewport: { width: 360, height: 740 }, deviceScaleFactor: 2, has
 async function sitsWhole(person, look = () => {}) {
   for (const screen of ["sign-in", "confirm", "lobby", "instructions", "item"]) {
     await person.until(screen);
+    if (screen !== "sign-in") await isHeadingAudible(person.page);
     await look(person);
   }
   const count = await person.count();
   for (let place = 1; place <= count; place += 1) {
     assert.equal(await person.place(), place);
+    await isHeadingAudible(person.page);
     if (place !== 2) {
       await person.answers();
       await person.isAtDistrict();
@@ -32,9 +35,24 @@ async function sitsWhole(person, look = () => {}) {
   await answersTheOpenOne(person, look);
   await allSaved(person.page);
   await person.until("review");
+  await isHeadingAudible(person.page);
   await look(person);
+  await opensDialogWithoutCaret(person);
   await person.hasReceipt();
+  await isHeadingAudible(person.page);
   await look(person);
+}
+
+/** A screen reader's caret must not move into the dialog: see `openAloud` of dom.js. */
+async function opensDialogWithoutCaret(person) {
+  const { page } = person;
+  await page.evaluate(() => {
+    const leaveCaret = () => getSelection().collapse(document.querySelector("h1"));
+    addEventListener("click", leaveCaret, { capture: true, once: true });
+  });
+  await person.press("[data-do=submit]");
+  await page.locator("dialog[open]").waitFor();
+  assert.equal(await page.evaluate(() => getSelection().type), "None", "the page has no caret");
 }
 
 /** The last answer is taken away and given again. */

@@ -36,7 +36,7 @@ for (const person of PEOPLE.slice(0, 2)) {
     const no = await readsHerSheet(phone);
     await objects(phone, no);
     await phone.page.goBack();
-    await phone.page.locator(`#place-${no}:focus, .filters :focus`).waitFor();
+    await phone.page.locator(`#place-${no}:focus`).waitFor();
     await cardOf(phone.page, DISPUTED).locator("[data-do=slip]").waitFor();
     await phone.taps("sign-out");
     await phone.shows("home.lead");

@@ -18,11 +18,11 @@ export function showSignIn(view, notice) {
   const { element, tell } = complaint();
   // What was typed stays when another language draws the form anew.
   const field = (/** @type {string} */ id, /** @type {Record<string, string>} */ props) => h("input", {
-    id, type: "text", dir: "ltr", required: true, spellcheck: "false", autocomplete: "off", "aria-describedby": element.id,
+    id, type: "text", dir: "ltr", required: true, spellcheck: "false", autocomplete: "off",
     value: /** @type {HTMLInputElement | null} */ (document.getElementById(id))?.value ?? "", ...props,
   });
   const candidate = field("candidate", { inputmode: "numeric" });
-  const secret = field("code", { autocapitalize: "characters", autocorrect: "off", "aria-describedby": `code-hint ${element.id}` });
+  const secret = field("code", { autocapitalize: "characters", autocorrect: "off" });
   const help = h("div", { hidden: !notice }, contact(view));
   const signIn = async () => {
     const [number, code] = [plainNumber(candidate.value), plainCode(secret.value)];
@@ -47,7 +47,7 @@ export function showSignIn(view, notice) {
     notice ? h("p", { class: "notice" }, notice) : h("p", { class: "lead" }, say("home.lead")),
     h("form", { class: "stack", novalidate: true, submit: guarded(view, tell, signIn) },
       h("label", {}, say("candidateNumber"), candidate),
-      h("label", {}, say("accessCode"), secret, h("span", { class: "hint", id: "code-hint" }, say("accessCodeHint"))),
+      h("label", {}, say("accessCode"), secret, h("span", { class: "hint" }, say("accessCodeHint"))),
       element, h("button", { class: "main", type: "submit" }, say("signIn"))),
     help,
     !CLASS_WORDS && h("a", { class: "way", href: `/mock#${view.language}`, "data-do": "mock" },

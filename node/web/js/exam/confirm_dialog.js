@@ -1,5 +1,5 @@
 // Asks before something is done that the candidate may not mean: handing in, or leaving what is not saved. It opens by their own press only.
-import { button, h, setText } from "../dom.js";
+import { button, h, openAloud, setText } from "../dom.js";
 
 /** Between a button that was pressed and the one that agrees there is at least as much, in pixels. */
 const GAP = 16;
@@ -37,7 +37,7 @@ export function confirmDialog(say, { does, question, yes, no, main }) {
       setText(told, now);
       agreed = act;
       const pressed = document.activeElement?.getBoundingClientRect();
-      dialog.showModal();
+      openAloud(dialog);
       if (pressed) keepApart(agree, pressed);
     },
   };

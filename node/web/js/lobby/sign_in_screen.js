@@ -85,20 +85,19 @@ function typedIn(id) {
  */
 export function showSignIn(app, notice = "") {
   const { say } = app;
+  // A screen reader would speak the alert twice if it also described a field.
   const error = h("p", { class: "error", id: "sign-in-error", role: "alert", hidden: true });
   const field = (/** @type {string} */ id, /** @type {Record<string, import("../dom.js").Prop>} */ props) => h("input", {
-    id, type: "text", dir: "ltr", required: true, autocapitalize: "off", spellcheck: "false",
-    "aria-describedby": "sign-in-error", ...props,
+    id, type: "text", dir: "ltr", required: true, autocapitalize: "off", spellcheck: "false", ...props,
   });
   const candidate = field("candidate", { inputmode: "numeric", autocomplete: "username" });
-  const described = { "aria-describedby": "code-hint sign-in-error" };
   // That is said at the first letter, and no longer than it is so.
   const typed = () => {
     const keyboardNeeded = say("keyboardNeeded");
     if (codeProblem(plainCode(code.value)) === "keyboardNeeded") tell(keyboardNeeded, code);
     else if (error.textContent === keyboardNeeded) tell("", undefined);
   };
-  const code = field("code", { autocomplete: "off", autocapitalize: "characters", ...described, input: typed });
+  const code = field("code", { autocomplete: "off", autocapitalize: "characters", input: typed });
   const send = h("button", { class: "main", type: "submit" }, say("signIn"));
   // Taken away it would lose the focus.
   const isBusy = () => send.getAttribute("aria-disabled") === "true";
@@ -143,7 +142,7 @@ export function showSignIn(app, notice = "") {
     notice && h("p", { class: "notice" }, say(notice)),
     h("form", { class: "stack", novalidate: true, submit },
       h("label", {}, say("candidateNumber"), candidate),
-      h("label", {}, say("accessCode"), code, h("span", { class: "hint", id: "code-hint" }, say("accessCodeHint"))),
+      h("label", {}, say("accessCode"), code, h("span", { class: "hint" }, say("accessCodeHint"))),
       error, send),
     CLASS_WORDS ? h("p", { class: "aside" }, button("marks", say("seeMarks"), () => location.assign(`/marks/?lang=${document.documentElement.lang}`))) : "",
     h("p", { class: "aside" }, button("check", say("checkTitle"), () => app.openCheck())),

@@ -1,5 +1,6 @@
 // Starting an attempt from the lobby or from the instructions: a start that comes too early waits and goes on by itself.
 import { Problem, backOff, reaction } from "../district/problems.js";
+import { announce, byId } from "../dom.js";
 import { wait, waitUnless } from "../waiting.js";
 import { waitForFiles } from "./wait_for_files.js";
 import { waitingWords } from "./words.js";
@@ -31,11 +32,14 @@ const SPREAD_MS = 1_500;
  */
 export async function startExam(visit, sitting, screen, { isMove = false } = {}) {
   screen.busy(true);
+  const wasEarly = freshest(visit, sitting).state === "waiting";
   await opened(visit, sitting, screen);
   await waitForFiles(visit, () => freshest(visit, sitting), screen);
   for (let tries = 1; !screen.isGone(); tries += 1) {
     try {
       await visit.startAttempt(freshest(visit, sitting), { isMove });
+      // Whoever waited may be reading, and Orca ignores the focus then. What the exam itself has announced matters more.
+      if ((wasEarly || tries > 1) && visit.room && !byId("announcer").textContent) announce(visit.say("starting"));
       return;
     } catch (error) {
       if (screen.isGone()) return;

@@ -114,5 +114,6 @@ async function leavesTheDeviceAsItWas({ page, candidate }) {
   await page.locator("html[lang=en][data-theme=system]").waitFor();
   assert.equal(await page.locator("#hide-time").isChecked(), false);
   const left = await page.evaluate(() => document.documentElement.outerHTML + location.href);
-  assert.ok(!left.includes(String(candidate)) && (await page.locator("#announcer").textContent()) === "", "something of the candidate is left");
+  const announced = await page.locator("#announcer").textContent();
+  assert.ok(!left.includes(String(candidate)) && ["", "Sign in"].includes(announced), "something of the candidate is left");
 }

@@ -44,7 +44,6 @@ function formOf(view, number, checkCode) {
   const { element, tell } = complaint();
   const field = (/** @type {string} */ id, /** @type {string} */ value) => h("input", {
     id, value, type: "text", dir: "ltr", required: true, spellcheck: "false", autocomplete: "off", autocapitalize: "characters",
-    "aria-describedby": element.id,
   });
   const [first, second] = [field("certificate", number), field("check-code", checkCode)];
   const submit = (/** @type {Event} */ event) => {

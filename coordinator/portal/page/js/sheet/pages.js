@@ -1,5 +1,5 @@
 // Questions a page at a time, and the choice of their language.
-import { h } from "../../../../../node/web/js/dom.js";
+import { focusAloud, h } from "../../../../../node/web/js/dom.js";
 import { languageName } from "../../../../../node/web/js/question/languages.js";
 import { link } from "../pieces.js";
 import { cardOf } from "./card.js";
@@ -36,7 +36,7 @@ export function pagedCards(reader, rows, { no, route, endOf }) {
  */
 export function goToCard(no) {
   const heading = document.getElementById(`place-${no}`);
-  heading?.focus({ preventScroll: true });
+  if (heading) focusAloud(heading, { preventScroll: true });
   heading?.closest("article")?.scrollIntoView();
 }
 

@@ -69,9 +69,7 @@ export async function showSheet(view, name, wanted = "all", no = "0") {
     goToCard(Number(no));
   } else if (Number(no) > 0) {
     // Above the first question, the filters stay in view.
-    /** @type {HTMLElement | null} */
-    const chosen = filters.querySelector("[aria-current]");
-    chosen?.focus({ preventScroll: true });
+    goToCard(found[0]?.no ?? 0);
     filters.scrollIntoView();
   }
 }

@@ -1,5 +1,5 @@
 // A picture by itself, at any size. In the question it is never wider than the screen, so the browser's zoom leaves its small print small.
-import { button, byId, h, setText } from "../../dom.js";
+import { button, byId, h, openAloud, setText } from "../../dom.js";
 import { mixedVoice, pageLanguage } from "../voice.js";
 
 /** @import {Say} from "../ask.js" */
@@ -65,7 +65,7 @@ function openPicture(picture, lang, say) {
     frame, h("p", { class: "hint", "aria-hidden": "true" }, say("pictureKeys")));
   // It goes with the screen, as when the time is up.
   byId("main").append(dialog);
-  dialog.showModal();
+  openAloud(dialog);
   resize();
   frame.scrollTo(0, 0);
 }

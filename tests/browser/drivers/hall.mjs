@@ -101,6 +101,9 @@ export function tell(person) {
   writeFileSync(hall.told, JSON.stringify(told, null, 1));
 }
 
+/** A script that plans its own exam has nobody to report. The system test then only checks that every log reaches the centre. */
+export const tellOfNobody = () => writeFileSync(hall.told, "[]");
+
 /** What the board does by `parikshactl`; gives the JSON of its answer. */
 export const board = async (...words) => JSON.parse((await run(hall.program, ["--data", hall.data, "ctl", "--json", ...words])).stdout || "null");
 

@@ -29,7 +29,7 @@ export function setting(name) {
 }
 
 /** For trying out: see source.mjs. */
-async function prepared(context) {
+export async function prepared(context) {
   context.setDefaultTimeout(PATIENCE_MS);
   const source = process.env.PARIKSHA_PAGE_SOURCE;
   if (source) await (await import("./source.mjs")).fromTree(context, source);

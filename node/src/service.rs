@@ -137,7 +137,7 @@ pub struct Service {
 struct Shared {
     started_ms: u64,
     limiter: RateLimiter<(Option<HallId>, Option<ExamId>, Operation)>,
-    wrong_codes: RateLimiter<IpAddr>,
+    guesses: hall::guesses::Guesses,
     was_not_ready: AtomicBool,
     /// The faults that the last periodic health check found, or `None` before the first check.
     faults: Mutex<Option<Vec<String>>>,
@@ -160,7 +160,7 @@ impl Service {
             shared: Arc::new(Shared {
                 started_ms: deps.time.monotonic_ms(),
                 limiter: RateLimiter::new(60_000),
-                wrong_codes: RateLimiter::new(60_000),
+                guesses: hall::guesses::Guesses::new(),
                 was_not_ready: AtomicBool::default(),
                 faults: Mutex::default(),
                 last_visitor: Mutex::default(),

@@ -5,6 +5,7 @@
 mod correction;
 mod door;
 mod entry;
+mod extra_digits;
 mod full_entry;
 mod placement;
 mod time_parts;
@@ -17,6 +18,7 @@ pub use self::{
     correction::Correction,
     door::{DoorCase, Progress},
     entry::{Act, Entry, EntryId, IncidentKind, NAME_CHARS_MAX, hall_key, is_present, silent_ms},
+    extra_digits::extra_digits,
     full_entry::{
         Deed, FullEntry, Report, TEXT_CHARS_MAX, TooLong, WITNESS_CHARS_MAX, WITNESSES_MAX,
         standing_incidents,

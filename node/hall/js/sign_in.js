@@ -1,17 +1,18 @@
 // The two screens before the hall: signing in, and confirming the time at a node that was off.
-import { call, remember, session } from "./client.js";
+import { Refusal, call, remember, session } from "./client.js";
 import { explain, run, tell } from "./dialog.js";
 import { h } from "./dom.js";
 import { action, button, field } from "./parts.js";
 import { clock, day, latinDigits, t } from "./texts.js";
 
 /**
- * @param {import("./client.js").Refusal | undefined} ended why the node signed the invigilator out
+ * @param {Refusal | undefined} ended why the node signed the invigilator out
  * @returns {import("./hall.js").Screen}
  */
 export function signInScreen(ended) {
   /** @type {unknown} */
   let failure;
+  const isLimited = () => failure instanceof Refusal && failure.kind === "too-many";
   const onsubmit = (/** @type {SubmitEvent} */ event) => {
     event.preventDefault();
     const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
@@ -22,8 +23,9 @@ export function signInScreen(ended) {
     h("h1", {}, t("sign-in.title")),
     ended ? h("p.note", { role: "alert" }, explain(ended)) : h("p.quiet", {}, t("sign-in.hint")),
     field(t("sign-in.name"), { name: "name", maxlength: 60, value: session.name }, t("sign-in.name.hint")),
-    field(t("sign-in.code"), { name: "code", inputmode: "numeric", class: "code" }, t("sign-in.code.hint")),
-    h("p.bad", { role: "alert" }, Boolean(failure) && explain(failure)),
+    // Twenty large digits do not fit a phone.
+    field(t("sign-in.code"), { name: "code", inputmode: "numeric", class: isLimited() ? "" : "code" }, t("sign-in.code.hint")),
+    h("p.bad", { role: "alert" }, Boolean(failure) && (isLimited() ? t("sign-in.too-many") : explain(failure))),
     h("button.primary", {}, t("sign-in")))];
   return { render };
 }

@@ -5,6 +5,7 @@ mod correct;
 mod day_end;
 mod days;
 mod elsewhere;
+pub(super) mod guesses;
 mod scan;
 mod seat;
 mod servers;

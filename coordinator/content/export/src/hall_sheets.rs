@@ -47,6 +47,7 @@ fn page(sheet: &HallSheet, zone: &Zone) -> String {
         day = escaped(&sheet.day),
         hall = escaped(&sheet.title()),
         code = escaped(&sheet.code),
+        extra_digits = escaped(&sheet.extra_digits),
         exams = exams.collect::<String>(),
         addresses = addresses.collect::<String>()
     )

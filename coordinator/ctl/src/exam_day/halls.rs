@@ -174,7 +174,15 @@ pub(crate) fn show_sheets(made: &HallSheets, out: Option<&Path>, output: &Output
             path.display()
         ),
         None => table(
-            &["district", "day", "hall", "candidates", "code", "address"],
+            &[
+                "district",
+                "day",
+                "hall",
+                "candidates",
+                "code",
+                "address",
+                "extra digits",
+            ],
             sheets.iter().map(row),
         ),
     })
@@ -188,5 +196,6 @@ fn row(sheet: &HallSheet) -> Vec<String> {
         sheet.candidates.to_string(),
         sheet.code.clone(),
         sheet.addresses.first().cloned().unwrap_or_default(),
+        sheet.extra_digits.clone(),
     ]
 }

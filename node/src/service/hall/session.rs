@@ -27,9 +27,6 @@ use crate::{
     },
 };
 
-/// The maximum number of wrong codes per minute from one address. Beyond it the right code is refused too, because
-/// otherwise guessing could continue.
-const WRONG_CODES_MAX: usize = 10;
 /// While the time is unconfirmed after the machine was off, a typed code is also compared with the codes of each
 /// sitting's days, up to this many days per sitting.
 const DAYS_MAX: usize = 31;
@@ -41,8 +38,8 @@ pub struct SignInForm {
 }
 
 impl Service {
-    /// Validates the hall's code, logs the sign-in and returns a token. Wrong codes are rate-limited by the address
-    /// `from`.
+    /// Validates the hall's code, logs the sign-in and returns a token. Wrong codes are rate-limited by
+    /// [`super::guesses`].
     pub async fn sign_in(&self, from: IpAddr, form: &SignInForm, request: EntryId) -> Result<String, Error> {
         let name = form.name.split_whitespace().collect::<Vec<_>>().join(" ");
         if !(1..=NAME_CHARS_MAX).contains(&name.chars().count()) || name.contains(char::is_control) {
@@ -52,14 +49,9 @@ impl Service {
         }
         let catalogue = self.deps.feed.catalogue();
         let key = district_key(&catalogue)?;
-        if !self
-            .shared
-            .wrong_codes
-            .try_acquire(from, WRONG_CODES_MAX, self.deps.time.monotonic_ms())
-        {
-            return Err(Error::RateLimited("too many wrong codes; wait a minute"));
-        }
-        let Some((scope, generation)) = self.scope_of(&catalogue, &key, &form.code) else {
+        let guesses = &self.shared.guesses;
+        let guess = guesses.admit(&key, from, &form.code, self.deps.time.monotonic_ms())?;
+        let Some((scope, generation)) = self.scope_of(&catalogue, &key, &guess.code) else {
             tracing::warn!(%from, "a wrong hall code was tried");
             return Err(Error::WrongCode);
         };
@@ -68,7 +60,7 @@ impl Service {
             tracing::warn!(%from, "a replaced hall code was tried");
             return Err(Error::CodeReplaced);
         }
-        self.shared.wrong_codes.release(&from);
+        guesses.forgive(&guess);
         if self.is_on_board_day(&catalogue, scope) {
             return Err(Error::Unable(
                 "this exam server is kept for another exam today, so no test is held; ask the examiner for another day".into(),

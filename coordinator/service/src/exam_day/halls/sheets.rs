@@ -9,7 +9,7 @@ use ops_api::{
 };
 use protocol::{
     feed::NodeEntry,
-    hall::{Day, Hall},
+    hall::{Day, Hall, extra_digits},
     hash::Hash,
     ids::{CandidateId, DistrictId},
     site::Site,
@@ -178,16 +178,17 @@ fn of_hall(
         days = [(day, days.remove(&day).unwrap_or_default())].into();
     }
     let addresses = addresses(state, site);
+    let code = |day| {
+        let generation = state.hall_code_generation(site.district, hall.id(), day);
+        hall.id().code_of_generation(&key, day, generation)
+    };
     let sheet = |(day, exams)| HallSheet {
         district: district_name(state, site.district),
         centre: hall.centre.clone(),
         hall: hall.name.clone(),
         day: format_day(day),
-        code: hall.id().code_of_generation(
-            &key,
-            day,
-            state.hall_code_generation(site.district, hall.id(), day),
-        ),
+        code: code(day),
+        extra_digits: extra_digits(&key, &code(day)),
         candidates: candidates.chunk_by(|a, b| a.0 == b.0).count(),
         addresses: addresses.clone(),
         exams,

@@ -148,12 +148,15 @@ impl TestHall {
 
     fn sheets(&self, state: &State, first: Day) -> Vec<HallSheet> {
         let id = self.exam.test_hall(&self.key).id();
+        let code =
+            |day| id.code_of_generation(&self.key, day, state.hall_code_generation(self.district, id, day));
         let sheet = |(day, exams): (Day, Vec<HallExam>)| HallSheet {
             district: district_name(state, self.district),
             centre: String::new(),
             hall: self.title.clone(),
             day: format_day(day),
-            code: id.code_of_generation(&self.key, day, state.hall_code_generation(self.district, id, day)),
+            code: code(day),
+            extra_digits: protocol::hall::extra_digits(&self.key, &code(day)),
             candidates: exams.iter().map(|one| one.candidates).sum(),
             addresses: addresses(state, self.district.into()),
             exams,

@@ -81,3 +81,22 @@ async fn the_feed_ends_a_code_before_anybody_uses_the_new_one() {
     school.sign_in("1", day, 9).await.unwrap();
     school.stop().await;
 }
+
+#[tokio::test]
+async fn the_extra_digits_admit_an_invigilator_whose_address_strangers_have_used_up() {
+    let (school, day) = (School::open().await, Day::of(Instant(OPENS)));
+    for _ in 0..10 {
+        assert_eq!(school.sign_in("none", day, 0).await, Err("wrong-code".into()));
+    }
+    assert_eq!(school.sign_in("1", day, 0).await, Err("too-many".into()));
+    for (day, refusal) in [(day, None), (Day(day.0 + 1), Some("wrong-code".to_owned()))] {
+        let code = room("1").id().code(&KEY, day);
+        let code = format!("{code} {}", protocol::hall::extra_digits(&KEY, &code));
+        let form = from_value(json!({ "name": "Meera", "code": code })).unwrap();
+        let token = school
+            .service
+            .sign_in(Ipv4Addr::LOCALHOST.into(), &form, new_id());
+        assert_eq!(outcome(token.await).await.err(), refusal);
+    }
+    school.stop().await;
+}

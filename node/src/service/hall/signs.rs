@@ -107,6 +107,9 @@ pub(super) fn compare(table: &AttemptTable, mut seats: Vec<(CandidateId, &mut Si
         by_address.entry(one.2.address).or_default().push(one);
     }
     let in_hall: usize = by_address.values().map(Vec::len).sum();
+    for all in by_address.values_mut() {
+        all.retain(|(_, _, computer)| !may_be_on_mobile_data(computer));
+    }
     by_address.retain(|_, all| all.len() <= AT_ONE_COMPUTER_MAX && all.len() * 2 <= in_hall);
     for (id, signs) in &mut seats {
         let Some((_, since, own)) = signs.sitter(*id) else {
@@ -128,6 +131,15 @@ pub(super) fn compare(table: &AttemptTable, mut seats: Vec<(CandidateId, &mut Si
             noted: signs.incident >= Some(since.max(their_since)),
         });
     }
+}
+
+/// Whether the address may be a carrier's, which strangers share. IPv6 gives each phone its own address.
+fn may_be_on_mobile_data(computer: &Computer) -> bool {
+    let IpAddr::V4(address) = computer.address else {
+        return false;
+    };
+    let is_local = address.is_private() || address.is_loopback() || address.is_link_local();
+    !is_local && !computer.lock.is_locked()
 }
 
 /// Returns the first other candidate who is currently using `stick`.
@@ -153,10 +165,14 @@ mod tests {
     /// Seats candidates 0, 1, … in Safe Exam Browser at the addresses `hosts`, and returns those who get the sharing
     /// sign.
     fn sharing(hosts: &[u8]) -> Vec<usize> {
+        sharing_in(10, &Lock::Seb, hosts)
+    }
+
+    fn sharing_in(network: u8, lock: &Lock, hosts: &[u8]) -> Vec<usize> {
         let at = |host: &u8| Signs {
             computer: Some((
                 Instant(0),
-                Computer::new(DeviceTag(1), [10, 0, 0, *host].into(), Lock::Seb),
+                Computer::new(DeviceTag(1), [network, 0, 0, *host].into(), lock.clone()),
             )),
             ..Signs::default()
         };
@@ -168,6 +184,14 @@ mod tests {
         (0..all.len())
             .filter(|place| all[*place].shared.is_some())
             .collect()
+    }
+
+    #[test]
+    fn phones_behind_one_carriers_address_share_no_computer() {
+        let hosts = [1, 2, 3, 2, 4];
+        assert!(sharing_in(49, &Lock::None, &hosts).is_empty());
+        assert_eq!(sharing_in(49, &Lock::Seb, &hosts), [1, 3]);
+        assert_eq!(sharing_in(10, &Lock::None, &hosts), [1, 3]);
     }
 
     #[test]

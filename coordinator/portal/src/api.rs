@@ -71,6 +71,10 @@ pub struct BoardView {
     pub key: String,
     /// The board's notices, newest first.
     pub notices: Vec<Notice>,
+    /// The public URLs of the districts' exam servers, by the district's name. The second is for when the first does
+    /// not open.
+    #[serde(default)]
+    pub exam_servers: BTreeMap<String, Vec<String>>,
     /// The exams that have a live or scheduled publication, newest first.
     pub exams: Vec<ExamView>,
 }

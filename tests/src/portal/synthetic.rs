@@ -137,6 +137,7 @@ impl Board {
             name: BOARD.into(),
             contact: exams::board::Contact::default(),
             notices: Vec::new(),
+            exam_servers: [].into(),
             objections_url: Some(url.into()),
             takes_sheet_objections: true,
             zones: Vec::new(),

@@ -1,7 +1,7 @@
 //! The portal file that belongs to no exam: the board's name, contact details and notices, and which portal accepts
 //! objections.
 
-use std::io::Write;
+use std::{collections::BTreeMap, io::Write};
 
 use exams::{board::Contact, portal::Notice, tlog::BoardKey};
 use protocol::{time::Instant, zone::Zone};
@@ -23,6 +23,10 @@ pub struct Board {
     pub contact: Contact,
     /// The board's notices, newest first.
     pub notices: Vec<Notice>,
+    /// The public URLs of the districts' own exam servers, by the district's name. A centre of 0.7.0 sends none, and a
+    /// portal of 0.7.0 ignores them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub exam_servers: BTreeMap<String, Vec<String>>,
     /// The address of the only portal that accepts objections. The other portals send candidates there.
     pub objections_url: Option<String>,
     /// Whether the centre can process objections about a candidate's own answer sheet while a provisional key is open

@@ -2,6 +2,7 @@
 import { h } from "../../../../node/web/js/dom.js";
 import { languageName } from "../../../../node/web/js/question/languages.js";
 import { CLASS_WORDS } from "../../../../node/web/js/words.js";
+import { districts } from "./districts.js";
 import { dayOf } from "./format.js";
 import { news } from "./notices.js";
 import { RESULT, absenceOf, canObject, closingOf, objectionTo, roundNews } from "./objecting.js";
@@ -30,7 +31,7 @@ export async function showExams(view) {
       && badge(TONES[result.status], say(`status.${result.status}`)),
   ]);
   return view.show(
-    h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), exams.map(line), news(view));
+    h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), exams.map(line), districts(view), news(view));
 }
 
 /**
@@ -53,7 +54,7 @@ export async function showExam(view, name) {
     !isProvisional && secondRoundOf(view, exam),
     exam.is_marks_only ? h("p", { class: "hint" }, say("test.marksOnly")) : exam.result && way("statement", ["statement", name], say("statement.title")),
     h("div", { class: "more no-print" }, folded("person", say("exam.details"), personOf(view, exam)), !exam.is_marks_only && proofOf(view, exam)),
-    news(view),
+    districts(view), news(view),
   );
 }
 

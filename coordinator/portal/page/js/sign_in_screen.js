@@ -3,6 +3,7 @@ import { button, byId, h } from "../../../../node/web/js/dom.js";
 import { codeProblem, plainCode, plainNumber } from "../../../../node/web/js/lobby/sign_in_screen.js";
 import { CLASS_WORDS, NAMES } from "../../../../node/web/js/words.js";
 import { contact } from "./contact.js";
+import { districts, districtsOf } from "./districts.js";
 import { news } from "./notices.js";
 import { complaint, folded, guarded } from "./pieces.js";
 import { isRefused } from "./requests.js";
@@ -33,7 +34,8 @@ export function showSignIn(view, notice) {
       visit.signIn({ number, code }, await view.ask("me", { who: { number, code } }));
     } catch (error) {
       help.hidden = false;
-      if (isRefused(error, "sign-in")) return tell(say("home.refused"), secret);
+      const toExam = districtsOf(visit.lastBoard).length > 0 ? `${say("districts.above")} ` : "";
+      if (isRefused(error, "sign-in")) return tell(toExam + say("home.refused"), secret);
       throw error;
     }
     return shell.redraw();
@@ -43,6 +45,7 @@ export function showSignIn(view, notice) {
   byId("top").classList.add("signing-in");
   view.show(
     h("div", { class: "languages", role: "group", "aria-label": say("language") }, languages),
+    districts(view),
     h("h1", {}, say("home.title")),
     notice ? h("p", { class: "notice" }, notice) : h("p", { class: "lead" }, say("home.lead")),
     h("form", { class: "stack", novalidate: true, submit: guarded(view, tell, signIn) },

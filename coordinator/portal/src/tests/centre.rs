@@ -190,6 +190,7 @@ impl Centre {
                 name: "State Council".into(),
                 contact: exams::board::Contact::default(),
                 notices: Vec::new(),
+                exam_servers: [].into(),
                 objections_url: Some(URL.into()),
                 takes_sheet_objections: false,
                 zones: Vec::new(),

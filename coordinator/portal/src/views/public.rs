@@ -29,6 +29,7 @@ impl Snapshot {
             contact: self.catalogue.board.contact.clone(),
             key: self.invitation.board_key.clone(),
             notices: self.catalogue.board.notices.clone(),
+            exam_servers: self.catalogue.board.exam_servers.clone(),
             exams,
         }
     }

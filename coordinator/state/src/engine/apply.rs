@@ -36,6 +36,7 @@ impl State {
         let draft = self.draft_audit_entry(stamped);
         let watch = self.watch(stamped);
         let before = self.exams_before(stamped);
+        let exam_servers = self.exam_servers_before(&stamped.command);
         let used_test = self.test_used_by(&stamped.command, stamped.at);
         let outcome = match self.registry.initialised() {
             Err(rejection) if !matches!(stamped.command, Command::InitCluster { .. }) => Err(rejection),
@@ -47,6 +48,7 @@ impl State {
         if let Ok(outcome) = &outcome {
             self.bring_back_test(used_test, (&stamped.command, stamped.at), &mut changes);
             self.begin_rule_of_two_if_due(&mut changes);
+            self.revise_exam_servers(exam_servers, stamped.at, &mut changes);
             self.record_watched(watch, stamped, outcome, &mut changes);
             let asked_by = draft.as_ref().and_then(|draft| draft.asked_by.as_deref());
             if let Some(before) = before {

@@ -5,6 +5,7 @@
 //! Evidence files are never stored here.
 
 mod command;
+mod exam_servers;
 #[cfg(test)]
 mod golden;
 mod irregularity;

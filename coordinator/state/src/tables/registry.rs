@@ -59,7 +59,7 @@ pub use self::{
 pub(crate) use self::{
     consent::Consent,
     gates::{Clashes, Gates, named},
-    hosts::{HostsRow, PrivateAddresses},
+    hosts::{HostsRow, PrivateAddresses, public_url},
     joins::JoinDetails,
     left::{LeftRow, Moved},
     moves::MoveRow,

@@ -408,6 +408,60 @@ fn districts_share_private_addresses_and_nothing_else() {
 }
 
 #[test]
+fn the_portals_get_a_new_revision_exactly_when_the_list_of_public_exam_servers_changes() {
+    use crate::portal::{Portal, PortalCommand};
+
+    let mut world = World::ready();
+    world.apply(Command::FinishUpgrade { level: 11 });
+    let portal = Portal {
+        url: "https://exam.example.org".into(),
+        ca_certificate: String::new(),
+        is_offline: false,
+        takes_objections: false,
+    };
+    let set = crate::SubjectCommand::Portal(PortalCommand::SetPortal(portal));
+    world.apply(Command::Subject(set));
+    let (mumbai, pune) = (NodeId(1), NodeId(2));
+    let district = world.state.node(pune).unwrap().district;
+    let name = "Poona".to_owned();
+    for (command, listed) in [
+        (
+            admit_sharing(Newcomer::Node(mumbai), b"Mumbai", "m.example.org"),
+            None,
+        ),
+        (
+            Command::FinishUpgrade { level: 12 },
+            Some("Mumbai https://m.example.org"),
+        ),
+        (admit_sharing(Newcomer::Node(pune), b"Pune", "192.168.1.11"), None),
+        (move_sharing(mumbai, "m.local"), Some("")),
+        (
+            move_sharing(pune, "p.example.org"),
+            Some("Pune https://p.example.org"),
+        ),
+        (
+            Command::RenameDistrict { district, name },
+            Some("Poona https://p.example.org"),
+        ),
+        (
+            Command::RemoveNode {
+                node: pune,
+                token_key: Hash([9; 32]),
+            },
+            Some(""),
+        ),
+    ] {
+        let before = world.state.board_revision();
+        world.apply(command);
+        let all = world.state.listed_exam_servers().into_iter();
+        let all: Vec<_> = all.map(|(name, urls)| name + " " + &urls.join(" ")).collect();
+        let sent = (world.state.board_revision() > before).then(|| all.join(", "));
+        assert_eq!(sent.as_deref(), listed);
+    }
+    replay::stands_after_a_restart(&world);
+}
+
+#[test]
 fn only_the_node_on_a_coordinators_machine_shares_its_address() {
     let mut world = World::ready();
     let (own, other) = (NodeId(1), NodeId(2));

@@ -246,6 +246,7 @@ pub(super) fn board() -> Board {
             at: Instant(9),
             text: [("ur".into(), "نتیجہ کل آئے گا".into())].into(),
         }],
+        exam_servers: [].into(),
         objections_url: Some("https://results.example.org".into()),
         takes_sheet_objections: false,
         zones: Vec::new(),

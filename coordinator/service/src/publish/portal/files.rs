@@ -179,6 +179,7 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
         contact: details.contact,
         notices: held.notices,
         zones: service.centre.read(|state| state.zone_history().to_vec()),
+        exam_servers: service.centre.read(State::listed_exam_servers),
         takes_sheet_objections: service.centre.read(State::takes_sheet_objections),
         objections_url: held
             .portals

@@ -439,7 +439,7 @@ fn check_timing(
     }
 }
 
-fn change_board(
+pub(super) fn change_board(
     state: &mut State,
     at: Instant,
     changes: &mut Changes,

@@ -9,6 +9,8 @@
 //! Every machine has its own loopback. Certificates for loopback are therefore always accepted, and two loopback
 //! addresses conflict only if their ports are equal: a whole system on one computer distinguishes its machines by port.
 
+mod public;
+
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use protocol::{
@@ -18,6 +20,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::public::public_url;
 use super::{NodeRow, Registry};
 use crate::model::{
     bounds::{ADDRESS_BYTES_MAX, HOST_NAMES_MAX, count_within, text},

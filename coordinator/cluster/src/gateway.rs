@@ -318,7 +318,8 @@ impl Gateway {
             // The node is already registered, so an introduction needs no action.
             Open::Introduce(_) | Open::IntroduceAt(_) => Ok(()),
             Open::Whereabouts { candidate, code_hash } => {
-                self.whereabouts(node, (candidate, code_hash), stream).await
+                self.whereabouts(node, version, (candidate, code_hash), stream)
+                    .await
             }
             Open::Move(place) => self.move_node(node, remote, *place, stream).await,
             Open::Certificates(used) => self.note_certificates(node, used, stream).await,

@@ -11,7 +11,10 @@ use protocol::{
     feed::EXAMS_SINCE,
     hash::Hash,
     ids::CandidateId,
-    wire::{centre::Open, whereabouts::Whereabouts},
+    wire::{
+        centre::Open,
+        whereabouts::{EXAM_URL_SINCE, Whereabouts},
+    },
 };
 use tokio::{
     sync::Semaphore,
@@ -32,8 +35,9 @@ const QUESTIONS_MAX: usize = 4;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Seated {
-    /// The code is right, and another site serves the candidate.
-    Elsewhere(Whereabouts),
+    /// The code is right, and another site serves the candidate. The text is the URL of a node there, if that is
+    /// public.
+    Elsewhere(Whereabouts, Option<String>),
     /// The code is wrong, the candidate has no sitting that they can still begin, or this site serves the earliest such
     /// sitting.
     Nowhere,
@@ -85,7 +89,16 @@ async fn ask(link: &Connection, question: &Open) -> Option<Seated> {
     let mut stream = link.open().await.ok()?;
     stream.send_message(question).await.ok()?;
     let answer: Option<Whereabouts> = stream.recv_message().await.ok()??;
-    Some(answer.map_or(Seated::Nowhere, Seated::Elsewhere))
+    let Some(place) = answer else {
+        return Some(Seated::Nowhere);
+    };
+    let url: Option<Option<String>> = if link.protocol_version() >= EXAM_URL_SINCE {
+        // The place is worth telling even if the URL does not arrive.
+        stream.recv_message().await.unwrap_or_default()
+    } else {
+        None
+    };
+    Some(Seated::Elsewhere(place, url.flatten()))
 }
 
 #[cfg(test)]
@@ -109,10 +122,16 @@ mod tests {
         uplink.connection().await;
         let finder = SeatFinder::new(uplink);
         assert_eq!(finder.find(CandidateId(1), Hash::ZERO).await, Seated::Nowhere);
+        // This coordinator sends no URL after the place, like one of an older version.
+        coordinator.held(|held| held.whereabouts = Some(Whereabouts::default()));
+        assert_eq!(
+            finder.find(CandidateId(1), Hash::ZERO).await,
+            Seated::Elsewhere(Whereabouts::default(), None)
+        );
         coordinator.held(|held| held.ignores_questions = true);
         for _ in 0..3 {
             assert_eq!(finder.find(CandidateId(1), Hash::ZERO).await, Seated::Unknown);
         }
-        assert_eq!(coordinator.held(|held| held.questions), 2);
+        assert_eq!(coordinator.held(|held| held.questions), 3);
     }
 }

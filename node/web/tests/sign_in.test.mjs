@@ -36,6 +36,9 @@ test("a refusal names the candidate's own place, or else this one", () => {
   const say = (name, values = {}) => `${name}(${Object.values(values)})`;
   const at = { venue: "Modern College", address: "", district: "Pune", hall: "Lab 2", seat: "58" };
   assert.equal(refusalWords(say, { seated_at: at }), "seatedElsewhere(Modern College · Pune) seatedAtSeat(Lab 2 · 58)");
+  const linked = (seated) => refusalWords(say, { seated_at: seated, exam_url: "https://pune.example.org" });
+  assert.equal(linked(at), refusalWords(say, { seated_at: at }));
+  assert.equal(linked({ ...at, venue: "", hall: "", seat: "" }), "servedElsewhere(Pune)");
   assert.equal(refusalWords(say, { venue: "Other School" }), "refusedAtVenue(Other School)");
   assert.equal(refusalWords(say, null), "refusedSignIn()");
 });

@@ -76,7 +76,7 @@ pub enum Open {
     IntroduceAt(Box<(Introduction, SiteInfo)>) = 12,
     /// Asks for a candidate's venue, after their sign-in failed at this node. Answered by an `Option` of
     /// [`super::whereabouts::Whereabouts`], which is `None` unless the code is right and another site serves the
-    /// candidate. Since [`crate::feed::EXAMS_SINCE`].
+    /// candidate. Since [`crate::feed::EXAMS_SINCE`]. A URL follows since [`super::whereabouts::EXAM_URL_SINCE`].
     Whereabouts {
         /// The number that the candidate typed.
         candidate: CandidateId,

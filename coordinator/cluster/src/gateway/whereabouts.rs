@@ -10,7 +10,7 @@ use protocol::{
     ids::{CandidateId, NodeId},
     site::Site,
     time::Instant,
-    wire::whereabouts::Whereabouts,
+    wire::whereabouts::{EXAM_URL_SINCE, Whereabouts},
 };
 use state::State;
 
@@ -27,6 +27,7 @@ impl Gateway {
     pub(super) async fn whereabouts(
         &self,
         node: NodeId,
+        version: u16,
         (candidate, code_hash): (CandidateId, Hash),
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
@@ -48,14 +49,23 @@ impl Gateway {
                 .flatten()
         });
         tokio::time::sleep_until(due).await;
-        self.send(&mut stream, &answer).await?;
+        let (place, url) = answer.unzip();
+        self.send(&mut stream, &place).await?;
+        if let Some(url) = url.filter(|_| version >= EXAM_URL_SINCE) {
+            self.send(&mut stream, &url).await?;
+        }
         Ok(stream.finish()?)
     }
 }
 
-/// Returns where the candidate is seated for the earliest sitting that they can still begin. Returns `None` if there is
-/// no such sitting, or if `here` serves it.
-fn seated_elsewhere(state: &State, id: CandidateId, here: Site, now: Instant) -> Option<Whereabouts> {
+/// Returns where the candidate is seated for the earliest sitting that they can still begin, and the public URL of a
+/// node there if it has one. Returns `None` if there is no such sitting, or if `here` serves it.
+fn seated_elsewhere(
+    state: &State,
+    id: CandidateId,
+    here: Site,
+    now: Instant,
+) -> Option<(Whereabouts, Option<String>)> {
     let listed = state.entrants(id).filter(|one| !one.is_removed);
     let ahead = listed.filter_map(|one| {
         let all = state
@@ -66,7 +76,8 @@ fn seated_elsewhere(state: &State, id: CandidateId, here: Site, now: Instant) ->
         Some((theirs.map(|terms| terms.opens()).min()?, one))
     });
     let (_, one) = ahead.min_by_key(|(opens, _)| *opens)?;
-    if state.site_of_candidate(one.group.exam(), id)? == here {
+    let site = state.site_of_candidate(one.group.exam(), id)?;
+    if site == here {
         return None;
     }
     let (seat, mut place) = (
@@ -78,5 +89,10 @@ fn seated_elsewhere(state: &State, id: CandidateId, here: Site, now: Instant) ->
         place.address.clone_from(&venue.address);
     }
     (place.venue, place.hall, place.seat) = (seat.hall.centre, seat.hall.name, seat.label);
-    Some(place)
+    // Admit cards and slips spread the candidates over the nodes in the same way.
+    let urls = state.public_urls(site);
+    let url = (id.0 as usize)
+        .checked_rem(urls.len())
+        .and_then(|index| urls.get(index));
+    Some((place, url.cloned()))
 }

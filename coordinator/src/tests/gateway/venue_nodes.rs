@@ -100,6 +100,45 @@ async fn ask(link: &Connection, candidate: CandidateId, code_hash: Hash) -> Opti
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_link_leads_only_to_a_public_address_of_a_districts_own_node() {
+    let cluster = Cluster::start().await;
+    let (district, venue) = seated(&cluster).await;
+    let centre = cluster.running.centre();
+    let move_to = async |node: &Node, host: &str| {
+        let place = protocol::wire::centre::NewPlace {
+            link_address: format!("{host}:7411"),
+            public_url: format!("https://{host}"),
+            https_names: Vec::new(),
+            https_csr: None,
+        };
+        let link = cluster.link(&node.identity).await.unwrap();
+        let _: protocol::wire::centre::MoveAnswer =
+            receive(&mut open(&link, Open::Move(Box::new(place))).await).await;
+    };
+    let urls_told_at = async |node: &Node| {
+        let (link, mut urls) = (cluster.link(&node.identity).await.unwrap(), Vec::new());
+        for candidate in [1, 2].map(CandidateId) {
+            let code_hash = centre.read(|state| state.code_hash(candidate)).unwrap();
+            let mut stream = open(&link, Open::Whereabouts { candidate, code_hash }).await;
+            if receive::<Option<Whereabouts>>(&mut stream).await.is_some() {
+                urls.push(receive::<Option<String>>(&mut stream).await);
+            }
+        }
+        urls
+    };
+    move_to(&venue, "modern.example.org").await;
+    move_to(&district, "192.168.1.11").await;
+    assert_eq!(urls_told_at(&district).await, [None]);
+    assert_eq!(urls_told_at(&venue).await, [None]);
+    assert!(centre.read(state::State::listed_exam_servers).is_empty());
+    move_to(&district, "pune.example.org").await;
+    assert_eq!(
+        urls_told_at(&venue).await,
+        [Some("https://pune.example.org".to_owned())]
+    );
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_venue_gets_its_own_bundle_and_learns_another_seat_only_from_the_right_code() {
     let cluster = Cluster::start().await;
     let (district, venue) = seated(&cluster).await;

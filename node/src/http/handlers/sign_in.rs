@@ -130,7 +130,7 @@ async fn refusal(
         None => Seated::Unknown,
     };
     match (seated, catalogue.venue()) {
-        (Seated::Elsewhere(whereabouts), _) => Problem::seated_elsewhere(whereabouts),
+        (Seated::Elsewhere(whereabouts, url), _) => Problem::seated_elsewhere(whereabouts, url),
         (Seated::Unknown, Some(venue)) => Problem::sign_in_refused_at(venue),
         (Seated::Unknown, None) | (Seated::Nowhere, _) => Problem::sign_in_refused(),
     }

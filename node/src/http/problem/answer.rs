@@ -46,6 +46,9 @@ pub(in crate::http) struct Extensions {
     /// serves the candidate's nearest sitting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) seated_at: Option<Whereabouts>,
+    /// With `seated_at`: the URL of an exam server that serves the candidate, if it has a public address.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) exam_url: Option<String>,
     /// With `sign-in-refused`: the exam centre that this node serves. Sent if the node could not ask the main server
     /// where the candidate is seated.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -38,9 +38,10 @@ impl Problem {
     }
 
     /// Returns the refusal for a correct code of a candidate who is seated at another site.
-    pub fn seated_elsewhere(seated_at: Whereabouts) -> Self {
+    pub fn seated_elsewhere(seated_at: Whereabouts, exam_url: Option<String>) -> Self {
         let more = Extensions {
             seated_at: Some(seated_at),
+            exam_url,
             ..Extensions::default()
         };
         Self {

@@ -30,17 +30,35 @@ export function plainNumber(/** @type {string} */ typed) {
   return /^\d{1,10}$/u.test(digits) ? Number(digits) : null;
 }
 
+/** @typedef {{seated_at?: Record<"venue" | "address" | "district" | "hall" | "seat", string>, venue?: string, exam_url?: string} | null} Refusal */
+
 /**
  * Why a sign-in was refused: they are seated elsewhere, or may be, or have mistyped.
  * @param {App["say"]} say
- * @param {{seated_at?: Record<"venue" | "address" | "district" | "hall" | "seat", string>, venue?: string} | null} body
+ * @param {Refusal} body
  */
 export function refusalWords(say, body) {
   const at = body?.seated_at;
   if (!at) return body?.venue ? say("refusedAtVenue", { venue: body.venue }) : say("refusedSignIn");
   // No word of the page stands among the names, which may run in the other direction.
   const [place, seat] = [[at.venue, at.address, at.district], [at.hall, at.seat]].map((parts) => parts.filter(Boolean).join(" · "));
+  // Somebody with a seat must go there, whatever address opens.
+  if (body.exam_url && !at.venue && !seat) return say("servedElsewhere", { place });
   return say("seatedElsewhere", { place }) + (seat && ` ${say("seatedAtSeat", { seat })}`);
+}
+
+/**
+ * The link to the right exam server, if the refusal names one. Like the admit card's QR code, it holds the number and never the code.
+ * @param {App["say"]} say
+ * @param {Refusal} body
+ * @param {number} number
+ */
+function wayToExam(say, body, number) {
+  const url = body?.exam_url;
+  if (!url?.startsWith("https://")) return [];
+  const link = h("a", { class: "to-exam", href: `${url}/#c=${number}`, "data-do": "to-exam", "aria-describedby": "sign-in-error to-exam-hint" },
+    h("b", {}, say("goToExam")), h("bdi", {}, url.slice("https://".length)));
+  return [link, h("p", { class: "hint", id: "to-exam-hint" }, say("goToExamHint"))];
 }
 
 /**
@@ -99,14 +117,18 @@ export function showSignIn(app, notice = "") {
   };
   const code = field("code", { autocomplete: "off", autocapitalize: "characters", input: typed });
   const send = h("button", { class: "main", type: "submit" }, say("signIn"));
+  const way = h("div", { hidden: true });
   // Taken away it would lose the focus.
   const isBusy = () => send.getAttribute("aria-disabled") === "true";
-  const tell = (/** @type {string} */ text, /** @type {HTMLInputElement | undefined} */ input) => {
+  const tell = (/** @type {string} */ text, /** @type {HTMLInputElement | undefined} */ input, /** @type {HTMLElement[]} */ links = []) => {
     setText(error, text);
     error.hidden = text === "";
+    way.replaceChildren(...links);
+    way.hidden = links.length === 0;
+    send.classList.toggle("main", way.hidden);
     for (const each of [candidate, code]) each.removeAttribute("aria-invalid");
     input?.setAttribute("aria-invalid", "true");
-    input?.focus();
+    (input ?? links[0])?.focus();
   };
   const submit = async (/** @type {Event} */ event) => {
     event.preventDefault();
@@ -122,7 +144,7 @@ export function showSignIn(app, notice = "") {
     } catch (problem) {
       if (!(problem instanceof Problem)) return app.fault(problem);
       // What the network did is no fault of what was typed.
-      if (problem.slug === "sign-in-refused") tell(refusalWords(say, problem.body), problem.body?.seated_at ? undefined : code);
+      if (problem.slug === "sign-in-refused") tell(refusalWords(say, problem.body), problem.body?.seated_at ? undefined : code, wayToExam(say, problem.body, number));
       else if (problem.slug === "too-many-requests") tell(say("tooManyTries"), code);
       else tell(app.explain(problem), undefined);
     } finally {
@@ -143,7 +165,7 @@ export function showSignIn(app, notice = "") {
     h("form", { class: "stack", novalidate: true, submit },
       h("label", {}, say("candidateNumber"), candidate),
       h("label", {}, say("accessCode"), code, h("span", { class: "hint" }, say("accessCodeHint"))),
-      error, send),
+      error, way, send),
     CLASS_WORDS ? h("p", { class: "aside" }, button("marks", say("seeMarks"), () => location.assign(`/marks/?lang=${document.documentElement.lang}`))) : "",
     h("p", { class: "aside" }, button("check", say("checkTitle"), () => app.openCheck())),
     left,

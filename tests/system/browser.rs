@@ -1,5 +1,6 @@
 //! A real browser sits the exam at the page that a node serves, and the centre scores what was clicked.
 
+mod address;
 pub(crate) mod console;
 mod console_portal;
 mod exam;

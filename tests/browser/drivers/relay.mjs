@@ -18,6 +18,8 @@ export class Relay {
   bitsPerSecond = Infinity;
   /** What has reached the server while the rate was limited. */
   bytesSent = 0;
+  /** The loopback address from which new connections reach the server. */
+  source = "127.0.0.1";
 
   constructor(to) {
     this.#to = to;
@@ -45,7 +47,7 @@ export class Relay {
   #accept(near) {
     this.#keep(near);
     if (this.#mode === "swallow") return near.resume();
-    const far = this.#keep(net.connect(this.#to, "127.0.0.1"));
+    const far = this.#keep(net.connect({ port: this.#to, host: "127.0.0.1", localAddress: this.source }));
     for (const [one, other] of [[near, far], [far, near]]) {
       one.on("data", (bytes) => this.#mode === "pass" && this.#pass(bytes, other, one === near ? 0 : 1));
       one.on("close", () => other.destroy());

@@ -17,7 +17,7 @@ export const PORTAL = setting("PARIKSHA_PORTAL");
 export const PEOPLE = JSON.parse(setting("PARIKSHA_PEOPLE"));
 const NOTES = setting("PARIKSHA_NOTES");
 /** Its clock is not India's, and it speaks English until somebody chooses. */
-const PHONE = { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true, reducedMotion: "reduce", timezoneId: "Asia/Dubai" };
+export const PHONE = { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true, reducedMotion: "reduce", timezoneId: "Asia/Dubai" };
 const RULES = {
   runOnly: { type: "tag", values: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice"] },
   rules: { "target-size": { enabled: true } },
@@ -36,7 +36,7 @@ export function sayIn(language) {
   return speaker(Object.assign({}, ...readdirSync(folder).map((name) => JSON.parse(readFileSync(new URL(name, folder), "utf8")))));
 }
 
-class Phone {
+export class Phone {
   /** What axe-core found, and which screens scroll sideways: one run tells of all. */
   findings = [];
 

@@ -10,8 +10,9 @@ use tests::{
     oracle,
 };
 
-/// Few enough entries that a newcomer must really install a snapshot.
-const SNAPSHOT_SETTINGS: [(&str, &str); 3] = [
+/// Few enough entries that a newcomer must really install a snapshot. The log is held for nobody, so it is purged at once.
+const SNAPSHOT_SETTINGS: [(&str, &str); 4] = [
+    ("PARIKSHA_COORDINATOR_RAFT__HELD_BYTES_MAX", "0"),
     ("PARIKSHA_COORDINATOR_RAFT__SNAPSHOT_AFTER_ENTRIES", "40"),
     ("PARIKSHA_COORDINATOR_RAFT__ENTRIES_KEPT", "5"),
     EVICT_EARLY[0],

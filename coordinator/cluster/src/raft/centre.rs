@@ -81,6 +81,8 @@ pub(super) struct Inner {
     pub(super) tasks: Tasks,
     /// The index of the last entry in the continuous backup, or `u64::MAX` if there is no such backup.
     pub(super) backed_up: std::sync::atomic::AtomicU64,
+    /// The index of the last purged entry at startup. The log is held from there for a member not heard from since.
+    pub(super) purged_at_start: u64,
     pub(super) storage_reports:
         Mutex<std::collections::BTreeMap<CoordinatorId, super::message::StorageReport>>,
     pub(super) evidence: crate::evidence_files::EvidenceFiles,

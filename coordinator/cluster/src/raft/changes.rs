@@ -1,7 +1,5 @@
 //! Applied entries for the continuous backup. They are read from the log afterwards, so applying never waits for the backup's drive.
 
-use std::sync::atomic::Ordering;
-
 use anyhow::Result;
 use openraft::EntryPayload;
 use protocol::time::Instant;
@@ -14,9 +12,6 @@ use super::{centre::Centre, checksum::Checksum, types::Entry};
 pub(crate) const BACKUP_RECORD: &str = "backup.json";
 /// The approximate maximum size of the entries in one batch.
 const BATCH_BYTES: usize = 1 << 20;
-/// The maximum size to which the Raft log may grow while entries are retained for the backup. The limit is a quarter of
-/// the free disk space if that is less. Each startup reads the whole log.
-const HELD_BYTES_MAX: u64 = 1 << 30;
 
 /// A batch of consecutive applied entries. Its encoding is part of the backup's format.
 #[derive(Debug, Serialize, Deserialize)]
@@ -88,47 +83,5 @@ impl Centre {
             entries,
             checksum,
         }))
-    }
-
-    /// Requests that the entries after `index` are not purged from the log. `None` withdraws the request.
-    pub(crate) fn hold_log_after(&self, index: Option<u64>) {
-        self.inner
-            .backed_up
-            .store(index.unwrap_or(u64::MAX), Ordering::Relaxed);
-    }
-
-    /// Returns the highest index that the backup allows to be purged, or `u64::MAX` for no limit.
-    pub(super) fn backup_allows_purge_to(&self, purged: u64) -> u64 {
-        let backed_up = self.inner.backed_up.load(Ordering::Relaxed);
-        if backed_up == u64::MAX {
-            return backed_up;
-        }
-        purge_limit(
-            backed_up,
-            purged,
-            self.inner.files.log.bytes(),
-            self.inner.own.disk.free_bytes(),
-        )
-    }
-}
-
-fn purge_limit(backed_up: u64, purged: u64, log_bytes: u64, free_bytes: u64) -> u64 {
-    if backed_up < purged || log_bytes > HELD_BYTES_MAX.min(free_bytes / 4) {
-        u64::MAX
-    } else {
-        backed_up
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_log_is_held_for_the_backup_only_while_it_is_small_and_has_no_gap() {
-        assert_eq!(purge_limit(70, 70, 100, 400), 70);
-        assert_eq!(purge_limit(70, 71, 100, 400), u64::MAX);
-        assert_eq!(purge_limit(70, 70, 101, 400), u64::MAX);
-        assert_eq!(purge_limit(70, 70, HELD_BYTES_MAX + 1, u64::MAX), u64::MAX);
     }
 }

@@ -107,8 +107,16 @@ impl LogStore {
         self.lock().purged()
     }
 
-    pub(super) fn bytes(&self) -> u64 {
-        self.lock().bytes()
+    /// Returns the lowest index from `purged` on such that all later entries fit into `bytes_max`. Blocks.
+    pub(super) fn reach_back(&self, purged: u64, bytes_max: u64) -> u64 {
+        self.lock().reach_back(purged, u64::MAX, bytes_max)
+    }
+
+    /// Returns the index that must be applied so that at most `bytes_max` of committed entries are left to apply.
+    pub(super) fn due_to_apply(&self, applied: u64, bytes_max: u64) -> u64 {
+        let wal = self.lock();
+        let committed = wal.committed().map_or(0, |entry| entry.index);
+        wal.reach_back(applied, committed, bytes_max)
     }
 
     /// Reads entries from the segment files. The log is locked only to locate them, not during the read.

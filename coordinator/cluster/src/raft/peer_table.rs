@@ -241,6 +241,13 @@ impl PeerTable {
         known.is_live().then_some(known.applied_now)
     }
 
+    /// Returns the applied index in a peer's latest heartbeat, however old. Returns `None` if this process got none.
+    pub(super) fn last_reported(&self, id: CoordinatorId) -> Option<u64> {
+        let inner = self.lock();
+        let known = inner.known.get(&id)?;
+        known.spoke.map(|_| known.applied_now)
+    }
+
     /// Returns the disk space of each peer that recently sent a heartbeat.
     pub(super) fn spaces(&self) -> Vec<(CoordinatorId, Space)> {
         let inner = self.lock();

@@ -1,58 +1,137 @@
-//! Purges the Raft log. openraft would purge after each snapshot, regardless of what a follower still needs. On a slow
-//! line, the next entries would then be gone by the time a snapshot has arrived, and the whole state would be sent
-//! again and again.
+//! Purges the Raft log, and holds it for its readers: the other members, and the continuous backup
+//! (`docs/decisions/0006-an-own-log-for-raft.md`). openraft would purge after each snapshot, whatever a reader still
+//! needs. A member would then need the whole state after each restart, and on a slow line again and again.
 
-use std::time::Duration;
+use std::sync::atomic::Ordering;
 
 use protocol::ids::CoordinatorId;
-use store::disk::SpaceState;
 
 use super::centre::Centre;
 
-/// The maximum number of entries retained for a lagging follower, in addition to [`super::RaftSettings::entries_kept`].
-const ENTRIES_HELD_MAX: u64 = 100_000;
+/// The log is held up to this fraction of the free disk space, if that is less than
+/// [`super::RaftSettings::held_bytes_max`].
+const FREE_SPACE_DIVISOR: u64 = 4;
+
+/// Another member or the continuous backup, which needs the entries after its position.
+#[derive(Debug, Clone, Copy)]
+struct Reader {
+    /// The member's id, or `None` for the backup.
+    member: Option<CoordinatorId>,
+    /// The index of the last entry that the reader is known to have.
+    position: u64,
+    /// Whether the reader is a running member, which is sent a snapshot if the log does not reach back to its position.
+    takes_snapshot: bool,
+}
 
 impl Centre {
-    /// Purges the entries that a snapshot covers. While the disk has room, it retains those that the backup or a
-    /// responsive follower still needs.
+    /// Requests that the entries after `index` are held for the backup. `None` withdraws the request.
+    pub(crate) fn hold_log_after(&self, index: Option<u64>) {
+        self.inner
+            .backed_up
+            .store(index.unwrap_or(u64::MAX), Ordering::Relaxed);
+    }
+
+    /// Purges the entries that a snapshot covers and that are held for no reader. Followers do the same as the leader,
+    /// because any of them may lead by the time an absent member returns.
     pub(super) async fn purge_log(&self) {
         let Self { inner } = self;
-        let metrics = inner.raft.metrics().borrow().clone();
-        let covered = metrics.snapshot.map_or(0, |entry| entry.index);
-        let purged = metrics.purged.map_or(0, |entry| entry.index);
-        let lately = Duration::from_millis(inner.settings.election_max_ms);
-        let followers = metrics.replication.iter().flatten();
-        let slowest = followers
-            .filter(|(id, _)| inner.peers.answered_within(CoordinatorId(**id), lately))
-            .map(|(_, matched)| matched.map_or(0, |entry| entry.index))
-            .min()
-            .filter(|_| inner.own.disk.space().state == SpaceState::Ample);
-        let upto = purge_upto(covered.saturating_sub(inner.settings.entries_kept), slowest);
-        let upto = if upto > purged {
-            upto.min(self.backup_allows_purge_to(purged))
-        } else {
-            upto
-        };
-        if upto > purged {
-            // This fails only when Raft has shut down, which the caller detects itself.
-            let _ = inner.raft.trigger().purge_log(upto).await;
+        let progress = self.progress();
+        let due = progress.snapshot.saturating_sub(inner.settings.entries_kept);
+        if due <= progress.purged {
+            return;
         }
+        let bytes_max = (inner.own.disk.free_bytes() / FREE_SPACE_DIVISOR).min(inner.settings.held_bytes_max);
+        let log = inner.files.log.clone();
+        let reach = daemon::blocking::spawn(move || log.reach_back(progress.purged, bytes_max));
+        let Ok(reach) = reach.await else { return };
+        let readers = self.log_readers();
+        let upto = purge_upto(due, reach, &readers);
+        if upto <= progress.purged {
+            return;
+        }
+        for Reader { member, position, .. } in readers.into_iter().filter(|one| !one.takes_snapshot) {
+            if (progress.purged..upto).contains(&position) {
+                let reader = member.map_or_else(|| "the backup".to_owned(), |id| format!("coordinator {id}"));
+                tracing::warn!(
+                    reader,
+                    bytes_max,
+                    "the log is no longer held for a reader that is too far behind"
+                );
+            }
+        }
+        // This fails only when Raft has shut down, which the caller detects itself.
+        let _ = inner.raft.trigger().purge_log(upto).await;
+    }
+
+    fn log_readers(&self) -> Vec<Reader> {
+        let Self { inner } = self;
+        let members = self.members().into_iter().filter(|member| member.id != inner.id);
+        let members = members.map(|member| Reader {
+            member: Some(member.id),
+            position: inner
+                .others
+                .last_reported(member.id)
+                .unwrap_or(inner.purged_at_start),
+            takes_snapshot: member.up == Some(true) || inner.others.applied(member.id).is_some(),
+        });
+        let backup = Reader {
+            member: None,
+            position: inner.backed_up.load(Ordering::Relaxed),
+            takes_snapshot: false,
+        };
+        members.chain([backup]).collect()
     }
 }
 
-fn purge_upto(due: u64, slowest: Option<u64>) -> u64 {
-    slowest.map_or(due, |has| has.clamp(due.saturating_sub(ENTRIES_HELD_MAX), due))
+/// Returns the last entry to purge, which is `due` at most. The entries after `reach` are stored and within the bound.
+///
+/// A reader further back than `reach` must start again from the whole state, so nothing is held for it while it is
+/// away. While a snapshot is on its way to it, all that fits is held, or it would need the next snapshot at once.
+fn purge_upto(due: u64, reach: u64, readers: &[Reader]) -> u64 {
+    let served = readers
+        .iter()
+        .filter(|reader| reader.position >= reach || reader.takes_snapshot);
+    served
+        .map(|reader| reader.position.max(reach))
+        .fold(due, u64::min)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn away(position: u64) -> Reader {
+        Reader {
+            member: None,
+            position,
+            takes_snapshot: false,
+        }
+    }
+
+    fn running(position: u64) -> Reader {
+        Reader {
+            takes_snapshot: true,
+            ..away(position)
+        }
+    }
+
     #[test]
-    fn entries_are_held_for_a_follower_up_to_a_bound() {
-        assert_eq!(purge_upto(900, None), 900);
-        assert_eq!(purge_upto(900, Some(950)), 900);
-        assert_eq!(purge_upto(900, Some(30)), 30);
-        assert_eq!(purge_upto(ENTRIES_HELD_MAX + 900, Some(30)), 900);
+    fn the_log_is_held_for_the_slowest_reader_within_the_bound() {
+        assert_eq!(purge_upto(900, 70, &[]), 900);
+        assert_eq!(purge_upto(900, 70, &[running(950), away(u64::MAX)]), 900);
+        assert_eq!(purge_upto(900, 70, &[running(300), away(500)]), 300);
+        assert_eq!(purge_upto(900, 70, &[running(300), away(70)]), 70);
+    }
+
+    #[test]
+    fn a_reader_beyond_the_bound_holds_nothing_and_costs_the_others_nothing() {
+        assert_eq!(purge_upto(900, 70, &[away(69)]), 900);
+        assert_eq!(purge_upto(900, 70, &[away(69), away(500)]), 500);
+    }
+
+    #[test]
+    fn all_that_fits_is_held_for_a_member_that_takes_a_snapshot() {
+        assert_eq!(purge_upto(900, 70, &[running(0), away(500)]), 70);
+        assert_eq!(purge_upto(900, 950, &[running(0)]), 900);
     }
 }

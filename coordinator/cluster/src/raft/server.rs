@@ -10,7 +10,11 @@ use protocol::{
     watermark::{Continuity, Watermark},
 };
 use state::State;
-use tokio::{sync::Semaphore, task::JoinSet, time::interval};
+use tokio::{
+    sync::Semaphore,
+    task::JoinSet,
+    time::{interval, timeout},
+};
 
 use super::{
     centre::Centre,
@@ -31,6 +35,13 @@ const STREAMS_MAX: usize = 64;
 
 /// How often the sender of a snapshot receives a [`PeerResponse::Working`] keep-alive.
 const WORKING_EVERY: Duration = Duration::from_secs(1);
+
+/// A follower takes no entries while more committed bytes than this wait to be applied. openraft queues them in memory
+/// without a bound, and a member that catches up receives them many times faster than it applies them.
+pub(super) const UNAPPLIED_BYTES_MAX: u64 = if cfg!(test) { 256 << 10 } else { 32 << 20 };
+
+/// How long entries wait for that, before the leader is told to send them again. It is below [`TRANSFER_SILENCE`].
+const APPLY_WITHIN: Duration = Duration::from_secs(5);
 
 pub(crate) async fn serve(
     centre: &Centre,
@@ -152,8 +163,20 @@ async fn append(centre: &Centre, entries: Append) -> PeerResponse {
     if is_transfer(&entries) {
         centre.inner.receiving.record();
     }
+    if !entries.entries.is_empty() && !wait_for_applying(centre).await {
+        return failed("this coordinator is still applying earlier entries");
+    }
     let appended = centre.inner.raft.append_entries(entries).await;
     appended.map_or_else(failed, PeerResponse::Append)
+}
+
+/// Waits until at most [`UNAPPLIED_BYTES_MAX`] are left to apply. Returns `false` after [`APPLY_WITHIN`].
+async fn wait_for_applying(centre: &Centre) -> bool {
+    let mut applied = centre.applied();
+    let so_far = *applied.borrow();
+    let due = centre.inner.files.log.due_to_apply(so_far, UNAPPLIED_BYTES_MAX);
+    let reached = async { applied.wait_for(|at| *at >= due).await.is_ok() };
+    timeout(APPLY_WITHIN, reached).await.unwrap_or(false)
 }
 
 /// Receives a snapshot's bytes, fetches the frames that it refers to, and installs it. While fetching and installing,

@@ -20,9 +20,12 @@ pub struct RaftSettings {
     pub election_max_ms: u64,
     /// The number of entries after which a snapshot is taken and the log before it is purged. Default 2000.
     pub snapshot_after_entries: u64,
-    /// The number of entries kept although a snapshot covers them, for followers that were briefly away. More are kept
-    /// for a follower that is catching up. Default 500.
+    /// The number of entries kept although a snapshot covers them, even if nobody is known to need them. Default 500.
     pub entries_kept: u64,
+    /// The most bytes of entries that are held for a member or the backup that lacks them, but never more than a quarter
+    /// of the free disk space. Beyond that, the member needs a snapshot and the backup a full backup. Each startup reads
+    /// the whole log. Default 1 GiB, which is about seven minutes of 20,000 answers a second.
+    pub held_bytes_max: u64,
     /// The size at which the log starts a new segment file. Default 16 MiB.
     pub segment_bytes: u64,
     /// The timeout for a proposal, including elections and forwarding. It is extended while entries or a snapshot are
@@ -52,6 +55,7 @@ impl Default for RaftSettings {
             election_max_ms: 3000,
             snapshot_after_entries: 2000,
             entries_kept: 500,
+            held_bytes_max: 1 << 30,
             segment_bytes: 16 << 20,
             propose_timeout_ms: 10_000,
             proposals_max: 256,

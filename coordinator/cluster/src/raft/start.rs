@@ -212,8 +212,9 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         others: others.clone(),
     };
     let config = start.settings.config()?;
+    let purged_at_start = log.purged().map_or(0, |entry| entry.index);
     let backed_up = if start.data.join(super::changes::BACKUP_RECORD).exists() {
-        log.purged().map_or(0, |entry| entry.index)
+        purged_at_start
     } else {
         u64::MAX
     };
@@ -244,6 +245,7 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         receiving: Activity::default(),
         lag_history: Mutex::default(),
         backed_up: backed_up.into(),
+        purged_at_start,
         storage_reports: Mutex::default(),
         evidence: crate::evidence_files::EvidenceFiles::within(&start.data),
         tasks: tasks.clone(),

@@ -196,7 +196,7 @@ impl Machine {
         Ok(frames)
     }
 
-    fn manifest(&self) -> MutexGuard<'_, Manifest> {
+    pub(super) fn manifest(&self) -> MutexGuard<'_, Manifest> {
         lock(&self.core.manifest)
     }
 

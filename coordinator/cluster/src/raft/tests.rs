@@ -1,5 +1,6 @@
 //! Whole coordinators' Raft parts in one process: real endpoints on loopback, real certificates, real directories.
 
+mod absence;
 mod archive;
 pub(crate) mod cluster;
 mod eviction;
@@ -110,11 +111,7 @@ async fn a_fresh_fourth_member_installs_a_snapshot_with_its_frames_after_the_log
     eventually("the fourth votes", || cluster.centre(fourth).is_voter()).await;
     let content = cluster.agreed(&[1, 2, 3, fourth]).await;
     assert_eq!(content.frames.len(), 80);
-    let installed = cluster.centre(fourth).inner.raft.metrics().borrow().snapshot;
-    assert!(
-        installed.is_some_and(|entry| entry.index > 20),
-        "it came by a snapshot: {installed:?}"
-    );
+    assert!(cluster.snapshots_installed(fourth) > 0);
 
     let read = cluster
         .centre(fourth)
@@ -181,40 +178,6 @@ async fn an_old_copy_of_who_led_leads_nobody_and_one_of_a_follower_catches_up() 
     cluster.put_back(follower, &image);
     cluster.start(follower).await;
     assert_eq!(cluster.agreed(&THREE).await, before);
-    cluster.stop_all().await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_voter_that_was_away_longer_than_the_log_reaches_takes_a_snapshot_over_its_old_state() {
-    let mut cluster = Cluster::of(3).await;
-    let mut node = cluster.register_node("thane-1").await;
-    cluster.give(1, node.frames(4, 10)).await;
-    let away = cluster.a_follower();
-    cluster.stop(away).await;
-    let leader = cluster.leader().await;
-    for index in 0..60 {
-        cluster.give(leader, node.frames(1, 10)).await;
-        let district = Command::AddDistrict {
-            name: format!("District {index}"),
-        };
-        cluster.give(leader, district).await;
-    }
-    eventually("the log is purged", || {
-        cluster.centre(leader).progress().purged > 60
-    })
-    .await;
-    cluster.start(away).await;
-    cluster.give(away, node.frames(1, 10)).await;
-    let content = cluster.agreed(&THREE).await;
-    assert_eq!(content.frames.len(), 65);
-    cluster.stop(away).await;
-    cluster.start(away).await;
-    cluster.leader().await;
-    assert_eq!(
-        cluster.agreed(&THREE).await,
-        content,
-        "and what it took over is on its disk"
-    );
     cluster.stop_all().await;
 }
 

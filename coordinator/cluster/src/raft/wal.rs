@@ -30,6 +30,10 @@ use super::types::EntryId;
 /// The maximum size of the entries in one limited read. At least one entry is always returned.
 pub(super) const READ_BYTES_MAX: usize = 512 * 1024;
 
+/// An entry counts as at least this many bytes against a bound. Each entry's location takes about 100 bytes of memory,
+/// so a gigabyte of small entries would otherwise take a gigabyte of memory too.
+pub(super) const ENTRY_COST_MIN: u64 = 4096;
+
 #[derive(Debug, thiserror::Error)]
 pub enum WalError {
     #[error("{path}: {source}; check the disk, that it has room and that this user may write there")]

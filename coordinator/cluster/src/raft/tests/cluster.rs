@@ -433,6 +433,19 @@ impl Cluster {
         leader.into_inner().unwrap()
     }
 
+    /// Waits until no running coordinator has its log from the beginning, so that an empty one needs a snapshot.
+    pub(super) async fn until_logs_are_purged(&self) {
+        eventually("every log is purged", || {
+            self.running.values().all(|one| one.centre.progress().purged > 0)
+        })
+        .await;
+    }
+
+    /// Returns how many snapshots were ever installed in a coordinator's data directory.
+    pub(super) fn snapshots_installed(&self, id: u64) -> u64 {
+        self.centre(id).inner.machine.manifest().generation
+    }
+
     pub(super) fn a_follower(&self) -> u64 {
         *self
             .running

@@ -126,8 +126,10 @@ async fn evicted_scores_are_added_to_kept_over_a_restart_and_reach_a_newcomer() 
     cluster.stop(1).await;
     cluster.start(1).await;
     cluster.leader().await;
+    cluster.until_logs_are_purged().await;
     let newcomer = cluster.join().await;
     cluster.caught_up(&[1, newcomer]).await;
+    assert!(cluster.snapshots_installed(newcomer) > 0);
     let set = cluster
         .centre(1)
         .read(|state| state.current_scores(SITTING))
@@ -165,6 +167,7 @@ async fn an_evicted_roster_is_changed_kept_over_a_restart_and_reaches_a_newcomer
     cluster.stop(1).await;
     cluster.start(1).await;
     cluster.leader().await;
+    cluster.until_logs_are_purged().await;
     let newcomer = cluster.join().await;
     for centre in [cluster.centre(1), cluster.centre(newcomer)] {
         eventually("all are counted", || {
@@ -174,5 +177,6 @@ async fn an_evicted_roster_is_changed_kept_over_a_restart_and_reaches_a_newcomer
         centre.inner.machine.evict_pages(0);
         assert!(roster(centre).iter().eq(expected.values()));
     }
+    assert!(cluster.snapshots_installed(newcomer) > 0);
     cluster.stop_all().await;
 }

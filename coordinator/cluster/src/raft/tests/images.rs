@@ -83,6 +83,9 @@ impl Campaign {
             }
             Deed::Copied => self.copied(victim, &others, &image).await,
             Deed::Emptied(folders) => {
+                if folders.contains(&"state") {
+                    self.cluster.until_logs_are_purged().await;
+                }
                 self.cluster.stop(victim).await;
                 for folder in folders {
                     fs::remove_dir_all(self.cluster.data(victim).join(folder)).unwrap();
@@ -97,6 +100,9 @@ impl Campaign {
         self.deliver(&others, 4).await;
         let held = self.cluster.agreed(&THREE).await;
         assert_eq!(held.frames.len(), self.frames, "{deed:?} of {victim}");
+        if matches!(deed, Deed::Emptied(folders) if folders.contains(&"state")) {
+            assert!(self.cluster.snapshots_installed(victim) > 0);
+        }
     }
 
     async fn copied(&mut self, victim: u64, others: &[u64], image: &TempDir) {

@@ -170,11 +170,12 @@ impl PastExam {
         self.cluster.start(id).await;
     }
 
-    /// Has a new coordinator join, and waits until it votes.
+    /// Has a new coordinator join by a snapshot, and waits until it votes.
     pub(crate) async fn join(&mut self) -> u64 {
         let id = self.cluster.join().await;
         eventually("the newcomer votes", || self.cluster.centre(id).is_voter()).await;
         self.cluster.caught_up(&[1, id]).await;
+        assert!(self.cluster.snapshots_installed(id) > 0);
         id
     }
 

@@ -54,7 +54,7 @@ async fn by_snapshot_as_the_second_of_two() {
         .await
         .unwrap();
     release_with_two(&mut cluster, leader, slow, leader).await;
-    assert!(cluster.centre(slow).progress().snapshot > 0);
+    assert_eq!(cluster.snapshots_installed(slow), 1);
     // The batch that was in flight is in the snapshot again.
     let needed = needed + 8 * BLOB_CHUNK_BYTES;
     measure
@@ -79,6 +79,7 @@ async fn as_a_newcomer() {
         has_paper,
         "the centre does not depend on it before it has caught up"
     );
+    assert!(cluster.snapshots_installed(2) > 0);
     eventually("it knows that it votes", || cluster.centre(2).is_voter()).await;
     measure.end("as a newcomer", &cluster, &[1, 2], needed).await;
     cluster.stop_all().await;

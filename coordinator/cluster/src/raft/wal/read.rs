@@ -3,7 +3,7 @@
 use std::{fs::File, os::unix::fs::FileExt as _, path::PathBuf, sync::Arc};
 
 use super::{
-    EntryLocation, Wal, WalError,
+    ENTRY_COST_MIN, EntryLocation, Wal, WalError,
     record::{self, HEADER_BYTES, Payload, Read},
 };
 use crate::raft::types::{Entry, EntryId, Vote};
@@ -25,9 +25,17 @@ impl Wal {
         self.metadata.purged
     }
 
-    /// Returns the size of the log, rounded up to whole segments.
-    pub(in crate::raft) fn bytes(&self) -> u64 {
-        self.segments.len() as u64 * self.segment_bytes
+    /// Returns the lowest index from `floor` on such that the entries after it, up to `last`, fit into `bytes_max`.
+    pub(in crate::raft) fn reach_back(&self, floor: u64, last: u64, bytes_max: u64) -> u64 {
+        let mut bytes = 0;
+        let newest_first = self.places.range(..=last).rev();
+        newest_first
+            .take_while(|(index, _)| **index > floor)
+            .find(|(_, place)| {
+                bytes += (place.bytes as u64).max(ENTRY_COST_MIN);
+                bytes > bytes_max
+            })
+            .map_or(floor, |(index, _)| *index)
     }
 
     /// Returns the last entry or, if the log has none left, the last purged entry.

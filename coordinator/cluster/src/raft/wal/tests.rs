@@ -34,6 +34,20 @@ fn segments(dir: &Path) -> Vec<PathBuf> {
 }
 
 #[test]
+fn entries_count_against_a_bound_by_their_size_and_small_ones_by_a_minimum() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut wal = Wal::open(dir.path(), 1 << 20).unwrap();
+    wal.append(&entries(1, 1..=10)).unwrap();
+    assert_eq!(wal.reach_back(0, u64::MAX, 3 * ENTRY_COST_MIN), 7);
+    assert_eq!(wal.reach_back(0, u64::MAX, 3 * ENTRY_COST_MIN - 1), 8);
+    assert_eq!(wal.reach_back(0, 5, 3 * ENTRY_COST_MIN), 2);
+    assert_eq!(wal.reach_back(4, u64::MAX, u64::MAX), 4);
+    assert_eq!(wal.reach_back(8, 5, 0), 8);
+    wal.places.get_mut(&9).unwrap().bytes = 2 * ENTRY_COST_MIN as usize;
+    assert_eq!(wal.reach_back(0, u64::MAX, 3 * ENTRY_COST_MIN), 8);
+}
+
+#[test]
 fn votes_entries_and_marks_survive_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let mut wal = Wal::open(dir.path(), 1 << 20).unwrap();

@@ -14,7 +14,7 @@
 //! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | which peers are running, what they have applied, and whether a disk was rolled back or cloned |
 //! | `centre`, `loading`, `proposer`, `membership` | the API for the rest of the coordinator |
 //! | `backup`, `restored` | write the state and all frames as a sequence of pieces, and restore them |
-//! | `archiver`, `scrubber`, `repair` | move evicted frames to files, and check and repair those files |
+//! | `archiver`, `scrubber`, `repair`, `pacer` | move evicted frames to files, and check and repair those files, with rests in between |
 //! | `missing` | lets backups and snapshots do without archive files that are lost |
 //! | `changes` | applied entries for the continuous backup |
 //! | `storage_reports` | shares the status of each coordinator's backup and evidence with its peers |
@@ -38,6 +38,7 @@ mod membership;
 mod message;
 mod missing;
 mod network;
+mod pacer;
 mod peer_heartbeat;
 mod peer_table;
 mod peers;

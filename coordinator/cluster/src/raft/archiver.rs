@@ -11,6 +11,7 @@ use state::State;
 
 use super::{
     centre::{Centre, MemberRole},
+    pacer::Pacer,
     state_disk::StateDiskError,
 };
 
@@ -22,29 +23,36 @@ const FREE_BYTES_MIN: u64 = 512 << 20;
 
 impl Centre {
     pub(super) async fn archive_periodically(self) {
+        let pacer = Pacer::new(&self.inner.settings);
         loop {
             tokio::time::sleep(self.inner.settings.archive_pause(PAUSE)).await;
-            if self.read(State::level) < ARCHIVE_LEVEL {
-                continue;
-            }
-            let centre = self.clone();
-            let round = daemon::blocking::spawn(move || centre.remove_archived().and(centre.copy_evicted()));
-            if let Ok(Err(error)) = round.await {
+            if self.read(State::level) >= ARCHIVE_LEVEL
+                && let Err(error) = self.archive_round(&pacer).await
+            {
                 tracing::warn!(%error, "frames could not be archived");
             }
         }
     }
 
+    /// Does all that is due, with one file in each of the pacer's steps.
+    pub(super) async fn archive_round(&self, pacer: &Pacer) -> Result<()> {
+        let removed = self.remove_archived(pacer).await;
+        removed.and(self.copy_evicted(pacer).await)
+    }
+
     /// Copies evicted frames (those of past sittings, no longer in memory) to the archive. Only frames that a stored
     /// summary covers are archived, so that startup never needs an archive file.
-    fn copy_evicted(&self) -> Result<()> {
+    async fn copy_evicted(&self, pacer: &Pacer) -> Result<()> {
         let disk = self.inner.machine.state_disk();
-        for (log, evicted) in disk.evicted()? {
-            while disk.archive.end(log).sequence < evicted.end.sequence
+        let reader = disk.clone();
+        for (log, evicted) in daemon::blocking::spawn(move || reader.evicted()).await?? {
+            let last = evicted.end.sequence;
+            while disk.archive.end(log).sequence < last
                 && self.may_archive(Instant(0))
                 && self.inner.own.disk.free_bytes() > FREE_BYTES_MIN
             {
-                disk.copy_to_archive(log, evicted.end.sequence, self.now())?;
+                let (disk, now) = (disk.clone(), self.now());
+                pacer.step(move || disk.copy_to_archive(log, last, now)).await??;
             }
         }
         Ok(())
@@ -52,19 +60,23 @@ impl Centre {
 
     /// Deletes archived frames from the database once their file is `rest_after_ms` old. The delay protects a `tar` of
     /// the running coordinator, which may read the archive first and the database hours later.
-    fn remove_archived(&self) -> Result<()> {
-        let (disk, due) = (
-            self.inner.machine.state_disk(),
-            self.now().plus_ms(-self.inner.settings.rest_after_ms),
-        );
-        let waiting = disk.archive.entries(|entry| entry.is_in_database);
-        for of_log in waiting.chunk_by(|one, next| one.span.log == next.span.log) {
-            for entry in of_log
-                .iter()
-                .take_while(|entry| entry.written_at <= due && self.may_archive(entry.written_at))
-            {
-                self.inner.machine.has_room()?;
-                match disk.remove_archived(*entry) {
+    async fn remove_archived(&self, pacer: &Pacer) -> Result<()> {
+        let due = self.now().plus_ms(-self.inner.settings.rest_after_ms);
+        let waiting = self.archive().entries(|entry| entry.is_in_database);
+        let logs: Vec<_> = waiting
+            .chunk_by(|one, next| one.span.log == next.span.log)
+            .collect();
+        for of_log in logs {
+            for &entry in of_log {
+                if entry.written_at > due || !self.may_archive(entry.written_at) {
+                    break;
+                }
+                let machine = self.inner.machine.clone();
+                let remove = move || {
+                    machine.has_room()?;
+                    machine.state_disk().remove_archived(entry)
+                };
+                match pacer.step(remove).await? {
                     Err(StateDiskError::Archive(_)) => break,
                     removed => removed?,
                 }

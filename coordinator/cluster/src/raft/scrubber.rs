@@ -5,9 +5,9 @@ use std::time::Duration;
 use rand::seq::SliceRandom;
 use tokio::time::sleep;
 
-use super::centre::Centre;
+use super::{centre::Centre, pacer::Pacer};
 
-/// The pause after each file, which limits reading to a few megabytes a second.
+/// The pause after each file, besides the pacer's rest. It limits reading to a few megabytes a second.
 const TICK: Duration = Duration::from_secs(1);
 const BETWEEN_PASSES: Duration = Duration::from_hours(12);
 const FIND_MISSING_EVERY: Duration = Duration::from_mins(1);
@@ -24,13 +24,14 @@ impl Centre {
     /// Verifies all archive files repeatedly. The order is random, so that a PC which is switched off each evening
     /// still reaches every file.
     async fn keep_verifying(&self) {
+        let pacer = Pacer::new(&self.inner.settings);
         loop {
             let mut entries = self.archive().entries(|_| true);
             entries.shuffle(&mut rand::rng());
             for entry in entries {
                 let archive = self.archive().clone();
                 // The result is recorded in the file's catalogue entry.
-                let _ = daemon::blocking::spawn(move || archive.verify(entry.span)).await;
+                let _ = pacer.step(move || archive.verify(entry.span)).await;
                 sleep(TICK).await;
             }
             sleep(self.inner.settings.archive_pause(BETWEEN_PASSES)).await;

@@ -3,9 +3,11 @@
 use std::{
     fs,
     path::{Path, PathBuf},
+    sync::{Arc, Mutex},
     time::Duration,
 };
 
+use futures::FutureExt as _;
 use protocol::{frame::Frame, ids::Sequence, time::Instant};
 use state::Command;
 
@@ -14,7 +16,7 @@ use super::{
     eviction::plan,
     writer::Writer,
 };
-use crate::raft::{Centre, RaftSettings, StateDiskError, state_disk::StateDisk};
+use crate::raft::{Centre, RaftSettings, StateDiskError, pacer::Pacer, state_disk::StateDisk};
 
 fn files(data: &Path) -> Vec<PathBuf> {
     let all = fs::read_dir(data.join("archive"))
@@ -37,6 +39,17 @@ async fn nothing_is_archived(cluster: &Cluster) {
     cluster.centre(1).evict_unused();
     tokio::time::sleep(Duration::from_secs(3)).await;
     assert!(!cluster.data(1).join("archive").exists());
+}
+
+fn report_a_checked_backup(centre: &Centre) {
+    let backup = ops_api::machines::backups::BackupStatus {
+        current_at: Some(i64::MAX),
+        checked_at: Some(0),
+        // An exam that is lost for good must not keep later ones in the database.
+        missing_sittings: Some(vec![9]),
+        ..Default::default()
+    };
+    centre.report_storage(|report| report.backup = Some(backup));
 }
 
 async fn with_a_past_exam(voters: u64) -> (Cluster, Writer, Command) {
@@ -95,8 +108,10 @@ async fn two_coordinators_archive_after_the_upgrade_and_repair_each_other() {
     for _ in 0..30 {
         cluster.give(1, node.frames(1, 1)).await;
     }
+    cluster.until_logs_are_purged().await;
     let newcomer = cluster.join().await;
     cluster.caught_up(&[1, 2, newcomer]).await;
+    assert!(cluster.snapshots_installed(newcomer) > 0);
     for id in [1, 2, newcomer] {
         let held = cluster.content(id).frames;
         assert!(
@@ -114,16 +129,7 @@ async fn one_disk_is_not_archived_and_a_lost_file_stops_no_other_command() {
         .give(1, Command::FinishUpgrade { level: state::LEVEL })
         .await;
     nothing_is_archived(&cluster).await;
-    let backup = ops_api::machines::backups::BackupStatus {
-        current_at: Some(i64::MAX),
-        checked_at: Some(0),
-        // An exam that is lost for good must not keep later ones in the database.
-        missing_sittings: Some(vec![9]),
-        ..Default::default()
-    };
-    cluster
-        .centre(1)
-        .report_storage(|report| report.backup = Some(backup));
+    report_a_checked_backup(cluster.centre(1));
     eventually("all frames have moved", || has_moved(cluster.centre(1))).await;
     fs::remove_dir_all(cluster.data(1).join("archive")).unwrap();
     assert!(matches!(
@@ -139,6 +145,37 @@ async fn one_disk_is_not_archived_and_a_lost_file_stops_no_other_command() {
         cluster.centre(1).storage_report().damaged_archive == Some(vec![1])
     })
     .await;
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn the_archiver_rests_after_each_file_that_it_writes_or_removes_from_the_database() {
+    // Below the archive's level, only the test runs the archiver.
+    let (mut cluster, ..) = with_a_past_exam(1).await;
+    let centre = cluster.centre(1);
+    centre.evict_unused();
+    report_a_checked_backup(centre);
+    let done_at_rests = Arc::new(Mutex::new(Vec::new()));
+    let (archive, done) = (centre.archive().clone(), done_at_rests.clone());
+    let pacer = Pacer::resting_by(move |_| {
+        let (written, removed) = (
+            archive.entries(|_| true),
+            archive.entries(|entry| !entry.is_in_database),
+        );
+        done.lock().unwrap().push(written.len() + removed.len());
+        async {}.boxed()
+    });
+    // The first round writes the files, and the second removes their frames from the database.
+    for _ in 0..2 {
+        centre.archive_round(&pacer).await.unwrap();
+    }
+    let files = files(&cluster.data(1)).len();
+    assert!(files > 1 && has_moved(centre));
+    assert_eq!(
+        *done_at_rests.lock().unwrap(),
+        (1..=2 * files).collect::<Vec<_>>()
+    );
+    drop(pacer);
     cluster.stop_all().await;
 }
 

@@ -121,6 +121,15 @@ impl Generator {
         u64::from(self.counts.signed_in) + self.counts.acknowledged
     }
 
+    /// The starts and answers in the first `share` of the log. The whole log has no limit, because hand-ins follow its last answer.
+    pub(crate) fn actions_in(&self, share: f64) -> u64 {
+        if share < 1.0 {
+            (self.answers as f64 * share) as u64
+        } else {
+            u64::MAX
+        }
+    }
+
     /// `None` once everybody has handed in.
     pub(crate) fn next_frame(&mut self) -> Result<Option<Frame>> {
         let mut builder = FrameBuilder::new(self.log, self.head.sequence.next(), self.head.hash);

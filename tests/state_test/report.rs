@@ -20,6 +20,7 @@ const ALL: &str = "";
 pub(crate) const DELIVER: &str = "deliver";
 pub(crate) const CLOSE: &str = "close";
 pub(crate) const RESTART: &str = "restart";
+pub(crate) const RESTART_LIVE: &str = "restart live";
 pub(crate) const SCORE: &str = "score";
 pub(crate) const RECONCILE: &str = "reconcile";
 pub(crate) const EXPORT: &str = "export";
@@ -50,19 +51,23 @@ const RATE: &str = "answers_per_second";
 /// The most memory that the restarted coordinator had until it voted.
 pub(crate) const RESTARTED_PEAK: &str = "restarted_peak_bytes";
 
+/// The snapshots that a coordinator took after a kill while answers arrived. The aim is none.
+pub(crate) const LIVE_SNAPSHOTS: &str = "snapshots_to_catch_up";
+
 // What the full size must meet.
 const RATE_MIN: u64 = 50_000;
 const COORDINATOR_BYTES_MAX: u64 = 6_000_000_000;
 const SCORE_SECONDS_MAX: f64 = 120.0;
 
 // Aims of the full size, which fail no run.
-const SECONDS_AIMS: [(&str, f64); 16] = [
+const SECONDS_AIMS: [(&str, f64); 17] = [
     (RELEASE_TO_ALL, 2.0),
     (CHANGE_TO_ALL, 2.0),
     (LEADER_KILLED, 10.0),
     (ALL_RESTARTED, 60.0),
     (CLOSE, 90.0),
     (RESTART, 15.0),
+    (RESTART_LIVE, 90.0),
     (COLD_RESULTS, 3.0),
     (WARM_RESULTS, 3.0),
     (NEW_RESULTS, 3.0),
@@ -210,6 +215,9 @@ impl Step {
         }
         if self.figures.get(RESTARTED_PEAK) > Some(&RESTARTED_BYTES_AIM) {
             missed.push(format!("{} GB", gigabytes(RESTARTED_BYTES_AIM)));
+        }
+        if self.figures.get(LIVE_SNAPSHOTS) > Some(&0) {
+            missed.push("no snapshot".into());
         }
         if self.figures.get(IDLE_PERCENT) > Some(&IDLE_PERCENT_AIM) {
             missed.push(format!("{IDLE_PERCENT_AIM} % of a core"));

@@ -3,6 +3,7 @@
 
 mod backup;
 mod declaration;
+mod deliveries;
 mod districts;
 mod exams;
 mod venues;

@@ -65,6 +65,8 @@ pub(crate) struct Progress {
     pub retries: u64,
     /// The logs that are wholly delivered, with their ends.
     pub finished: BTreeMap<LogId, Watermark>,
+    /// The logs that are delivered as far as their share allows, with their ends so far.
+    pub paused: BTreeMap<LogId, Watermark>,
     /// When each node's present link brought it the whole feed.
     pub linked: BTreeMap<NodeId, time::Instant>,
     /// The nodes that hold a released key, and those that hold an amendment.
@@ -76,8 +78,8 @@ pub(crate) struct Progress {
 
 /// When a node's log is written.
 pub(crate) enum Pace {
-    /// Before it links: all of it is a backlog.
-    Backlog,
+    /// Before it links: all of it is a backlog. The channel gives the share of it that may be sent, from 0 to 1.
+    Backlog(watch::Receiver<f64>),
     /// During each period that comes on this channel. Starts and answers alternate until all have begun, and nobody finishes.
     Live(watch::Receiver<Option<Live>>),
 }
@@ -202,11 +204,7 @@ impl SimulatedNode {
             shipper: Shipper {
                 signing_key: join::load_signing_key(&directory)?,
                 generator,
-                due: if matches!(pace, Pace::Backlog) {
-                    u64::MAX
-                } else {
-                    0
-                },
+                due: 0,
                 due_since: time::Instant::now(),
                 pace,
                 pacer: None,
@@ -281,11 +279,8 @@ impl Shipper {
                 send.send_message(&batch.message).await?;
             }
             let wakes = self.wakes();
-            let is_written = matches!(self.pace, Pace::Backlog) || (self.pacer.is_some() && wakes.is_none());
-            if self.unacknowledged.is_empty() && is_written {
-                let Generator { log, head, .. } = self.generator;
-                self.progress
-                    .send_if_modified(|progress| progress.finished.insert(log, head).is_none());
+            if self.unacknowledged.is_empty() {
+                self.note_end();
             }
             tokio::select! {
                 // What has arrived counts before any silence.
@@ -311,6 +306,19 @@ impl Shipper {
         }
     }
 
+    /// Notes the log's end, if nothing more is due for now. Call it when all that was sent is acknowledged.
+    fn note_end(&self) {
+        let Generator { log, head, .. } = self.generator;
+        self.progress.send_if_modified(|progress| {
+            let ends = match self.pace {
+                Pace::Backlog(_) if self.due < u64::MAX => &mut progress.paused,
+                Pace::Live(_) if self.pacer.is_none() || self.wakes().is_some() => return false,
+                Pace::Backlog(_) | Pace::Live(_) => &mut progress.finished,
+            };
+            ends.insert(log, head).is_none()
+        });
+    }
+
     /// When the next batch leaves. As at a real node, it waits a while for the acknowledgement of the last one.
     fn wakes(&self) -> Option<time::Instant> {
         let lingered = self.pacer.as_ref()?.wakes()?;
@@ -322,8 +330,12 @@ impl Shipper {
     }
 
     fn update_due(&mut self) {
-        let Pace::Live(live) = &mut self.pace else {
-            return;
+        let live = match &mut self.pace {
+            Pace::Live(live) => live,
+            Pace::Backlog(share) => {
+                self.due = self.generator.actions_in(*share.borrow());
+                return;
+            }
         };
         if live.has_changed().unwrap_or(false) {
             let (seed, done) = (self.generator.log.node.0.into(), self.generator.actions());

@@ -5,33 +5,31 @@ use std::{
     time::Duration,
 };
 
-use anyhow::{Context, Result, bail, ensure};
-use daemon::{CancellationToken, Tasks};
+use anyhow::{Context, Result, ensure};
 use local::demo::{control::Command, plan::COORDINATORS};
-use protocol::{ids::SittingId, wire::centre::Refusal};
+use protocol::ids::SittingId;
 use serde_json::Value;
 use tests::{
     cluster::PATIENCE,
     crowd::{self, SignIn},
     process,
 };
-use tokio::{
-    sync::watch,
-    task::JoinSet,
-    time::{sleep, timeout},
-};
+use tokio::time::{sleep, timeout};
 
-use super::{Run, plan};
+use super::{Run, deliveries::Deliveries, plan};
 use crate::{
     capacity,
-    centre::Centre,
+    centre::{Centre, LogRow},
     generator::Sitting,
     meter,
-    model::{DISTRICTS, EXAM, Model, district_name},
+    model::{DISTRICTS, EXAM, district_name},
     oracle::{reports, sheets, tables},
     real_district,
-    report::{CLOSE, DELIVER, EXPORT, Metrics, RECONCILE, RESTART, RESTARTED_PEAK, SCORE, figures},
-    simulated_node::{self, Pace, Progress, SimulatedNode},
+    report::{
+        CLOSE, DELIVER, EXPORT, LIVE_SNAPSHOTS, Metrics, RECONCILE, RESTART, RESTART_LIVE, RESTARTED_PEAK,
+        SCORE, figures,
+    },
+    simulated_node,
 };
 
 /// The coordinator that is restarted, and then replaced.
@@ -40,7 +38,9 @@ pub(super) const REPLACED: u16 = 3;
 /// The folder that the observer takes away.
 pub(super) const CLOSING: &str = "closing";
 
-const PROGRESS_EVERY: Duration = Duration::from_mins(1);
+/// The share of the simulated districts' answers that come before the restart in the exam. A restart is longest near the exam's end,
+/// and the last tenth lasts for 15 minutes at the real pace.
+const BACKLOG_SHARE: f64 = 0.9;
 
 impl Run<'_> {
     pub(super) async fn whole_test(&mut self) -> Result<()> {
@@ -75,13 +75,14 @@ impl Run<'_> {
             ]))
         })
         .await?;
-        let (mut nodes, stop) = (JoinSet::new(), CancellationToken::new());
-        let (uplinks, _stopped_at_the_end) = (Tasks::new(stop.clone()), stop.drop_guard());
-        self.step(
-            DELIVER,
-            deliver(centre, model, 1..DISTRICTS, sitting, (&mut nodes, &uplinks)),
-            async |figures| Ok(figures.clone()),
-        )
+        let mut deliveries = Deliveries::new();
+        let backlog = deliveries.backlog(centre, (model, 1..DISTRICTS, sitting), BACKLOG_SHARE);
+        self.step(DELIVER, backlog, async |figures| Ok(figures.clone()))
+            .await?;
+        self.restart_live(&deliveries).await?;
+        self.step("deliver rest", deliveries.rest(centre), async |()| {
+            Ok(Metrics::new())
+        })
         .await?;
         self.restart("restart open").await?;
         self.close(sitting.id).await?;
@@ -127,6 +128,41 @@ impl Run<'_> {
         })
         .await?;
         Ok(())
+    }
+
+    /// Kills a coordinator while answers arrive at the real pace, and measures from the kill until it has caught up and votes.
+    async fn restart_live(&mut self, deliveries: &Deliveries) -> Result<()> {
+        let centre = self.centre;
+        let (cluster, name) = (&centre.cluster, centre.cluster.plan.coordinator(REPLACED).name);
+        let (snapshots, limit) = (snapshots_installed(centre)?, meter::step_limit(self.model));
+        let until_answers_arrive = async || {
+            let before = deliveries.answers();
+            let have_arrived = async || Ok(deliveries.answers() > before);
+            timeout(limit, centre.wait_for(1, have_arrived)).await?
+        };
+        let measure = async {
+            until_answers_arrive().await?;
+            let _ = cluster.kill(&name).await;
+            let before = deliveries.answers();
+            let restart = async {
+                // So it has missed something at every scale.
+                until_answers_arrive().await?;
+                cluster.start_again(&name).await?;
+                wait_until_keeping_up(centre).await?;
+                Ok(deliveries.answers() - before)
+            };
+            self.step(RESTART_LIVE, restart, async |&answers| {
+                Ok(figures([
+                    ("answers_meanwhile", answers),
+                    (LIVE_SNAPSHOTS, snapshots_installed(centre)? - snapshots),
+                ]))
+            })
+            .await
+        };
+        tokio::select! {
+            measured = measure => measured.map(drop),
+            never = deliveries.live() => match never {},
+        }
     }
 
     /// Kills a coordinator, and measures its start until it has caught up and votes.
@@ -251,9 +287,7 @@ impl Run<'_> {
     async fn replace(&mut self, sitting: &str) -> Result<()> {
         let Self { centre, model, .. } = *self;
         let (cluster, name) = (&centre.cluster, centre.cluster.plan.coordinator(REPLACED).name);
-        let log = cluster.plan.log_of(&name);
-        let snapshots =
-            || fs::read_to_string(&log).map(|text| text.matches("a snapshot is installed").count() as u64);
+        let snapshots = || snapshots_installed(centre);
         let before = snapshots()?;
         let replace = async {
             cluster.control(Command::Wipe(name.clone())).await?;
@@ -309,51 +343,6 @@ async fn closing_is_refused(centre: &Centre) -> Result<()> {
     Ok(())
 }
 
-/// Starts the simulated nodes, and returns when all three coordinators have applied their logs up to the same last hash.
-pub(super) async fn deliver(
-    centre: &Centre,
-    model: Model,
-    districts: std::ops::Range<u32>,
-    sitting: Sitting,
-    (nodes, uplinks): (&mut JoinSet<Refusal>, &Tasks),
-) -> Result<Metrics> {
-    let (progress, mut changes) = watch::channel(Progress::default());
-    for district in districts {
-        let (data, work) = (
-            simulated_node::data_of(&centre.cluster, district),
-            (model, model.district(district), sitting),
-        );
-        nodes.spawn(
-            SimulatedNode::start(
-                (&centre.cluster, uplinks),
-                &data,
-                work,
-                Pace::Backlog,
-                progress.clone(),
-            )?
-            .run(),
-        );
-    }
-    let logs = nodes.len();
-    let heads = loop {
-        tokio::select! {
-            done = changes.wait_for(|progress| progress.finished.len() == logs) => break done?.finished.clone(),
-            Some(refusal) = nodes.join_next() => bail!(refusal?),
-            () = sleep(PROGRESS_EVERY) => eprintln!("  {} answers are delivered", progress.borrow().answers),
-        }
-    };
-    for coordinator in 1..=COORDINATORS {
-        let has_all = async || {
-            let held = centre.logs(coordinator).await?;
-            let mut heads = heads.values().filter(|head| head.sequence.0 > 0);
-            Ok(heads.all(|head| held.iter().any(|log| log.hash == head.hash.to_string())))
-        };
-        centre.wait_for(coordinator, has_all).await?;
-    }
-    let Progress { answers, retries, .. } = *progress.borrow();
-    Ok(figures([("answers", answers), ("retries", retries)]))
-}
-
 /// A hand-in is a candidate's last record.
 pub(super) async fn wait_for_hand_ins(centre: &Centre, candidates: u64) -> Result<()> {
     let has_all = async || {
@@ -374,6 +363,31 @@ async fn wait_until_caught_up(centre: &Centre) -> Result<()> {
             Ok(centre.logs(REPLACED).await? == centre.logs(1).await?)
         })
         .await?;
+    wait_until_all_vote(centre).await
+}
+
+/// Until the third coordinator has all that the first had a moment before, and votes. While answers arrive, they never have the same.
+async fn wait_until_keeping_up(centre: &Centre) -> Result<()> {
+    let has_all = async || {
+        let (wanted, held) = (centre.logs(1).await?, centre.logs(REPLACED).await?);
+        let is_held = |one: &LogRow| {
+            held.iter()
+                .any(|own| own.log == one.log && own.sequence >= one.sequence)
+        };
+        Ok(wanted.iter().all(is_held))
+    };
+    centre.wait_for(REPLACED, has_all).await?;
+    wait_until_all_vote(centre).await
+}
+
+/// Counts the snapshots that the third coordinator has installed since the run began.
+fn snapshots_installed(centre: &Centre) -> Result<u64> {
+    let plan = &centre.cluster.plan;
+    let log = fs::read_to_string(plan.log_of(&plan.coordinator(REPLACED).name))?;
+    Ok(log.matches("a snapshot is installed").count() as u64)
+}
+
+async fn wait_until_all_vote(centre: &Centre) -> Result<()> {
     let all_vote = async || {
         let rows = centre.json(REPLACED, "coordinators").await?;
         let voters = rows

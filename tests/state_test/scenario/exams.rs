@@ -3,17 +3,9 @@
 use std::{fs, time::Duration};
 
 use anyhow::{Context, Result};
-use daemon::{CancellationToken, Tasks};
-use tokio::{
-    task::JoinSet,
-    time::{Instant, sleep},
-};
+use tokio::time::{Instant, sleep};
 
-use super::{
-    Run,
-    districts::{REPLACED, deliver},
-    plan,
-};
+use super::{Run, deliveries::Deliveries, districts::REPLACED, plan};
 use crate::{
     meter,
     model::{DISTRICTS, EXAM, Model, OTHER_EXAM},
@@ -80,14 +72,15 @@ impl Run<'_> {
 
     async fn hold(&mut self, exam: &str) -> Result<()> {
         let Self { centre, model, .. } = *self;
-        let (mut nodes, stop) = (JoinSet::new(), CancellationToken::new());
-        let (uplinks, _stopped_at_the_end) = (Tasks::new(stop.clone()), stop.drop_guard());
+        let mut deliveries = Deliveries::new();
         let work = async {
             let sitting = plan(centre, exam).await?;
             centre
                 .ctl(&["paper", "release", &sitting.paper.to_string()])
                 .await?;
-            deliver(centre, model, 0..DISTRICTS, sitting, (&mut nodes, &uplinks)).await?;
+            deliveries
+                .backlog(centre, (model, 0..DISTRICTS, sitting), 1.0)
+                .await?;
             centre
                 .ctl(&["exam", "close", exam, "--out", &centre.path(exam)])
                 .await

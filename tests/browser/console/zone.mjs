@@ -50,7 +50,8 @@ async function plans(name, number, opens) {
   await ctl("roster", "import", file(`${name}.csv`, ["number,name,district", `${number},Kim Lee,pune`]), "--exam", name, "--codes", path(`${name}-codes.csv`));
   const [code] = /\w{4}-\w{4}[-\w]*/u.exec(readFileSync(path(`${name}-codes.csv`), "utf8"));
   const { paper } = await ctl("paper", "import", file(`${name}-paper.csv`, questions(name)), "--title", name);
-  const create = (at) => ctl("sitting", "create", "--exam", name, "--paper", paper, "--title", "Shift", "--opens", at, "--closes", clock(opens + 2 * HOUR), "--duration", "90m");
+  const rest = ["--closes", clock(opens + 2 * HOUR), "--duration", "90m", "--districts", "pune"];
+  const create = (at) => ctl("sitting", "create", "--exam", name, "--paper", paper, "--title", "Shift", "--opens", at, ...rest);
   if (skipped) await assert.rejects(create(skipped), /02:30 on 29 March 2026 in Europe\/Berlin does not exist/u);
   const sitting = await create(typed(opens));
   assert.deepEqual([sitting.opens, sitting.closes], [opens, opens + 2 * HOUR]);
@@ -63,7 +64,7 @@ async function hallCode() {
   const day = typed(SECOND).slice(0, 10);
   await local("ctl", "hall", "sheet", "--district", "pune", "--out", path("sheets.html"));
   for (const opens of [FIRST, SECOND]) shows(readFileSync(path("sheets.html"), "utf8"), `${date(opens, "long")}, ${clock(opens)} ${rule(opens)[1]}`);
-  const { sheets } = await ctl("hall", "sheet", "--district", "pune");
+  const sheets = await ctl("hall", "sheet", "--district", "pune");
   assert.deepEqual(sheets.map((sheet) => sheet.day), [day]);
   return sheets[0].code;
 }
@@ -81,7 +82,7 @@ async function createsTest(device) {
   const examiner = Object.assign(new Examiner(), await activate(device, "Eva Berg", (await ctl("account", "invitation", "Eva Berg")).code));
   await examiner.follow("New test…");
   await examiner.sees(`The time in ${ZONE}.`);
-  await examiner.fill({ "Class list": file("class.csv", ["ID,Name", "S1,Ali Kaya"]), "File of": file("unit.csv", questions("unit")) });
+  await examiner.fill({ Title: "Unit 1", "Class list": file("class.csv", ["ID,Name", "S1,Ali Kaya"]), "File of": file("unit.csv", questions("unit")) });
   if (skipped) {
     await examiner.fill({ Start: skipped });
     await examiner.press("Check names and paper");
@@ -166,8 +167,9 @@ test(`every time is the local one in ${ZONE}`, () => withDevices(async ({ device
   await examiner.page.reload();
   shows(await examiner.page.locator("#clock").innerText(), ...minutesSince(from).map((ms) => `${clock(ms)} ${rule(ms)[1]}`));
   await seesMarks(device, slip, from);
-  await eventually(() => ctl("exam", "close", "morning", "--yes", "--out", path("closing")));
-  shows(await local("ctl", "audit", "list", "--find", "create sitting"), " IST");
+  await eventually(() => ctl("exam", "close", "morning", "--out", path("closing")));
+  const audited = await local("ctl", "audit", "list", "--limit", 1000);
+  shows(audited, `${new Date(FIRST + 5.5 * HOUR).toISOString().slice(0, 19).replace("T", " ")} IST`);
 
   await local("kill", "mumbai-2");
   await eventually(() => assert.rejects(ctl("zone", "set", "Asia/Tokyo", "--dry-run"), /mumbai-2 is not connected/u));

@@ -112,6 +112,7 @@ fn is_needed(key: &DocumentKey) -> bool {
         | Edition(_)
         | DocumentKey::Languages(_)
         | DocumentKey::Test(_)
+        | DocumentKey::Zone
         | DocumentKey::Site => true,
         // Amendments have a file of their own.
         Amendment(_)
@@ -128,7 +129,6 @@ fn is_needed(key: &DocumentKey) -> bool {
         | HallCodes
         | DocumentKey::Lock(_)
         | DocumentKey::RetiredTests
-        | DocumentKey::Zone
         | DocumentKey::Retired => false,
     }
 }

@@ -1,7 +1,7 @@
 //! Limits guessing at the hall page's sign-in, without letting a stranger lock the invigilators out.
 //!
 //! A code has 12 digits, and four generations are valid for each hall. With 200 halls, one guess in 1.25 × 10⁹ is right.
-//! A node checks at most 86,400 wrong codes a day, so a whole day of guessing succeeds once in 14,000 times.
+//! A node checks at most 86,400 wrong codes a day from the internet, so a whole day of guessing succeeds once in 14,000 times.
 //!
 //! A code with its [extra digits](extra_digits) passes those limits. One such guess in 1.25 × 10¹⁷ is right: at 10,000
 //! a second, that is one day in 140 million.
@@ -20,7 +20,8 @@ const WINDOW_MS: u64 = 60_000;
 /// The most wrong codes per minute from one address. Beyond it the right code is refused too, because otherwise
 /// guessing could continue.
 const FROM_ADDRESS_MAX: usize = 10;
-/// The same for all addresses together, because somebody on the internet can have any number of them.
+/// The same for all public addresses together, because somebody on the internet can have any number of them. It leaves
+/// the halls' own networks alone, so that a guesser stops no invigilator there.
 const FROM_ALL_MAX: usize = 60;
 /// The most failures per minute of one code that has its extra digits, such as yesterday's. Each searches all halls.
 const WITH_EXTRA_DIGITS_MAX: usize = 60;
@@ -78,7 +79,7 @@ impl Guesses {
         }
         let counter = Counter::Address(from);
         if self.each.try_acquire(counter.clone(), FROM_ADDRESS_MAX, now_ms) {
-            if self.all.try_acquire((), FROM_ALL_MAX, now_ms) {
+            if is_local(from) || self.all.try_acquire((), FROM_ALL_MAX, now_ms) {
                 return Ok(Guess { code: typed, counter });
             }
             self.each.release(&counter);
@@ -91,8 +92,18 @@ impl Guesses {
     /// Takes back the count of a guess that was right.
     pub(super) fn forgive(&self, guess: &Guess) {
         self.each.release(&guess.counter);
-        if matches!(guess.counter, Counter::Address(_)) {
+        if matches!(guess.counter, Counter::Address(from) if !is_local(from)) {
             self.all.release(&());
+        }
+    }
+}
+
+/// Whether `address` belongs to a local network, and so cannot come from the internet.
+pub(super) fn is_local(address: IpAddr) -> bool {
+    match address.to_canonical() {
+        IpAddr::V4(address) => address.is_private() || address.is_loopback() || address.is_link_local(),
+        IpAddr::V6(address) => {
+            address.is_loopback() || address.is_unique_local() || address.is_unicast_link_local()
         }
     }
 }
@@ -114,6 +125,10 @@ mod tests {
         let admits = |from, now_ms| guesses.admit(&KEY, host(from), CODE, now_ms).is_ok();
         assert_eq!((0..100).filter(|_| admits(0, 0)).count(), 10);
         assert_eq!((1..120_000).filter(|from| admits(*from, 0)).count(), 50);
+        assert!(
+            guesses.admit(&KEY, [192, 168, 1, 7].into(), CODE, 0).is_ok(),
+            "a hall's own network has its guesses"
+        );
         assert!(!admits(0, WINDOW_MS - 1) && admits(0, WINDOW_MS));
     }
 

@@ -10,6 +10,7 @@ use protocol::{
 };
 use serde::Serialize;
 
+use super::guesses::is_local;
 use crate::attempts::{AttemptTable, presence::Presence, state::AttemptState};
 
 /// The most candidates at one IP address who are taken to share a computer. A larger group is assumed to be behind a
@@ -107,16 +108,18 @@ pub(super) fn compare(table: &AttemptTable, mut seats: Vec<(CandidateId, &mut Si
         by_address.entry(one.2.address).or_default().push(one);
     }
     let in_hall: usize = by_address.values().map(Vec::len).sum();
+    by_address.retain(|_, all| all.len() <= AT_ONE_COMPUTER_MAX && all.len() * 2 <= in_hall);
     for all in by_address.values_mut() {
         all.retain(|(_, _, computer)| !may_be_on_mobile_data(computer));
     }
-    by_address.retain(|_, all| all.len() <= AT_ONE_COMPUTER_MAX && all.len() * 2 <= in_hall);
     for (id, signs) in &mut seats {
         let Some((_, since, own)) = signs.sitter(*id) else {
             continue;
         };
         let other = if let Some(stick) = own.lock.stick() {
             at_stick(table, stick, *id)
+        } else if may_be_on_mobile_data(&own) {
+            None
         } else {
             let mut same = by_address.get(&own.address).into_iter().flatten();
             same.find(|(other, ..)| *other != *id).cloned()
@@ -135,11 +138,7 @@ pub(super) fn compare(table: &AttemptTable, mut seats: Vec<(CandidateId, &mut Si
 
 /// Whether the address may be a carrier's, which strangers share. IPv6 gives each phone its own address.
 fn may_be_on_mobile_data(computer: &Computer) -> bool {
-    let IpAddr::V4(address) = computer.address else {
-        return false;
-    };
-    let is_local = address.is_private() || address.is_loopback() || address.is_link_local();
-    !is_local && !computer.lock.is_locked()
+    computer.address.is_ipv4() && !is_local(computer.address) && !computer.lock.is_locked()
 }
 
 /// Returns the first other candidate who is currently using `stick`.
@@ -169,7 +168,14 @@ mod tests {
     }
 
     fn sharing_in(network: u8, lock: &Lock, hosts: &[u8]) -> Vec<usize> {
-        let at = |host: &u8| Signs {
+        sharing_of(
+            network,
+            &hosts.iter().map(|host| (*host, lock.clone())).collect::<Vec<_>>(),
+        )
+    }
+
+    fn sharing_of(network: u8, hosts: &[(u8, Lock)]) -> Vec<usize> {
+        let at = |(host, lock): &(u8, Lock)| Signs {
             computer: Some((
                 Instant(0),
                 Computer::new(DeviceTag(1), [network, 0, 0, *host].into(), lock.clone()),
@@ -192,6 +198,10 @@ mod tests {
         assert!(sharing_in(49, &Lock::None, &hosts).is_empty());
         assert_eq!(sharing_in(49, &Lock::Seb, &hosts), [1, 3]);
         assert_eq!(sharing_in(10, &Lock::None, &hosts), [1, 3]);
+        let behind_a_router = [vec![(1, Lock::None); 30], vec![(1, Lock::Seb); 2]].concat();
+        assert!(sharing_of(49, &behind_a_router).is_empty());
+        let one_is_locked = [(1, Lock::Seb), (1, Lock::None), (2, Lock::None), (3, Lock::None)];
+        assert!(sharing_of(49, &one_is_locked).is_empty());
     }
 
     #[test]

@@ -17,8 +17,12 @@ const MEDIUM_WAIT_MS = 4_000;
  */
 const canSpeak = async (medium) => medium in NAMES && Promise.race([speakerOf(medium).then(Boolean, () => false), wait(MEDIUM_WAIT_MS)]);
 
+/** The language in which somebody read the portal or another exam server, whose link led here. */
+const HANDED = /[#&]lang=(\w+)$/u.exec(globalThis.location?.hash ?? "")?.[1];
+const wantedLanguages = () => (HANDED ? [HANDED, ...navigator.languages] : navigator.languages);
+
 export class Appearance {
-  preferences = preferencesFrom(null, navigator.languages);
+  preferences = preferencesFrom(null, wantedLanguages());
   /** @type {import("./question/ask.js").Say} */
   say = (name) => name;
   /** @type {readonly string[]} */
@@ -36,7 +40,7 @@ export class Appearance {
     const kept = own ?? (await settings.setting(preferencesKey(undefined)));
     const language = !own && medium && (await canSpeak(medium)) ? medium : kept?.language;
     this.#needs = needs;
-    this.preferences = withNeeds(preferencesFrom({ ...kept, language }, navigator.languages), needs, own?.needs);
+    this.preferences = withNeeds(preferencesFrom({ ...kept, language }, wantedLanguages()), needs, own?.needs);
     await this.speak();
   }
 

@@ -29,7 +29,8 @@ async function choosesDistrict(phone, name, server) {
   await link.waitFor();
   await phone.looks("districts");
   await link.tap();
-  await phone.page.waitForURL(urlOf(server));
+  await phone.page.waitForURL(`${urlOf(server)}#lang=${phone.language}`);
+  await phone.page.locator(`html[lang=${phone.language}] [data-do=check]`).waitFor();
 }
 
 async function changesHerAddress(phone, carrier) {
@@ -62,7 +63,7 @@ async function triesThePortalsSignIn(phone) {
   await phone.opens();
   await phone.taps("second");
   const links = await phone.page.locator(".districts a").evaluateAll((all) => all.map((link) => link.href));
-  assert.deepEqual(links, [MUMBAI, PUNE, SECOND].map(urlOf));
+  assert.deepEqual(links, [MUMBAI, PUNE, SECOND].map((server) => `${urlOf(server)}#lang=${phone.language}`));
   await phone.types(MEERA);
   await phone.shows("districts.above");
   await phone.looks("districts-refused");
@@ -82,7 +83,7 @@ async function comesToTheWrongServer(phone) {
   await page.locator("#code[aria-invalid]").waitFor();
   assert.equal(await link.count(), 0, "a wrong code gets no link");
   await phone.types(RAVI);
-  const right = `${urlOf([MUMBAI, SECOND][RAVI.candidate % 2])}#c=${RAVI.candidate}`;
+  const right = `${urlOf([MUMBAI, SECOND][RAVI.candidate % 2])}#c=${RAVI.candidate}&lang=${phone.language}`;
   assert.equal(await link.getAttribute("href"), right);
   await phone.looks("wrong-server");
   assert.deepEqual([...asked], [PUNE.host], "the page does not try the link");

@@ -56,7 +56,8 @@ export function refusalWords(say, body) {
 function wayToExam(say, body, number) {
   const url = body?.exam_url;
   if (!url?.startsWith("https://")) return [];
-  const link = h("a", { class: "to-exam", href: `${url}/#c=${number}`, "data-do": "to-exam", "aria-describedby": "sign-in-error to-exam-hint" },
+  const href = `${url}/#c=${number}&lang=${document.documentElement.lang}`;
+  const link = h("a", { class: "to-exam", href, "data-do": "to-exam", "aria-describedby": "sign-in-error to-exam-hint" },
     h("b", {}, say("goToExam")), h("bdi", {}, url.slice("https://".length)));
   return [link, h("p", { class: "hint", id: "to-exam-hint" }, say("goToExamHint"))];
 }
@@ -156,7 +157,7 @@ export function showSignIn(app, notice = "") {
   // What was typed stays: the document comes with the same form, and another language draws it anew.
   const before = { candidate: typedIn("candidate"), code: typedIn("code") };
   // The admit card's QR code holds the number.
-  candidate.value = before.candidate.text || (/^#c=(\d{1,10})$/u.exec(location.hash)?.[1] ?? "");
+  candidate.value = before.candidate.text || (/^#c=(\d{1,10})(?:&|$)/u.exec(location.hash)?.[1] ?? "");
   code.value = before.code.text;
   const isAtCode = before.code.isHere || (candidate.value !== "" && !before.candidate.text);
   show(

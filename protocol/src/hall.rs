@@ -108,6 +108,15 @@ impl Day {
     }
 }
 
+/// Formats the day as, for example, `2027-01-31`.
+impl fmt::Display for Day {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let last = jiff::Timestamp::MAX;
+        let midnight = jiff::Timestamp::from_millisecond(self.0.saturating_mul(DAY_MS)).unwrap_or(last);
+        midnight.strftime("%Y-%m-%d").fmt(f)
+    }
+}
+
 impl Hall {
     /// Derives the hall's id from its names, so it is the same on every machine. Ids are stored in logs, so never
     /// change the derivation.

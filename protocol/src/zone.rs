@@ -35,11 +35,8 @@ pub struct Zone {
 
 /// A name that the IANA database does not have.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("`{}` is not a time zone; write its IANA name, such as {example}", name.escape_debug())]
-pub struct UnknownZone {
-    name: String,
-    example: String,
-}
+#[error("`{}` is not a time zone; write its IANA name, such as Europe/Berlin or Asia/Kolkata", .0.escape_debug())]
+pub struct UnknownZone(String);
 
 /// Why a typed date and time is no single instant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -63,16 +60,21 @@ impl Zone {
         offset_seconds: india::OFFSET_SECONDS,
     };
 
-    /// Looks `name` up, ignoring case. The fixed offset is the lowest in the year after `now`.
+    /// Looks up an IANA name or its city, such as `New York`, ignoring case. The fixed offset is the lowest in the year
+    /// after `now`.
     pub fn named(name: &str, now: Instant) -> Result<Self, UnknownZone> {
-        let rules = TimeZone::get(name.trim()).ok();
+        let wanted = name.trim().replace(' ', "_").to_lowercase();
+        let of_city = || {
+            let ending = format!("/{wanted}");
+            let found: Vec<_> = Self::names()
+                .filter(|one| one.to_lowercase().ends_with(&ending))
+                .collect();
+            let [only] = found.as_slice() else { return None };
+            TimeZone::get(only).ok()
+        };
+        let rules = TimeZone::get(&wanted).ok().or_else(of_city);
         let Some((rules, found)) = rules.as_ref().and_then(|one| Some((one, one.iana_name()?))) else {
-            let city = format!("/{}", name.trim().replace(' ', "_").to_lowercase());
-            let meant = Self::names().find(|one| one.to_lowercase().ends_with(&city));
-            return Err(UnknownZone {
-                name: name.chars().take(64).collect(),
-                example: meant.unwrap_or_else(|| "Europe/Berlin or Asia/Kolkata".into()),
-            });
+            return Err(UnknownZone(name.chars().take(64).collect()));
         };
         if [india::ZONE, CALCUTTA].contains(&found) {
             return Ok(Self::INDIA);
@@ -85,7 +87,7 @@ impl Zone {
         })
     }
 
-    /// Returns every name that [`Self::named`] accepts.
+    /// Returns every IANA name.
     pub fn names() -> impl Iterator<Item = String> {
         jiff::tz::db().available().map(|name| name.to_string())
     }

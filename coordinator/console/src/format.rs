@@ -58,13 +58,23 @@ pub(crate) trait Millis: Copy + TryInto<i64> {
         self.formatted("%-d %b %Y, %H:%M")
     }
 
-    /// Formats the time of day, and adds the date only if it differs from the date of `other`.
+    /// Formats the day whose hall codes are valid at this time. In summer that can be the date before.
+    fn hall_day(self) -> String {
+        let at = self.try_into().map(|ms| zone().day(Instant(ms)).to_string());
+        at.unwrap_or_default()
+    }
+
+    /// Formats the time of day. It adds the date if that differs from the date of `other`, and the zone's abbreviation if
+    /// the clocks change in between.
     fn near(self, other: impl std::borrow::Borrow<i64>) -> String {
-        if self.day() == other.borrow().day() {
-            self.clock()
+        let other = *other.borrow();
+        let date = if self.day() == other.day() { "" } else { "%-d %b, " };
+        let label = if self.formatted("%z") == other.formatted("%z") {
+            ""
         } else {
-            self.formatted("%-d %b, %H:%M")
-        }
+            " %Z"
+        };
+        self.formatted(&format!("{date}%H:%M{label}"))
     }
 
     /// Formats the time as the value of a `datetime-local` input.
@@ -194,6 +204,18 @@ pub(crate) fn backup_check(backup: &ops_api::machines::backups::BackupStatus) ->
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_time_beyond_a_change_of_the_clocks_is_labelled() {
+        ZONE.sync_scope(Zone::named("Europe/Berlin", Instant(0)).unwrap(), || {
+            let opens = parse_time("2027-03-28T01:30").unwrap();
+            assert_eq!(
+                [15, 75].map(|minutes| (opens + minutes * 60_000).near(opens)),
+                ["01:45", "03:45 CEST"]
+            );
+            assert_eq!(parse_time("2027-07-16T00:30").unwrap().hall_day(), "2027-07-15");
+        });
+    }
 
     #[test]
     fn numbers_and_times_are_those_of_india() {

@@ -49,7 +49,7 @@ impl Moment {
         zone.parse(&local).map(|at| at.0).map_err(|error| {
             let is_repeated = matches!(error, LocalTimeError::Repeated(_));
             let or_else = if is_repeated {
-                ", or add its offset from UTC"
+                ", or add its offset from UTC, as in 2027-10-31T02:30+02:00"
             } else {
                 ""
             };
@@ -143,8 +143,8 @@ pub(super) fn now_ms() -> i64 {
 }
 
 /// Returns today's date, such as `2027-01-31`.
-pub(super) fn today(zone: &Zone) -> String {
-    zone.format(Instant(now_ms()), "%Y-%m-%d")
+pub(super) fn today() -> String {
+    formatted(now_ms(), "%Y-%m-%d")
 }
 
 #[cfg(test)]
@@ -190,7 +190,7 @@ mod tests {
         );
         let refused = |text| resolve(text, at("2027-03-28T09:00")).unwrap_err().to_string();
         assert!(refused("02:30").contains("does not exist"));
-        assert!(refused("2027-10-31T02:30").ends_with("add its offset from UTC"));
+        assert!(refused("2027-10-31T02:30").contains("add its offset from UTC"));
         assert!(moment("2027-03-28").is_err());
         let autumn = at("2027-10-31T02:30+01:00");
         show_in(berlin);

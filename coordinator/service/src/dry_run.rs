@@ -60,9 +60,12 @@ impl Service {
             Command::ApproveRequest { request, .. } => approvals::pending(self, &request)?.act,
             _ => return Ok(forecast),
         };
-        let (what, declared) = self
-            .centre
-            .read(|state| (state.describe(&act), act.declare(state, self, caller)));
+        let (what, declared) = self.centre.read(|state| {
+            (
+                crate::machines::zone::describe(state, &act),
+                act.declare(state, self, caller),
+            )
+        });
         forecast.what = Some(what);
         // Other acts' previews can take minutes, and have an operation of their own.
         let is_release = matches!(

@@ -27,8 +27,8 @@ fn a_zone_is_found_by_its_name_and_keeps_its_standard_offset() {
         [Zone::INDIA, Zone::INDIA]
     );
     let refused = |name| Zone::named(name, Instant(0)).unwrap_err().to_string();
-    assert!(refused("los angeles").ends_with("such as America/Los_Angeles"));
-    for name in ["", "IST", "+01:00", "Etc/Unknown", "../etc/passwd"] {
+    assert_eq!(zone("los angeles").name(), "America/Los_Angeles");
+    for name in ["", "IST", "Eastern", "+01:00", "Etc/Unknown", "../etc/passwd"] {
         assert!(refused(name).contains("is not a time zone"), "{name}");
     }
 }

@@ -122,7 +122,7 @@ async function changesZone(device, second) {
   const [controller, secretary] = await firstOfficers(device);
   const asks = async () => {
     await controller.page.goto("/zone");
-    await controller.fill({ "New time zone": "pacific/auckland" });
+    await controller.fill({ "New time zone": "auckland" });
     await controller.press("Show what changes");
   };
   await asks();
@@ -133,7 +133,7 @@ async function changesZone(device, second) {
   await controller.look("zone");
   await controller.follow("Ask a second officer");
   assert.equal((await ctl("zone", "show")).name, ZONE, "one officer alone changes nothing");
-  await secretary.approve("the time zone Pacific/Auckland", "request-zone");
+  await secretary.approve("the time zone to Pacific/Auckland", "request-zone");
   await secretary.sees("Time zone: Pacific/Auckland");
   const row = (await ctl("sitting", "list")).find(({ id }) => id === second.sitting.id);
   assert.equal(row.opens, SECOND, "no sitting moves");
@@ -147,6 +147,10 @@ test(`every time is the local one in ${ZONE}`, () => withDevices(async ({ device
   const device = (options) => anywhere({ timezoneId: "Asia/Tokyo", ...options });
   assert.equal((await ctl("zone", "show")).name, ZONE);
   const [first, second] = [await plans("morning", 100001, FIRST), await plans("afternoon", 100002, SECOND)];
+  const move = ["sitting", "change", second.sitting.id, "--move", typed(SECOND + HOUR), "--reason", "Rain", "--dry-run"];
+  const moved = await local("ctl", ...move);
+  shows(moved, `to ${typed(SECOND + HOUR).replace("T", " ")}:00 ${after[1]}`);
+  assert.doesNotMatch(moved, /IST/u);
   await ctl("paper", "release", first.paper);
   await eventually(async () => assert.ok((await new Candidate(first.who.url, first.who.candidate, first.who.code).startable()).length));
   const candidate = await Person.on(await (await device()).newPage(), first.who);

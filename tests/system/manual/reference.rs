@@ -23,7 +23,7 @@ and [pariksha-portal](#pariksha-portal). [The local system](local-system.md) and
 - Where an act takes two officers, the first one's command prints a request's id and ends with exit code 0. Its JSON has `\"done\": false`.
   The second officer runs `parikshactl approval approve ID`, or the same command.
 - A command asks for confirmation only in a terminal, and never with `--json`.
-- A time is `now`, `+30m`, `+5d`, `14:00` in India, or `2027-02-05T11:00:00+05:30`.
+- A time is `now`, `+30m`, `+5d`, `14:00` or `2027-02-05T11:00` in [the installation's zone](../operating/time-zone.md), or `2027-02-05T11:00:00+05:30`.
 - `1v1` is the first version of paper 1, and `1v1:17` is its question 17.";
 
 pub(super) fn page() -> String {

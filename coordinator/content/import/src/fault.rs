@@ -373,7 +373,7 @@ pub(crate) enum Problem {
     #[error("`{0}` is not a list of options; write their letters with semicolons between, e.g. A;C")]
     KeyNotOptions(String),
     #[error(
-        "`{0}` is not a number or a range; write it as candidates type it, without a unit, e.g. 3.5 or 3.4..3.6"
+        "`{0}` is not a number or a range; write it with a decimal point and without a unit, e.g. 3.5 or 3.4..3.6"
     )]
     KeyNotNumber(String),
     #[error("the range `{0}` is empty; write the smaller number first")]

@@ -75,7 +75,15 @@ pub(crate) enum HallCommand {
 
 pub(crate) async fn run(command: HallCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     let zone = client.zone().await?;
-    let date = |day: Option<String>| day.map(|day| if day == "today" { times::today(&zone) } else { day });
+    let date = |day: Option<String>| {
+        day.map(|day| {
+            if day == "today" {
+                zone.day(protocol::time::Instant(times::now_ms())).to_string()
+            } else {
+                day
+            }
+        })
+    };
     match command {
         HallCommand::Sheet { district, day, out } => {
             let made = client

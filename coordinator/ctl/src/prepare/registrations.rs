@@ -314,7 +314,7 @@ async fn read(
 ) -> Result<RosterFile, Failure> {
     let bytes = input::read(file)?;
     let districts = client.call(ListDistricts {}).await?;
-    let (today, mapping) = (times::today(&times::shown_zone()), columns.mapping());
+    let (today, mapping) = (times::today(), columns.mapping());
     let numbers = async { Ok(import::roster::numbers(&bytes, &today, &mapping)) };
     let known = Registrations::fetch(|request| client.call(request), numbers).await?;
     let file = RosterFile::read_mapped(&bytes, districts, known, &today, &mapping);

@@ -154,6 +154,7 @@ fn common_exam(state: &State, sittings: impl Iterator<Item = SittingId>) -> Opti
 
 fn of_zone<'a>(service: &'a Service, to: &'a protocol::zone::Zone) -> Declaration<'a> {
     Declaration::new(ActKind::Zone, None)
+        .with(|request| request.what = format!("changing the time zone to {to}"))
         .preview(zone::preview(service, to))
         .needs(zone::require_nodes(service))
 }

@@ -185,7 +185,7 @@ async fn propose(
         also: Vec::new(),
         kind: facts.kind,
         paper: facts.paper,
-        what,
+        what: service.zone().restate(&what),
         done,
         first,
         request: applied.await.ok().flatten(),

@@ -66,7 +66,7 @@ impl Handler for ChangeSitting {
             let what = service.centre.read(|state| {
                 format!(
                     "no change, because the {who} have {} already, or more",
-                    state.describe(&act)
+                    crate::machines::zone::describe(state, &act)
                 )
             });
             return Ok(Decided {

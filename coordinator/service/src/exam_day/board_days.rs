@@ -7,7 +7,6 @@ use protocol::{
 };
 use state::State;
 
-use super::days::format_day;
 use crate::{Service, machines::heartbeats, prepare::venues::names::some_of, query::district_name};
 
 /// The first node version that is sent examiners' tests.
@@ -52,7 +51,7 @@ fn taken_days(state: &State, district: DistrictId, opens: Instant, closes: Insta
         format!(
             "the exam servers of {} are kept for another exam on {}, and start no test then; choose another day",
             district_name(state, district),
-            some_of(days.into_iter().map(format_day))
+            some_of(days.into_iter().map(|day| day.to_string()))
         )
     })
 }

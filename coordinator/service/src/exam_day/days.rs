@@ -1,6 +1,6 @@
-//! Reads and writes the day of a hall code, as in `2027-01-31`.
+//! Parses the day of a hall code, as in `2027-01-31`.
 
-use jiff::{Timestamp, civil::Date, tz::Offset};
+use jiff::{civil::Date, tz::Offset};
 use protocol::hall::Day;
 
 use crate::ServiceError;
@@ -14,11 +14,4 @@ pub(crate) fn parse_day(text: &str) -> Result<Day, ServiceError> {
     midnight.map(|at| Day(at.as_second() / DAY_SECONDS)).map_err(|_| {
         ServiceError::bad_request(format!("`{text}` is not a day; write for example 2027-01-31"))
     })
-}
-
-pub(crate) fn format_day(day: Day) -> String {
-    Timestamp::from_second(day.0.saturating_mul(DAY_SECONDS))
-        .unwrap_or(Timestamp::MAX)
-        .strftime("%Y-%m-%d")
-        .to_string()
 }

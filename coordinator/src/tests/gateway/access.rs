@@ -77,6 +77,7 @@ async fn every_operation_refuses_callers_without_its_permission() {
         [
             "/healthz",
             "/readyz",
+            "/api/v1/zone",
             "/api/v1/accounts/{account}/sign-in",
             "/api/v1/accounts/{account}/activate",
             "/api/v1/one-pc/first-account"

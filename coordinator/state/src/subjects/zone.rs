@@ -73,7 +73,7 @@ impl State {
             .find(is_near)
         {
             Some(terms) => Err(Rejection::NotPossible(format!(
-                "sitting {} runs or opens within two hours, and its hall codes could stop working; change the time zone after it",
+                "sitting {} runs or opens within two hours, and its hall codes could stop working; change the time zone after it, or cancel it",
                 terms.planned.id
             ))),
             None => Ok(()),
@@ -95,7 +95,7 @@ impl Rules for ZoneCommand {
 
     fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
         match self {
-            Self::Found(_) if state.has_officers() || !state.zone_history().is_empty() => {
+            Self::Found(_) if !state.zone_history().is_empty() => {
                 Err(Rejection::NotPossible("this installation is not new".into()))
             }
             Self::Found(zone) => text("the time zone", zone.name(), NAME_BYTES_MAX),
@@ -123,7 +123,7 @@ impl Rules for ZoneCommand {
 
     fn describe(&self, _: &State) -> String {
         let (Self::Found(zone) | Self::Change(zone)) = self;
-        format!("the time zone {zone}")
+        zone.to_string()
     }
 }
 
@@ -136,14 +136,14 @@ pub(crate) fn golden() -> crate::tests::Golden {
             (
                 "1f 00 03555443 00",
                 Subject(ZoneCommand::Found(utc)),
-                "level 12|set time zone|the time zone UTC||",
+                "level 12|set time zone|UTC||",
             ),
             (
                 "1f 01 0c417369612f4b6f6c6b617461 fbb09a",
                 Subject(ZoneCommand::Change(Zone::INDIA)),
-                "level 12|set time zone|the time zone Asia/Kolkata||",
+                "level 12|set time zone|Asia/Kolkata||",
             ),
         ],
-        rows: &["ee, 01 02"],
+        rows: &["ee, 01 02 02 00 03555443 00 c8 0c417369612f4b6f6c6b617461 fbb09a"],
     }
 }

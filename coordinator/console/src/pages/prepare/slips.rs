@@ -114,7 +114,7 @@ async fn invigilators(cx: &Context, slips: &Slips<'_>) -> Result<Vec<HallSheet>,
         .iter()
         .filter(|row| !row.is_closed && !row.cancelled)
     {
-        let day = row.opens.max(cx.now()).formatted("%Y-%m-%d");
+        let day = row.opens.max(cx.now()).hall_day();
         days.extend(
             row.districts
                 .iter()

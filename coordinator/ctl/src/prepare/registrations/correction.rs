@@ -273,7 +273,7 @@ impl Correction {
         known.add(page);
         let table = self.to_csv().map_err(|error| Failure::Other(error.to_string()))?;
         let districts = client.call(ListDistricts {}).await?;
-        let mut roster = RosterFile::read(&table, districts, known, &times::today(&times::shown_zone()));
+        let mut roster = RosterFile::read(&table, districts, known, &times::today());
         for row in &mut roster.rows {
             row.line = 0;
         }

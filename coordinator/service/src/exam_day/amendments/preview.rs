@@ -30,9 +30,9 @@ pub(crate) async fn of_change(
         .read(|state| state.original_of(plan.original).cloned())?;
     let places = sitting_detail::places(service, &original, &plan.amendments).await?;
     let mut preview = AmendmentPreview {
-        what: service
-            .centre
-            .read(|state| state.describe(&Act::of_change(asked.clone(), venues.clone()))),
+        what: service.centre.read(|state| {
+            crate::machines::zone::describe(state, &Act::of_change(asked.clone(), venues.clone()))
+        }),
         sitting: original.id,
         districts: places.districts,
         venues: places.venues,
@@ -146,7 +146,7 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Amen
     let now = service.now();
     let sitting = service.centre.read(|state| state.plan_resit(resit, now))?;
     let mut preview = AmendmentPreview {
-        what: Act::Resit(resit.clone()).to_string(),
+        what: service.zone().restate(&Act::Resit(resit.clone()).to_string()),
         sitting: resit.original,
         named: resit.candidates.clone(),
         ..AmendmentPreview::default()

@@ -18,7 +18,7 @@ use state::{Command, Entrant, Group, State, Terms};
 
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, blocking,
-    exam_day::days::{format_day, parse_day},
+    exam_day::days::parse_day,
     machines::{districts, heartbeats, zone},
     query::{CANDIDATES_AT_ONCE, district_name, full_title, working_roster},
 };
@@ -182,11 +182,11 @@ fn of_hall(
         let generation = state.hall_code_generation(site.district, hall.id(), day);
         hall.id().code_of_generation(&key, day, generation)
     };
-    let sheet = |(day, exams)| HallSheet {
+    let sheet = |(day, exams): (Day, _)| HallSheet {
         district: district_name(state, site.district),
         centre: hall.centre.clone(),
         hall: hall.name.clone(),
-        day: format_day(day),
+        day: day.to_string(),
         code: code(day),
         extra_digits: extra_digits(&key, &code(day)),
         candidates: candidates.chunk_by(|a, b| a.0 == b.0).count(),

@@ -16,10 +16,7 @@ use super::{
 };
 use crate::{
     Caller, Handler, Service, ServiceError,
-    exam_day::{
-        board_days,
-        days::{format_day, parse_day},
-    },
+    exam_day::{board_days, days::parse_day},
     lookup,
     query::district_name,
 };
@@ -60,8 +57,7 @@ impl Handler for ReplaceTestCode {
         let generation = service.centre.read(|state| {
             if !test.batches(state, day).contains_key(&day) {
                 return Err(ServiceError::bad_request(format!(
-                    "this test has no batch on {}; name the day of the sheet",
-                    format_day(day)
+                    "this test has no batch on {day}; name the day of the sheet"
                 )));
             }
             if !state.may_replace_test_code(district, now) {
@@ -154,7 +150,7 @@ impl TestHall {
             district: district_name(state, self.district),
             centre: String::new(),
             hall: self.title.clone(),
-            day: format_day(day),
+            day: day.to_string(),
             code: code(day),
             extra_digits: protocol::hall::extra_digits(&self.key, &code(day)),
             candidates: exams.iter().map(|one| one.candidates).sum(),

@@ -416,7 +416,7 @@ fn revisions(state: &State, original: &Sitting, scope: &Scope) -> Vec<RevisionRo
             at: revision.at.0,
             by: revision.by.clone(),
             reason: change.reason.clone(),
-            what: state.describe(&Act::of_change(change, venues)),
+            what: crate::machines::zone::describe(state, &Act::of_change(change, venues)),
         })
     });
     rows.collect()

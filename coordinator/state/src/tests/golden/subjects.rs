@@ -101,10 +101,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             founding = Some(with_a_test());
         }
         if matches!(golden.commands[0].1, SubjectCommand::Zone(_)) {
-            must_apply(
-                founding.insert(being_founded()),
-                Command::FinishUpgrade { level: 12 },
-            );
+            founding = Some(with_two_officers());
         }
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
@@ -155,6 +152,15 @@ fn with_a_test() -> State {
     let mut state = with_an_exam();
     must_apply(&mut state, Command::FinishUpgrade { level: 12 });
     crate::shown_marks::prepare_golden(&mut state);
+    state
+}
+
+fn with_two_officers() -> State {
+    let mut state = being_founded();
+    must_apply(&mut state, Command::FinishUpgrade { level: 12 });
+    for (name, seed) in [("Asha", 1), ("Balu", 2)] {
+        must_apply(&mut state, decide(samples::officer(name, seed), None));
+    }
     state
 }
 

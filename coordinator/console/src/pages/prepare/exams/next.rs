@@ -239,7 +239,7 @@ fn coming(exam: &ExamRow, now: i64) -> Option<&SittingRow> {
 
 /// Returns the address of the invigilators' sheets for the exam's next day.
 pub(super) fn hall_sheets(exam: &ExamRow, now: i64) -> String {
-    let day = coming(exam, now).map(|row| row.opens.max(now).formatted("%Y-%m-%d"));
+    let day = coming(exam, now).map(|row| row.opens.max(now).hall_day());
     format!(
         "/candidates/hall-sheets?exam={}&day={}",
         exam.name,

@@ -34,6 +34,8 @@ struct ShiftsForm<'a> {
     form: &'a Form,
     papers: Vec<&'a PaperRow>,
     rows: Vec<Row>,
+    /// Why the pattern gives no rows.
+    refusal: Option<String>,
 }
 
 struct Row {
@@ -50,12 +52,19 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         cx.call(ListSittings { recent: true }).await?,
     );
     let papers: Vec<_> = unused(&papers, &sittings).collect();
-    let rows = if form.has("day") {
-        propose(form, &exam, &papers)?
-    } else {
-        Vec::new()
+    let (rows, refusal) = match form.has("day").then(|| propose(form, &exam, &papers)).transpose() {
+        Ok(rows) => (rows.unwrap_or_default(), None),
+        Err(error) => (Vec::new(), Some(error.message)),
     };
-    Reply::page(t("shifts.plan_several"), &ShiftsForm { form, papers, rows })
+    Reply::page(
+        t("shifts.plan_several"),
+        &ShiftsForm {
+            form,
+            papers,
+            rows,
+            refusal,
+        },
+    )
 }
 
 fn propose(form: &Form, exam: &ExamRow, papers: &[&PaperRow]) -> Result<Vec<Row>, ServiceError> {

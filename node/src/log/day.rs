@@ -1,5 +1,5 @@
-//! Decides when the log is rotated. A log covers one day of the installation's time zone, so that it can later be removed as a whole.
-//! Used when the log is opened, and by the nightly rotation. Pure.
+//! Decides when the log is rotated. A log covers one day of the installation's time zone, so that it can later be
+//! removed as a whole. Used when the log is opened, and by the nightly rotation. Pure.
 
 use protocol::{time::Instant, zone::Zone};
 

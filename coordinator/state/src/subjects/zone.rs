@@ -141,7 +141,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
             (
                 "1f 01 0c417369612f4b6f6c6b617461 fbb09a",
                 Subject(ZoneCommand::Change(Zone::INDIA)),
-                "level 12|set time zone|Asia/Kolkata||",
+                "level 12|set time zone|Asia/Kolkata||asked by  Asha",
             ),
         ],
         rows: &["ee, 01 02 02 00 03555443 00 c8 0c417369612f4b6f6c6b617461 fbb09a"],

@@ -64,8 +64,8 @@ pub(crate) trait Millis: Copy + TryInto<i64> {
         at.unwrap_or_default()
     }
 
-    /// Formats the time of day. It adds the date if that differs from the date of `other`, and the zone's abbreviation if
-    /// the clocks change in between.
+    /// Formats the time of day. It adds the date if that differs from the date of `other`, and the zone's abbreviation
+    /// if the clocks change in between.
     fn near(self, other: impl std::borrow::Borrow<i64>) -> String {
         let other = *other.borrow();
         let date = if self.day() == other.day() { "" } else { "%-d %b, " };

@@ -62,7 +62,7 @@ impl Service {
         };
         let (what, declared) = self.centre.read(|state| {
             (
-                crate::machines::zone::describe(state, &act),
+                crate::query::describe_act(state, &act),
                 act.declare(state, self, caller),
             )
         });

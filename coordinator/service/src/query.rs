@@ -16,7 +16,7 @@ use protocol::{
     merge::{LatePolicy, MergedAttempt, Register},
     time::Instant,
 };
-use state::{Group, State};
+use state::{Act, Group, State};
 
 pub(crate) use self::sittings::{
     counted_sittings, district_terms, is_counted, lost_sittings, sitting, sittings,
@@ -36,6 +36,11 @@ pub const CANDIDATES_AT_ONCE: usize = 500;
 const WALKED_WHOLE_MAX: usize = 1_000_000;
 
 const RECENT_MS: i64 = 180 * 86_400_000;
+
+/// Describes `act` for people to read now, with its times in the installation's zone.
+pub(crate) fn describe_act(state: &State, act: &Act) -> String {
+    state.zone().restate(&state.describe(act))
+}
 
 /// Returns the candidates that searches and hall sheets consider. That is everybody, except that a very large roster
 /// leaves out batches and exams that are long over.

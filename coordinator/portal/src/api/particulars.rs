@@ -19,8 +19,8 @@ pub struct Particulars {
     pub date_of_birth: String,
     /// The electives that the candidate was examined in. Empty for a paper without electives.
     pub subjects: Vec<ElectiveSubject>,
-    /// The day of the attempt that counts, as midnight in India on that date. Null without such an attempt, or if its sheet
-    /// has no time.
+    /// The day of the attempt that counts, as midnight in India on that date. Null without such an attempt, or if its
+    /// sheet has no time.
     pub exam_day: Option<Instant>,
     /// The marks that count: after equating, and including marks awarded by orders.
     pub marks: Option<OutOf>,

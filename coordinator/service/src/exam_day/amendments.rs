@@ -66,7 +66,7 @@ impl Handler for ChangeSitting {
             let what = service.centre.read(|state| {
                 format!(
                     "no change, because the {who} have {} already, or more",
-                    crate::machines::zone::describe(state, &act)
+                    crate::query::describe_act(state, &act)
                 )
             });
             return Ok(Decided {

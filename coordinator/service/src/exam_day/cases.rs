@@ -110,7 +110,7 @@ impl Handler for DismissCases {
         service.propose(&caller, command).await?;
         let what = service.wait_until_applied(|state| {
             let is_applied = state.case(first?, now).is_none_or(|case| case.decision.is_some());
-            is_applied.then(|| crate::machines::zone::describe(state, &act))
+            is_applied.then(|| crate::query::describe_act(state, &act))
         });
         Ok(Decided {
             also: Vec::new(),

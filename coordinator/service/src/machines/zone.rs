@@ -21,11 +21,6 @@ impl Service {
     }
 }
 
-/// Describes `act` for people to read now, with its times in the installation's zone.
-pub(crate) fn describe(state: &State, act: &Act) -> String {
-    state.zone().restate(&state.describe(act))
-}
-
 impl Handler for GetZone {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         Ok(service.zone())

@@ -1,7 +1,8 @@
 //! Limits guessing at the hall page's sign-in, without letting a stranger lock the invigilators out.
 //!
 //! A code has 12 digits, and four generations are valid for each hall. With 200 halls, one guess in 1.25 × 10⁹ is right.
-//! A node checks at most 86,400 wrong codes a day from the internet, so a whole day of guessing succeeds once in 14,000 times.
+//! A node checks at most 86,400 wrong codes a day from the internet, so a whole day of guessing succeeds once in
+//! 14,000 times.
 //!
 //! A code with its [extra digits](extra_digits) passes those limits. One such guess in 1.25 × 10¹⁷ is right: at 10,000
 //! a second, that is one day in 140 million.

@@ -94,7 +94,7 @@ impl Handler for GetRequest {
 /// Completes `facts`, which the act declared, with the fields that every pending request has.
 fn describe(state: &State, row: &ApprovalRow, mut facts: PendingRequest) -> PendingRequest {
     if facts.what.is_empty() {
-        facts.what = crate::machines::zone::describe(state, &row.act);
+        facts.what = crate::query::describe_act(state, &row.act);
     }
     let lapses = row.at.plus_ms(APPROVAL_LIFE_MS).0;
     PendingRequest {

@@ -30,9 +30,9 @@ pub(crate) async fn of_change(
         .read(|state| state.original_of(plan.original).cloned())?;
     let places = sitting_detail::places(service, &original, &plan.amendments).await?;
     let mut preview = AmendmentPreview {
-        what: service.centre.read(|state| {
-            crate::machines::zone::describe(state, &Act::of_change(asked.clone(), venues.clone()))
-        }),
+        what: service
+            .centre
+            .read(|state| crate::query::describe_act(state, &Act::of_change(asked.clone(), venues.clone()))),
         sitting: original.id,
         districts: places.districts,
         venues: places.venues,

@@ -416,7 +416,7 @@ fn revisions(state: &State, original: &Sitting, scope: &Scope) -> Vec<RevisionRo
             at: revision.at.0,
             by: revision.by.clone(),
             reason: change.reason.clone(),
-            what: crate::machines::zone::describe(state, &Act::of_change(change, venues)),
+            what: query::describe_act(state, &Act::of_change(change, venues)),
         })
     });
     rows.collect()

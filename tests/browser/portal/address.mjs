@@ -4,6 +4,7 @@
 // PARIKSHA_SHEET      JSON: the invigilator's sheet for Pune's test
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { MOUSE } from "../drivers/hands.mjs";
 import { allSaved, setting, telling, withBrowser } from "../drivers/page.mjs";
 import { Person } from "../drivers/person.mjs";
@@ -13,6 +14,8 @@ import { PEOPLE, PHONE, Phone, note } from "./phone.mjs";
 const SERVERS = JSON.parse(setting("PARIKSHA_SERVERS"));
 const [MUMBAI, SECOND, PUNE] = SERVERS;
 const [ASHA, MEERA, RAVI] = PEOPLE;
+/** The exam page ignores a second tap at the same place within 400 ms, and its link appears where its button was. */
+const AFTER_TAP_MS = 500;
 const urlOf = ({ host }) => `https://${host}/`;
 
 /** The address from which the exam server last saw a browser come. */
@@ -82,11 +85,13 @@ async function comesToTheWrongServer(phone) {
   await phone.types({ ...RAVI, code: MEERA.code });
   await page.locator("#code[aria-invalid]").waitFor();
   assert.equal(await link.count(), 0, "a wrong code gets no link");
+  await pause(AFTER_TAP_MS);
   await phone.types(RAVI);
   const right = `${urlOf([MUMBAI, SECOND][RAVI.candidate % 2])}#c=${RAVI.candidate}&lang=${phone.language}`;
   assert.equal(await link.getAttribute("href"), right);
   await phone.looks("wrong-server");
   assert.deepEqual([...asked], [PUNE.host], "the page does not try the link");
+  await pause(AFTER_TAP_MS);
   await link.tap();
   await page.waitForURL(right);
   await teacherAt(phone, RAVI).until(phone.language === "en" ? "item" : "lobby");

@@ -23,6 +23,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use cluster::{
+    backup::Checker,
     clock::CentreClock,
     gateway::Gateway,
     keys::{
@@ -52,6 +53,13 @@ use crate::{
 /// How long tasks may take to end at shutdown.
 const GRACE: Duration = Duration::from_secs(10);
 
+/// What the program that runs a coordinator gives it.
+pub struct Program {
+    pub page: PageFiles,
+    /// Without one, the backup's trial restores run in this process.
+    pub checker: Option<Checker>,
+}
+
 pub struct Running {
     tasks: Tasks,
     endpoint: Endpoint,
@@ -66,16 +74,12 @@ pub struct Running {
 pub async fn start(
     settings: &CoordinatorSettings,
     data: &Path,
-    page: PageFiles,
+    program: Program,
     clock: Arc<dyn Clock>,
     shutdown: CancellationToken,
 ) -> Result<Running> {
     let identity_directory = data.join(IDENTITY_DIRECTORY);
-    let identity = Identity::load(&identity_directory)?;
-    let PeerName::Coordinator(id) = identity.name() else {
-        let path = identity_directory.display();
-        anyhow::bail!("{path} is an exam server's identity; give a data directory of the main server");
-    };
+    let (identity, id) = load_identity(&identity_directory)?;
     // Read these files now, so that they can be restored if somebody deletes them during startup, which can take
     // minutes.
     let protected = ProtectedFiles::of(&[identity_directory.clone(), data.join(config::CONFIG_FILE)])?;
@@ -111,6 +115,7 @@ pub async fn start(
             link_address: advertised.clone(),
             clock: Arc::new(clock.clone()),
             disk: disk.clone(),
+            backup: cluster::backup::frames_on_drive(data, &cluster_key),
         },
         &tasks,
     )
@@ -130,7 +135,7 @@ pub async fn start(
         },
     };
     start_maintenance(&core, data, &tasks).await;
-    let gateway = serve(core, settings, data, page, endpoint.clone(), listener, &tasks)?;
+    let gateway = serve(core, settings, data, program, endpoint.clone(), listener, &tasks)?;
     tend(disk, protected.clone(), &tasks);
     tracing::info!(coordinator = id, %link_address, %ops_address, "the coordinator runs");
     Ok(Running {
@@ -142,6 +147,16 @@ pub async fn start(
         ops_address,
         gateway,
     })
+}
+
+/// Loads this machine's identity, and returns it with its coordinator's id.
+fn load_identity(directory: &Path) -> Result<(Identity, u64)> {
+    let identity = Identity::load(directory)?;
+    let PeerName::Coordinator(id) = identity.name() else {
+        let path = directory.display();
+        anyhow::bail!("{path} is an exam server's identity; give a data directory of the main server");
+    };
+    Ok((identity, id))
 }
 
 /// Returns the time source with which the link validates certificates: the coordinator's time, not the machine's.
@@ -214,7 +229,7 @@ fn serve(
     core: Core,
     settings: &CoordinatorSettings,
     data: &Path,
-    page: PageFiles,
+    Program { page, checker }: Program,
     endpoint: Endpoint,
     listener: Listener,
     tasks: &Tasks,
@@ -247,7 +262,7 @@ fn serve(
             centre.clone(),
             cluster_key.clone(),
             data,
-            settings.backup.clone(),
+            (settings.backup.clone(), checker),
             tasks,
         )?,
         centre: centre.clone(),

@@ -63,6 +63,9 @@ enum Command {
     /// Prints up to which level this program knows a main server's commands
     #[command(hide = true)]
     Level,
+    /// Checks the automatic backup for the running main server, which starts this itself
+    #[command(hide = true)]
+    CheckBackup,
     /// Without the package's service: makes a new main server, with its keys and ops.json
     Init(init::Init),
     /// Without the package's service: adds this machine to a main server
@@ -192,6 +195,7 @@ fn dispatch(command: Command, page: PageFiles) -> Result<()> {
         Command::Restore(flags) => restore::restore(&flags),
         Command::Upgrade(flags) => upgrade::run(&flags),
         Command::SupportBundle(flags) => doctor::bundle(&flags),
+        Command::CheckBackup => cluster::backup::check_for_parent(),
         Command::Level => Ok(daemon::stdout::line(state::LEVEL)?),
         Command::Completion { shell } => {
             clap_complete::generate(

@@ -312,9 +312,18 @@ async fn run_with(
     settings.raft.election_max_ms = 900;
     change(&mut settings);
     let shutdown = CancellationToken::new();
-    let running = app::start(&settings, data, |_| None, clock, shutdown.clone())
-        .await
-        .unwrap();
+    let running = app::start(
+        &settings,
+        data,
+        app::Program {
+            page: |_| None,
+            checker: None,
+        },
+        clock,
+        shutdown.clone(),
+    )
+    .await
+    .unwrap();
     (running, shutdown)
 }
 

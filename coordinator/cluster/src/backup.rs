@@ -38,10 +38,12 @@ use std::{io, path::Path, sync::Arc, time::Duration};
 use daemon::Tasks;
 
 pub use self::{
+    check::{Checker, check_for_parent},
     drive::check_folder,
     restore::{Fork, Forked, Restoration, restore},
     series::ROOT,
     settings::BackupSettings,
+    source::frames_on_drive,
     target::{ContinuousBackup, NamedBy},
 };
 use crate::{keys::cluster_key::ClusterKey, raft::Centre};
@@ -53,7 +55,7 @@ pub fn start(
     centre: Centre,
     key: ClusterKey,
     data: &Path,
-    settings: BackupSettings,
+    settings: (BackupSettings, Option<Checker>),
     tasks: &Tasks,
 ) -> io::Result<Arc<ContinuousBackup>> {
     let backup = Arc::new(ContinuousBackup::open(

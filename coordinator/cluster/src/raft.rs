@@ -8,13 +8,14 @@
 //! |---|---|
 //! | `wal`, `log_store`, `purge` | store votes and entries durably before they are acknowledged, and purge entries that nobody needs |
 //! | `state_disk`, `restore`, `state_machine`, `snapshot` | the state machine on disk and in memory, applied in durable batches |
-//! | `message`, `peers`, `network`, `server` | RPCs between coordinators |
+//! | `message`, `peers`, `network`, `server`, `fetch` | RPCs between coordinators |
 //! | `appender`, `target`, `activity` | slow transfers, and the timeouts that allow for them |
 //! | `lag`, `lag_history` | how long each coordinator has been behind |
 //! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | which peers are running, what they have applied, and whether a disk was rolled back or cloned |
 //! | `centre`, `loading`, `proposer`, `membership` | the API for the rest of the coordinator |
 //! | `backup`, `restored` | write the state and all frames as a sequence of pieces, and restore them |
-//! | `archiver`, `scrubber`, `repair`, `pacer` | move evicted frames to files, and check and repair those files, with rests in between |
+//! | `archiver`, `scrubber`, `repair`, `pacer` | seal journals, and check and repair what is stored, with rests in between |
+//! | `salvage` | gets back the damaged frames that a start needs |
 //! | `missing` | lets backups and snapshots do without archive files that are lost |
 //! | `changes` | applied entries for the continuous backup |
 //! | `storage_reports` | shares the status of each coordinator's backup and evidence with its peers |
@@ -28,6 +29,7 @@ mod centre;
 mod changes;
 mod checksum;
 mod entry_cache;
+mod fetch;
 mod files;
 mod lag;
 mod lag_history;
@@ -50,6 +52,7 @@ mod repair;
 mod restore;
 mod restored;
 mod rollback_guard;
+mod salvage;
 mod scrubber;
 mod server;
 mod settings;
@@ -74,12 +77,12 @@ pub use peer_heartbeat::disk_nearly_full;
 pub use progress::Progress;
 pub use proposer::ProposeError;
 pub use recover::{Recovered, make_alone, place_others, stored_cluster};
-pub(crate) use repair::{ArchiveRepair, FileKey};
 pub use restored::{Restored, take_back};
 pub(crate) use restored::{discard_state, take_back_with_changes};
+pub use salvage::FrameSource;
 pub(crate) use server::serve;
 pub use settings::{RaftSettings, RaftSettingsError};
 pub use start::{Founding, Start, StartError, has_begun, start};
-pub(crate) use state_disk::Span;
 pub use state_disk::StateDiskError;
+pub(crate) use state_disk::{ArchiveRepair, FileKey, Span};
 pub use state_machine::{LoadedScores, LoadedSitting};

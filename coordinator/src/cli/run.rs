@@ -4,7 +4,7 @@
 use std::{path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result};
-use cluster::raft::RaftFiles;
+use cluster::{backup::Checker, raft::RaftFiles};
 use daemon::{
     CancellationToken, Clock, Hangup, LivenessProbe, Service, Signals, SystemClock,
     machine::{OwnData, raise_open_files},
@@ -69,7 +69,9 @@ async fn until_it_ends(
     service: &Service,
     shutdown: CancellationToken,
 ) -> Result<End> {
-    let running = app::start(settings, data, page, Arc::new(SystemClock), shutdown).await?;
+    let checker = Some(checker());
+    let program = app::Program { page, checker };
+    let running = app::start(settings, data, program, Arc::new(SystemClock), shutdown).await?;
     // No liveness checks are needed. A writer that fails ends the process by itself, and a writer that waits for disk
     // space must not be killed.
     service.ready(LivenessProbe::default());
@@ -84,6 +86,18 @@ async fn until_it_ends(
     }
     outcome.into_result()?;
     Ok(End::Stopped)
+}
+
+/// Returns the command line by which this very program checks a backup, even if an upgrade has replaced its file.
+fn checker() -> Checker {
+    // The program `pariksha` is a coordinator only with this argument.
+    let role = std::env::args_os()
+        .filter(|argument| argument == "as-coordinator")
+        .take(1);
+    Checker {
+        program: "/proc/self/exe".into(),
+        arguments: role.chain(["check-backup".into()]).collect(),
+    }
 }
 
 /// Waits for free disk space, after a write failed on a full disk that the periodic check had not yet noticed. It frees

@@ -4,9 +4,9 @@
 //! [`RowSource`]. Time, secrets and hashes arrive in the command, ids come from counters, and every map is ordered.
 //! Coordinators that apply the same commands therefore have the same rows, byte for byte.
 //!
-//! The caller (`cluster::raft`) commits [`Effects::rows`], [`Effects::frames`] and its own last applied index in one
-//! durable batch. At start-up it passes the rows to [`State::restore_paged`], and then each stored frame to
-//! [`State::refold`]. Merged attempts are never persisted: the frames are the source of truth, and folding (replaying)
+//! The caller (`cluster::raft`) stores [`Effects::frames`], and then commits [`Effects::rows`] with its own last applied
+//! index. At start-up it passes the rows to [`State::restore_paged`], and then each stored frame to a
+//! [`Refolded`]. Merged attempts are never persisted: the frames are the source of truth, and folding (replaying)
 //! them rebuilds the attempts. A snapshot consists of [`State::rows`]. Its watermark rows say how far each log goes,
 //! and the receiver fetches the frames that it lacks.
 //!
@@ -39,10 +39,12 @@ mod subjects;
 mod tables;
 
 pub use engine::{
+    directory::directory_format,
     eviction::{EvictedTally, Eviction, ReloadedAttempts, is_resident},
     level::LEVEL,
     needs::Needs,
     pack::{PACKED_PREFIX, pack_of, set_of},
+    refold::Refolded,
 };
 pub use incidents::{Incident, IncidentSource};
 pub use model::{

@@ -294,9 +294,8 @@ fn promise(promised: &mut BTreeMap<LogId, Sequence>, log: LogId, sequence: Seque
 pub fn restored(disk: &CentreDisk) -> Result<State, String> {
     let rows = disk.rows.iter().map(|(key, value)| (key.clone(), value.clone()));
     let mut state = State::restore(rows).map_err(|error| error.to_string())?;
-    for frame in disk.frames.values().flatten() {
-        state.refold(frame).map_err(|error| error.to_string())?;
-    }
+    let frames = disk.frames.values().flatten();
+    state.refold([], frames).map_err(|error| error.to_string())?;
     match state.unfolded().as_slice() {
         [] => Ok(state),
         lacking => Err(format!("frames are missing: {lacking:?}")),

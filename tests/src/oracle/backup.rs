@@ -5,12 +5,15 @@ use std::{collections::BTreeMap, fs, io::BufReader, path::Path, process::Stdio};
 use ::cluster::keys::{backup_file, cluster_key::ClusterKey};
 use anyhow::{Result, bail};
 use bytes::Bytes;
-use protocol::{codec, frame::Frame};
+use protocol::{codec, frame::Frame, wire::chain::Chain};
 
 use crate::cluster::Cluster;
 
-/// The first byte of a backup's piece that has frames.
+/// The first byte of a backup's piece that has frames, and of one that has packed runs of them.
 const FRAMES_TAG: u8 = 0;
+const RUNS_TAG: u8 = 5;
+/// A run of several frames has a header of this length before its chain.
+const RUN_HEADER_BYTES: usize = 12;
 
 /// Each log's frames in order, by the log's name, from the first coordinator that makes a backup.
 pub(super) async fn frames(cluster: &Cluster) -> Result<BTreeMap<String, Vec<Frame>>> {
@@ -41,12 +44,24 @@ pub(super) async fn frames(cluster: &Cluster) -> Result<BTreeMap<String, Vec<Fra
 fn read(file: &Path, key: &ClusterKey) -> Result<BTreeMap<String, Vec<Frame>>> {
     let mut logs = BTreeMap::<String, Vec<Frame>>::new();
     for piece in backup_file::opened(key, BufReader::new(fs::File::open(file)?))? {
-        if let [FRAMES_TAG, frames @ ..] = piece?.as_slice() {
-            for bytes in codec::decode_large::<Vec<Bytes>>(frames)? {
-                let frame = Frame::parse(bytes)?;
-                logs.entry(frame.log().to_string()).or_default().push(frame);
+        if let [tag @ (FRAMES_TAG | RUNS_TAG), items @ ..] = piece?.as_slice() {
+            for mut item in codec::decode_large::<Vec<Bytes>>(items)? {
+                if *tag == RUNS_TAG {
+                    item = zstd::decode_all(&item[..])?.into();
+                }
+                for frame in frames_in(item)? {
+                    logs.entry(frame.log().to_string()).or_default().push(frame);
+                }
             }
         }
     }
     Ok(logs)
+}
+
+/// Decodes one frame, or a run of them.
+fn frames_in(item: Bytes) -> Result<Vec<Frame>> {
+    if item.starts_with(b"PKR") {
+        return Ok(codec::decode::<Chain>(&item[RUN_HEADER_BYTES..])?.frames()?);
+    }
+    Ok(vec![Frame::parse(item)?])
 }

@@ -10,7 +10,8 @@ use state::State;
 use upkeep::drives;
 
 use super::{
-    check, drive,
+    check::{self, Check},
+    drive,
     full::Full,
     gaps::GapWatch,
     segment::Position,
@@ -53,7 +54,7 @@ pub(super) struct Maintainer<'a> {
 }
 
 pub(super) fn run(backup: &ContinuousBackup) {
-    check::remove_trial(backup);
+    check::remove_trial(&backup.data);
     while !backup.stop.is_cancelled() {
         thread::sleep(TICK);
         let Some(target) = backup.target() else { continue };
@@ -265,15 +266,14 @@ impl<'a> Maintainer<'a> {
     }
 
     fn check(&self, full: &Full) -> Result<()> {
-        let written = self.written();
-        let attempt = || {
-            check::run(
-                self.backup,
-                &Series::list(&self.target.record().series_path())?,
-                full,
-                written,
-                &self.connection,
-            )
+        let check = Check {
+            data: self.backup.data.clone(),
+            full: full.path.clone(),
+            written: self.written(),
+        };
+        let attempt = || match &self.backup.checker {
+            Some(checker) => check.run_in_child(checker, &self.backup.key, &self.connection),
+            None => check.run(&self.backup.key, &self.connection),
         };
         // Unplugging the drive also fails the check. Pause before the retry, so that the writer thread can notice a
         // missing drive.

@@ -5,16 +5,17 @@ use std::{
     io::BufReader,
     ops::ControlFlow,
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use anyhow::Result;
 use bytes::Bytes;
 
-use super::{full, segment::Segment, series::ROOT};
+use super::{full, segment::Segment, series::ROOT, target::Record};
 use crate::{
     keys::{backup_file, cluster_key::ClusterKey},
     listing::names_in,
-    raft::{self, Changes},
+    raft::{self, Changes, FrameSource},
 };
 
 /// A full backup, a backup file or a segment.
@@ -47,6 +48,27 @@ pub(super) fn all_in(folder: &Path, own: &Path) -> Vec<Source> {
         sources
     };
     folders.flat_map(sources_in).collect()
+}
+
+/// Returns the frames on the drive that the data directory `data` has as its backup's, if any.
+pub fn frames_on_drive(data: &Path, key: &ClusterKey) -> Arc<FrameSource<'static>> {
+    let (data, key) = (data.to_owned(), key.clone());
+    Arc::new(move |visit| {
+        let Some(record) = Record::read(&data) else { return };
+        for source in all_in(&record.folder, &record.series_path()) {
+            let mut flow = ControlFlow::Continue(());
+            let read = source.read(&key, |frame| {
+                flow = visit(frame);
+                flow
+            });
+            if let Err(error) = read {
+                tracing::warn!(path = %source.path.display(), %error, "a backup cannot be searched whole");
+            }
+            if flow.is_break() {
+                return;
+            }
+        }
+    })
 }
 
 fn newest_first(folder: &Path) -> impl Iterator<Item = PathBuf> {

@@ -18,6 +18,7 @@ use store::whole_file;
 use upkeep::drives;
 
 use super::{
+    check::Checker,
     drive::{check_folder, check_key_is_absent},
     full::time_in_name,
     segment::Position,
@@ -44,6 +45,8 @@ pub struct ContinuousBackup {
     pub(super) key: ClusterKey,
     pub(super) data: PathBuf,
     pub(super) settings: BackupSettings,
+    /// The program that runs trial restores. Without one they run in this process.
+    pub(super) checker: Option<Checker>,
     pub(super) stop: CancellationToken,
     /// The runtime on which the backup's threads call Raft.
     pub(super) runtime: tokio::runtime::Handle,
@@ -106,6 +109,10 @@ pub(super) struct Progress {
 }
 
 impl Record {
+    pub(super) fn read(data: &Path) -> Option<Self> {
+        serde_json::from_slice(&fs::read(data.join(BACKUP_RECORD)).ok()?).ok()
+    }
+
     pub(super) fn series_path(&self) -> PathBuf {
         self.folder.join(ROOT).join(&self.series)
     }
@@ -198,23 +205,19 @@ impl ContinuousBackup {
         centre: Centre,
         key: ClusterKey,
         data: &Path,
-        settings: BackupSettings,
+        (settings, checker): (BackupSettings, Option<Checker>),
         stop: CancellationToken,
     ) -> Self {
         let file = data.join(BACKUP_RECORD);
         // An unreadable record becomes the default, whose empty folder raises the alarm for a missing drive.
-        let read = || {
-            fs::read(&file)
-                .ok()
-                .and_then(|json| serde_json::from_slice(&json).ok())
-                .unwrap_or_default()
-        };
+        let read = || Record::read(data).unwrap_or_default();
         let target = file.exists().then(|| Target::new(read())).into();
         Self {
             centre,
             key,
             data: data.into(),
             settings,
+            checker,
             stop,
             runtime: tokio::runtime::Handle::current(),
             target,

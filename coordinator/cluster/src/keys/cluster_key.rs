@@ -89,10 +89,14 @@ impl ClusterKey {
                 source,
             },
         })?;
+        Self::parse(&text).ok_or_else(|| ClusterKeyError::Malformed(path.to_owned()))
+    }
+
+    /// The inverse of [`Self::to_file`].
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let mut key = [0; 32];
-        hex::decode_to_slice(text.trim(), &mut key)
-            .map_err(|_| ClusterKeyError::Malformed(path.to_owned()))?;
-        Ok(Self(key))
+        hex::decode_to_slice(text.trim(), &mut key).ok()?;
+        Some(Self(key))
     }
 
     /// Reads the key. If the file does not exist, creates it with `random` as the key.

@@ -1,7 +1,5 @@
-//! Decides when evicted frames move from the database to archive files (`docs/decisions/0063-past-frames-lie-in-files.md`).
-//!
-//! Known gap: a restored or replaced coordinator first puts all frames into its database, and archives them only
-//! afterwards.
+//! Decides when journals are sealed, and when frames from before the journal move from the database to archive files
+//! (`docs/decisions/0063-frames-lie-in-files.md`).
 
 use std::time::Duration;
 
@@ -18,10 +16,35 @@ use super::{
 /// The cluster's feature level from which frames are archived. An older program would not find archived frames.
 const ARCHIVE_LEVEL: u16 = 11;
 const PAUSE: Duration = Duration::from_mins(1);
+const SEAL_PAUSE: Duration = Duration::from_secs(1);
 /// Frames are archived only while this much disk space remains free for answers.
 const FREE_BYTES_MIN: u64 = 512 << 20;
 
 impl Centre {
+    /// Seals each journal once it is full. That is not paced, because it must keep up with the answers.
+    pub(super) async fn seal_periodically(self) {
+        loop {
+            let mut pause = SEAL_PAUSE;
+            let centre = self.clone();
+            let sealed = daemon::blocking::spawn(move || centre.seal_full_journals()).await;
+            if let Err(error) = sealed.unwrap_or_else(|error| Err(error.into())) {
+                tracing::warn!(%error, "a journal could not be sealed");
+                pause = self.inner.settings.archive_pause(PAUSE);
+            }
+            tokio::time::sleep(pause).await;
+        }
+    }
+
+    pub(super) fn seal_full_journals(&self) -> Result<()> {
+        let disk = self.inner.machine.state_disk();
+        let may_go_on = |_: &_| {
+            self.inner.own.disk.free_bytes() > FREE_BYTES_MIN
+                && !self.inner.tasks.shutdown_token().is_cancelled()
+        };
+        let mut full = disk.full_journals().into_iter().take_while(may_go_on);
+        full.try_for_each(|segment| disk.seal(segment))
+    }
+
     pub(super) async fn archive_periodically(self) {
         let pacer = Pacer::new(&self.inner.settings);
         loop {
@@ -40,14 +63,18 @@ impl Centre {
         removed.and(self.copy_evicted(pacer).await)
     }
 
-    /// Copies evicted frames (those of past sittings, no longer in memory) to the archive. Only frames that a stored
-    /// summary covers are archived, so that startup never needs an archive file.
+    /// Copies the database's evicted frames (those of past sittings, no longer in memory) to the archive. It also ends
+    /// the journal early if that has any, so that startup need not read them.
     async fn copy_evicted(&self, pacer: &Pacer) -> Result<()> {
         let disk = self.inner.machine.state_disk();
         let reader = disk.clone();
         for (log, evicted) in daemon::blocking::spawn(move || reader.evicted()).await?? {
             let last = evicted.end.sequence;
-            while disk.archive.end(log).sequence < last
+            if disk.is_in_journal(log, last) && self.may_archive(Instant(0)) {
+                let disk = disk.clone();
+                daemon::blocking::spawn(move || disk.rotate()).await?;
+            }
+            while disk.has_to_archive(log, last)?
                 && self.may_archive(Instant(0))
                 && self.inner.own.disk.free_bytes() > FREE_BYTES_MIN
             {

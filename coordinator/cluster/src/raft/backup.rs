@@ -2,8 +2,8 @@
 //! backup is invalid. [`crate::keys::backup_file`] encrypts the pieces, and [`super::restored`] restores them.
 //!
 //! If an archive file cannot be read, the backup is **incomplete**: a piece that names the file stands in place of its
-//! frames, and the summaries of evicted frames follow the last frame. A complete backup has neither piece, so version
-//! 0.7.0 restores it.
+//! frames, and the summaries of evicted frames follow the last frame. Once the journal has begun, frames are written as
+//! packed runs. A complete backup from before that has none of these three pieces, so version 0.7.0 restores it.
 
 use std::{collections::VecDeque, iter};
 
@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     centre::Centre,
     message::FRAMES_BYTES,
-    state_disk::{Span, StateDiskError, Summaries},
+    state_disk::{Span, StateDiskError, Summaries, unpack_all},
     types::SnapshotMeta,
 };
 
@@ -46,6 +46,8 @@ pub(super) enum Piece {
     Missing(Span) = 3,
     /// The next bytes of the encoded [`Summaries`].
     Summaries(Bytes) = 4,
+    /// Consecutive packed runs of one log.
+    Runs(Vec<Bytes>) = 5,
 }
 
 /// Yields the pieces that precede the rows.
@@ -64,16 +66,10 @@ impl FramePieces {
     fn read(&mut self) -> Result<Option<Piece>, StateDiskError> {
         while let Some(&(log, held)) = self.logs.front() {
             if self.at < held.sequence {
-                let mut frames = match self.centre.frames(log, self.at.next(), FRAMES_BYTES) {
+                match self.next_frames(log, held.sequence) {
                     Err(error @ StateDiskError::Archive(_)) => return self.skip_file(log, error).map(Some),
-                    frames => frames?,
-                };
-                frames.retain(|frame| frame.last() <= held.sequence);
-                if let Some(last) = frames.last() {
-                    self.at = last.last();
-                    return Ok(Some(Piece::Frames(
-                        frames.iter().map(Frame::bytes).cloned().collect(),
-                    )));
+                    Ok(None) => {}
+                    piece => return piece,
                 }
             }
             self.logs.pop_front();
@@ -81,6 +77,21 @@ impl FramePieces {
         }
         let rest = self.summary_bytes.as_mut().filter(|rest| !rest.is_empty());
         Ok(rest.map(|rest| Piece::Summaries(rest.split_to(rest.len().min(FRAMES_BYTES)))))
+    }
+
+    /// Reads the next frames of `log`, up to `end` at most.
+    fn next_frames(&mut self, log: LogId, end: Sequence) -> Result<Option<Piece>, StateDiskError> {
+        let (disk, after) = (self.centre.inner.machine.state_disk(), self.at);
+        let piece = if disk.is_journalling() {
+            let runs;
+            (runs, self.at) = disk.packed_runs(log, (after, end), FRAMES_BYTES)?;
+            Piece::Runs(runs)
+        } else {
+            let frames = disk.some_frames(log, (after, end), FRAMES_BYTES)?;
+            self.at = frames.last().map_or(after, Frame::last);
+            Piece::Frames(frames.iter().map(Frame::bytes).cloned().collect())
+        };
+        Ok((self.at > after).then_some(piece))
     }
 
     /// Goes on after the file that has the next frame. Returns `error` if a restore could not do without that file.
@@ -148,6 +159,7 @@ pub(crate) fn check_whole(mut pieces: impl Iterator<Item = Result<Vec<u8>>>) -> 
 pub(crate) fn frames_in(piece: &[u8]) -> Result<Option<Vec<Bytes>>> {
     Ok(match codec::decode_large(piece)? {
         Piece::Frames(frames) => Some(frames),
+        Piece::Runs(runs) => Some(unpack_all(runs)?.iter().map(Frame::bytes).cloned().collect()),
         Piece::Missing(_) => Some(Vec::new()),
         Piece::Summaries(_) | Piece::Rows(_) | Piece::End { .. } => None,
     })
@@ -198,6 +210,7 @@ mod tests {
             ("0202020000000000", end),
             ("03 0506 00 00x32 07 00x32", Piece::Missing(span)),
             ("040178", Piece::Summaries(Bytes::from_static(b"x"))),
+            ("05010178", Piece::Runs(vec![Bytes::from_static(b"x")])),
         ]);
         let encoded = |piece: Piece| codec::encode_large(&piece).unwrap();
         assert_eq!(missing_in(&encoded(Piece::Missing(span))), Some(span));

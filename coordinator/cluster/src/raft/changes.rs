@@ -5,7 +5,11 @@ use openraft::EntryPayload;
 use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
-use super::{centre::Centre, checksum::Checksum, types::Entry};
+use super::{
+    centre::Centre,
+    checksum::Checksum,
+    types::{Entry, frames_in_entry},
+};
 
 /// The file that exists in the data directory while a backup folder is configured. If it exists at startup, the Raft
 /// log is not purged straight away.
@@ -39,13 +43,7 @@ impl Changes {
 
     /// Returns all frames in the batch's commands, including duplicates and frames that were refused.
     pub(crate) fn into_frames(self) -> impl Iterator<Item = bytes::Bytes> {
-        self.entries.into_iter().flat_map(|entry| match entry.payload {
-            EntryPayload::Normal(state::Stamped {
-                command: state::Command::Frames { frames },
-                ..
-            }) => frames,
-            EntryPayload::Normal(_) | EntryPayload::Blank | EntryPayload::Membership(_) => Vec::new(),
-        })
+        self.entries.into_iter().flat_map(frames_in_entry)
     }
 
     /// Returns whether the batch ended at the last applied entry when it was read.

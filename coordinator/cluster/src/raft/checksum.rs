@@ -1,5 +1,5 @@
-//! A checksum over all rows of the state. It is stored with the last applied index and verified at every startup,
-//! because sled can silently open a damaged file with rows missing. It is independent of row order, so an update costs
+//! A checksum over all rows of the state. It is stored with the last applied index and verified at every startup and
+//! by the scrubber, because sled can silently open a damaged file with rows missing. It is independent of row order, so an update costs
 //! only as much as the rows that change.
 
 use serde::{Deserialize, Serialize};

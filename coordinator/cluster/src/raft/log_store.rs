@@ -12,7 +12,7 @@
 use std::{
     fmt::Debug,
     io,
-    ops::RangeBounds,
+    ops::{ControlFlow, RangeBounds},
     path::Path,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
@@ -22,6 +22,7 @@ use openraft::{
     storage::{LogFlushed, RaftLogStorage},
 };
 
+use bytes::Bytes;
 use daemon::CancellationToken;
 use protocol::ids::CoordinatorId;
 use store::disk::Disk;
@@ -127,6 +128,10 @@ impl LogStore {
     ) -> Result<Vec<Entry>, WalError> {
         let found = self.lock().find(range, bytes_max);
         found.read()
+    }
+
+    pub(super) fn visit_frames(&self, visit: &mut dyn FnMut(Bytes) -> ControlFlow<()>) {
+        self.lock().visit_frames(visit);
     }
 
     fn lock(&self) -> MutexGuard<'_, Wal> {

@@ -171,6 +171,12 @@ pub(super) enum PeerRequest {
     /// Requests part of the list of the receiver's lost archive files, with its summaries of evicted frames, starting at
     /// this byte offset. Since [`LOSS_SINCE`].
     Loss(u32) = 20,
+    /// Like [`Self::Frames`], but each item of the answer is a packed run of frames. It is sent only once the journal has
+    /// begun, so the receiver knows it.
+    Runs {
+        log: LogId,
+        after: Sequence,
+    } = 21,
 }
 
 #[numbered]
@@ -212,7 +218,7 @@ pub(super) enum PeerResponse {
     NotLeader(Option<CoordinatorId>) = 5,
     /// The receiver accepted the proposal but does not know its outcome. It may be applied now, later or never.
     Uncertain(String) = 6,
-    /// Consecutive frames. Empty when the receiver has no more.
+    /// Consecutive frames, or packed runs of them. Empty when the receiver has no more.
     Frames(Vec<Bytes>) = 7,
     Sessions(Vec<NodeSession>) = 8,
     /// The admission or membership change succeeded.

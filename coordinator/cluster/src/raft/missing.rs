@@ -67,11 +67,8 @@ impl Centre {
     pub(crate) fn can_read(&self, span: &Span) -> bool {
         let disk = self.inner.machine.state_disk();
         disk.frames_from(span.log, span.after.sequence.next())
-            .is_ok_and(|frames| {
-                frames
-                    .map_while(Result::ok)
-                    .any(|frame| frame.last() >= span.end.sequence)
-            })
+            .map_while(Result::ok)
+            .any(|frame| frame.last() >= span.end.sequence)
     }
 
     /// Marks the archive's deleted files as damaged now, and not only at the scrubber's next look. Blocks.

@@ -12,6 +12,10 @@ use super::centre::Centre;
 /// [`super::RaftSettings::held_bytes_max`].
 const FREE_SPACE_DIVISOR: u64 = 4;
 
+/// The most bytes of entries that stay if no reader needs them. A backlog's entries are so large that the usual number of
+/// them would take five times as much, and each start reads them all.
+const UNNEEDED_BYTES_MAX: u64 = 128 << 20;
+
 /// Another member or the continuous backup, which needs the entries after its position.
 #[derive(Debug, Clone, Copy)]
 struct Reader {
@@ -36,14 +40,19 @@ impl Centre {
     pub(super) async fn purge_log(&self) {
         let Self { inner } = self;
         let progress = self.progress();
-        let due = progress.snapshot.saturating_sub(inner.settings.entries_kept);
-        if due <= progress.purged {
-            return;
-        }
         let bytes_max = (inner.own.disk.free_bytes() / FREE_SPACE_DIVISOR).min(inner.settings.held_bytes_max);
         let log = inner.files.log.clone();
-        let reach = daemon::blocking::spawn(move || log.reach_back(progress.purged, bytes_max));
-        let Ok(reach) = reach.await else { return };
+        let reach_back =
+            move || [bytes_max, UNNEEDED_BYTES_MAX].map(|bytes| log.reach_back(progress.purged, bytes));
+        let Ok([reach, too_long_before]) = daemon::blocking::spawn(reach_back).await else {
+            return;
+        };
+        if too_long_before > progress.snapshot {
+            // A snapshot copies nothing. This fails only when Raft has shut down.
+            let _ = inner.raft.trigger().snapshot().await;
+        }
+        let kept_from = progress.snapshot.saturating_sub(inner.settings.entries_kept);
+        let due = kept_from.max(too_long_before.min(progress.snapshot));
         let readers = self.log_readers();
         let upto = purge_upto(due, reach, &readers);
         if upto <= progress.purged {

@@ -17,6 +17,7 @@ use protocol::{history::History, ids::CoordinatorId, time::Instant};
 
 use super::{
     peer_table::{self, PeerTable},
+    salvage::Salvage,
     settings::RaftSettings,
     start::{LOG_DIRECTORY, STATE_DIRECTORY, StartError},
     state_machine::{EvictionPolicy, Machine},
@@ -44,7 +45,12 @@ pub fn make_alone(
     let (log_dir, state_dir) = (data.join(LOG_DIRECTORY), data.join(STATE_DIRECTORY));
     let mut wal = Wal::open(&log_dir, settings.segment_bytes)?;
     let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
-    let machine = Machine::open(&state_dir, &settings.store, eviction_policy)?;
+    let salvage = Salvage {
+        raft_log: Some(&|visit| wal.visit_frames(visit)),
+        backup: None,
+        is_alone: true,
+    };
+    let machine = Machine::open(&state_dir, &settings.store, eviction_policy, salvage)?;
     let applied = machine.last_applied();
     if applied.is_none() || wal.purged() > applied {
         return Err(StartError::Wiped(state_dir));
@@ -99,7 +105,7 @@ fn registered_after(wal: &Wal, applied: u64) -> Result<Vec<CoordinatorId>, Start
 pub fn stored_cluster(data: &Path, settings: &RaftSettings) -> Result<state::Cluster, StartError> {
     let state_dir = data.join(STATE_DIRECTORY);
     let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
-    let machine = Machine::open(&state_dir, &settings.store, eviction_policy)?;
+    let machine = Machine::open(&state_dir, &settings.store, eviction_policy, Salvage::default())?;
     machine
         .read(|state| state.cluster().cloned())
         .ok_or(StartError::Wiped(state_dir))

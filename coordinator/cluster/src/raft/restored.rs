@@ -20,10 +20,11 @@ use super::{
     backup::Piece,
     changes::Changes,
     missing::sittings_in,
+    salvage::Salvage,
     settings::RaftSettings,
     snapshot::Spool,
     start::{STATE_DIRECTORY, set_mark},
-    state_disk::{Span, StateDisk},
+    state_disk::{ARCHIVE_DIRECTORY, CheckedRuns, Span, StateDisk},
     state_machine::{EvictionPolicy, Machine},
 };
 
@@ -72,11 +73,26 @@ impl Logs {
         Ok(disk.put_frames(&frames)?)
     }
 
+    fn add_runs(&mut self, disk: &StateDisk, runs: Vec<Bytes>) -> Result<()> {
+        let checked = CheckedRuns::new(runs, |log| self.ends.get(&log).copied().unwrap_or_default());
+        let checked = checked.map_err(|error| anyhow::anyhow!("{error}; take another backup"))?;
+        self.ends.insert(checked.log, checked.end);
+        disk.put_runs(&checked)?;
+        seal_full_journals(disk)
+    }
+
     fn skip(&mut self, disk: &StateDisk, span: Span) -> Result<()> {
         self.ends.insert(span.log, span.end);
         self.missing.push(span);
         disk.put_missing(span, Instant(SystemClock.wall_ms()))
     }
+}
+
+/// Does the archiver's work, so that the journals of many years are not all indexed at once.
+fn seal_full_journals(disk: &StateDisk) -> Result<()> {
+    disk.full_journals()
+        .into_iter()
+        .try_for_each(|segment| disk.seal(segment))
 }
 
 /// Restores a backup's pieces into a data directory that has no state yet. Blocks.
@@ -90,12 +106,11 @@ pub fn take_back(
 
 /// Deletes what a failed restore has written.
 pub(crate) fn discard_state(data: &Path) -> std::io::Result<()> {
-    let state = data.join(STATE_DIRECTORY);
-    if state.exists() {
-        std::fs::remove_dir_all(state)
-    } else {
-        Ok(())
-    }
+    let written = [STATE_DIRECTORY, ARCHIVE_DIRECTORY].map(|name| data.join(name));
+    written
+        .iter()
+        .filter(|dir| dir.exists())
+        .try_for_each(std::fs::remove_dir_all)
 }
 
 /// Like [`take_back`], and then applies the `changes` that followed the backup. Their batches may overlap, but must
@@ -107,13 +122,19 @@ pub(crate) fn take_back_with_changes(
     changes: impl Iterator<Item = Changes>,
 ) -> Result<Restored> {
     let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
-    let machine = Machine::open(&data.join(STATE_DIRECTORY), &settings.store, eviction_policy)?;
+    let machine = Machine::open(
+        &data.join(STATE_DIRECTORY),
+        &settings.store,
+        eviction_policy,
+        Salvage::default(),
+    )?;
     let (mut logs, mut summaries, mut rows) = (Logs::default(), Vec::new(), Spool::new(data));
     for piece in pieces {
         match codec::decode_large(&piece?)
             .context("a later version made this backup; restore it with that")?
         {
             Piece::Frames(frames) => logs.add(machine.state_disk(), frames)?,
+            Piece::Runs(runs) => logs.add_runs(machine.state_disk(), runs)?,
             Piece::Missing(span) => logs.skip(machine.state_disk(), span)?,
             Piece::Summaries(bytes) => summaries.extend_from_slice(&bytes),
             Piece::Rows(bytes) => rows
@@ -173,6 +194,7 @@ fn replay(
         if count % EVICT_EVERY_BATCHES == 0 {
             machine.evict_unused()?;
             machine.evict_pages(0);
+            seal_full_journals(machine.state_disk())?;
         }
     }
     Ok((made, warning))

@@ -5,9 +5,8 @@ use std::{sync::Arc, time::Duration};
 
 use link::{Connection, FramedStream, StreamError};
 use protocol::{
-    frame::Frame,
     ids::{CoordinatorId, LogId},
-    watermark::{Continuity, Watermark},
+    watermark::Watermark,
 };
 use state::State;
 use tokio::{
@@ -18,13 +17,13 @@ use tokio::{
 
 use super::{
     centre::Centre,
-    message::{
-        Append, FRAMES_BYTES, PeerRequest, PeerResponse, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer,
-    },
+    fetch::fetch_log,
+    message::{Append, PeerRequest, PeerResponse, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer},
     missing::Losses,
     peer_heartbeat::HeartbeatSource,
     peers::PEER_MESSAGE_BYTES_MAX,
     snapshot::{IN_MEMORY_BYTES_MAX, Spool},
+    state_disk::{JOURNAL_LEVEL, StateDiskError},
     target::TRANSFER_SILENCE,
     types::{Snapshot, SnapshotMeta, Vote},
 };
@@ -116,7 +115,8 @@ async fn answer(
         PeerRequest::Places => PeerResponse::Places(centre.inner.others.live_peers()),
         PeerRequest::Propose { by, command } => centre.propose_for_another(&by, vec![command]).await.alone(),
         PeerRequest::ProposeAll { by, commands } => centre.propose_for_another(&by, commands).await,
-        PeerRequest::Frames { log, from } => frames(centre.clone(), log, from).await,
+        PeerRequest::Frames { log, from } => read(centre, move |own| own.frames_for_peer(log, from)).await,
+        PeerRequest::Runs { log, after } => read(centre, move |own| own.runs_for_peer(log, after)).await,
         PeerRequest::Storage => PeerResponse::Storage(centre.storage_report().into()),
         PeerRequest::StorageReport => PeerResponse::StorageReport(centre.storage_report()),
         PeerRequest::Loss(offset) => centre.loss_part(offset).await,
@@ -148,12 +148,14 @@ fn failed(error: impl std::fmt::Display) -> PeerResponse {
     PeerResponse::Failed(error.to_string())
 }
 
-async fn frames(centre: Centre, log: LogId, from: protocol::ids::Sequence) -> PeerResponse {
-    match daemon::blocking::spawn(move || centre.frames(log, from, FRAMES_BYTES)).await {
-        Ok(Ok(frames)) => PeerResponse::Frames(frames.iter().map(|frame| frame.bytes().clone()).collect()),
-        Ok(Err(error)) => failed(error),
-        Err(error) => failed(error),
-    }
+/// Answers a request that reads frames from the disk.
+async fn read(
+    centre: &Centre,
+    answer: impl FnOnce(&Centre) -> Result<PeerResponse, StateDiskError> + Send + 'static,
+) -> PeerResponse {
+    let centre = centre.clone();
+    let answered = daemon::blocking::spawn(move || answer(&centre)).await;
+    answered.map_or_else(failed, |answer| answer.unwrap_or_else(failed))
 }
 
 async fn append(centre: &Centre, entries: Append) -> PeerResponse {
@@ -239,15 +241,14 @@ async fn receive(centre: &Centre, bytes: u64, stream: &mut FramedStream) -> anyh
     Ok(spool)
 }
 
-/// Returns the logs and watermarks in a snapshot. It also verifies all rows against their checksum, because a failed
-/// install would shut Raft down. Blocks.
-fn logs_of(spool: &mut Spool) -> anyhow::Result<Vec<(LogId, Watermark)>> {
+/// Returns the feature level, the logs and their watermarks in a snapshot. It also verifies all rows against their
+/// checksum, because a failed install would shut Raft down. Blocks.
+fn logs_of(spool: &mut Spool) -> anyhow::Result<(u16, Vec<(LogId, Watermark)>)> {
     let resident = spool
         .rows()?
         .filter(|row| row.as_ref().map_or(true, |(key, _)| state::is_resident(key)));
-    Ok(State::restore(resident.collect::<Result<Vec<_>, _>>()?)?
-        .watermarks()
-        .collect())
+    let state = State::restore(resident.collect::<Result<Vec<_>, _>>()?)?;
+    Ok((state.level(), state.watermarks().collect()))
 }
 
 async fn install(
@@ -258,11 +259,15 @@ async fn install(
 ) -> Result<Vote, String> {
     let decoded = daemon::blocking::spawn(move || (logs_of(&mut spool), spool));
     let (logs, spool) = decoded.await.map_err(|error| error.to_string())?;
-    let logs = logs.map_err(|error| error.to_string())?;
+    let (level, logs) = logs.map_err(|error| error.to_string())?;
+    if level >= JOURNAL_LEVEL {
+        centre.inner.machine.state_disk().begin_journalling();
+    }
     let holders = holders(centre.id(), sender, &offer.meta);
     let (mut fetched, mut losses) = (0, Losses::new(centre, &holders, &logs));
-    for (log, held) in &logs {
-        fetched += fetch(centre, &holders, &mut losses, *log, *held).await?;
+    for log in &logs {
+        let more = fetch_log(centre, &holders, &mut losses, *log).await;
+        fetched += more.map_err(|error| error.to_string())?;
     }
     losses.take_summaries().await.map_err(|error| error.to_string())?;
     let entry = offer.meta.last_log_id.map_or(0, |entry| entry.index);
@@ -288,88 +293,4 @@ fn holders(own: CoordinatorId, sender: CoordinatorId, meta: &SnapshotMeta) -> Ve
         .collect();
     holders.sort_by_key(|(id, _)| *id != sender);
     holders
-}
-
-/// Fetches the frames of `log` that are missing locally, up to `upto`, and returns how many it fetched. Each batch is
-/// stored durably, so an interrupted fetch resumes where it stopped. It skips an archive file that nobody gives, if a
-/// holder reports it as lost.
-async fn fetch(
-    centre: &Centre,
-    holders: &[(CoordinatorId, String)],
-    losses: &mut Losses<'_>,
-    log: LogId,
-    upto: Watermark,
-) -> Result<u64, String> {
-    let mut at = centre
-        .inner
-        .machine
-        .state_disk()
-        .frames_end(log)
-        .map_err(|error| error.to_string())?;
-    let mut fetched = 0;
-    while at.sequence < upto.sequence {
-        let mut why = "the snapshot names nobody who has them".to_owned();
-        let mut frames = Vec::new();
-        for (id, address) in holders {
-            match fetch_some(centre, *id, address, log, at).await {
-                Ok(some) => {
-                    frames = some;
-                    break;
-                }
-                Err(error) => why = error,
-            }
-        }
-        let Some(last) = frames.last() else {
-            let skipped = losses.skip(log, at.sequence.next()).await;
-            at = skipped.map_err(|error| error.to_string())?.ok_or_else(|| {
-                format!(
-                    "the frames of log {log} after {} cannot be had: {why}",
-                    at.sequence
-                )
-            })?;
-            continue;
-        };
-        at = Watermark::after(last);
-        fetched += frames.len() as u64;
-        let state_disk = centre.inner.machine.state_disk().clone();
-        daemon::blocking::spawn(move || state_disk.put_frames(&frames))
-            .await
-            .map_err(|error| error.to_string())?
-            .map_err(|error| error.to_string())?;
-    }
-    Ok(fetched)
-}
-
-/// Fetches at least one frame that follows the watermark `at` from coordinator `from`, and verifies the hash chain.
-pub(super) async fn fetch_some(
-    centre: &Centre,
-    from: CoordinatorId,
-    address: &str,
-    log: LogId,
-    mut at: Watermark,
-) -> Result<Vec<Frame>, String> {
-    let ask = PeerRequest::Frames {
-        log,
-        from: at.sequence.next(),
-    };
-    let answer = centre
-        .inner
-        .peers
-        .transfer(from, address, &ask, TRANSFER_SILENCE)
-        .await;
-    let bytes = match answer.map_err(|error| error.to_string())? {
-        PeerResponse::Frames(bytes) if !bytes.is_empty() => bytes,
-        PeerResponse::Failed(why) => return Err(why),
-        _ => return Err(format!("coordinator {from} does not hold them")),
-    };
-    let mut frames = Vec::with_capacity(bytes.len());
-    for bytes in bytes {
-        let frame = Frame::parse(bytes).map_err(|error| error.to_string())?;
-        if frame.log() != log || at.continuity(&frame) != Continuity::Next {
-            return Err(format!("coordinator {from} gave frames that do not follow"));
-        }
-        at = Watermark::after(&frame);
-        frames.push(frame);
-    }
-    Ok(frames)
 }

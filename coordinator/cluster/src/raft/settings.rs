@@ -20,7 +20,8 @@ pub struct RaftSettings {
     pub election_max_ms: u64,
     /// The number of entries after which a snapshot is taken and the log before it is purged. Default 2000.
     pub snapshot_after_entries: u64,
-    /// The number of entries kept although a snapshot covers them, even if nobody is known to need them. Default 500.
+    /// The number of entries kept although a snapshot covers them, even if nobody is known to need them. Large ones are
+    /// purged sooner, once the log exceeds 128 MiB. Default 500.
     pub entries_kept: u64,
     /// The most bytes of entries that are held for a member or the backup that lacks them, but never more than a quarter
     /// of the free disk space. Beyond that, the member needs a snapshot and the backup a full backup. Each startup reads
@@ -34,8 +35,8 @@ pub struct RaftSettings {
     /// The maximum number of proposals in flight. Further proposals are refused as "busy". Default 256.
     pub proposals_max: usize,
     /// How long after its end a sitting is evicted, unless its exam is closed sooner. Its answers are then no longer
-    /// kept in memory, but read from the disk on demand. Frames also stay in the database for this long after they are
-    /// archived. Default 12 hours.
+    /// kept in memory, but read from the disk on demand. Frames from before the journal also stay in the database for this
+    /// long after they are archived. Default 12 hours.
     ///
     /// A negative value evicts a sitting before its end. Tests use that to check that no behaviour depends on eviction.
     pub rest_after_ms: i64,

@@ -2,12 +2,12 @@
 //!
 //! If the stored data is damaged, or the state was wiped, the coordinator starts empty and replicates everything from
 //! its peers. They also tell it how far the cluster had come ([`super::rollback_guard`]). If it knows no peers, it
-//! refuses to start, because nobody has the lost data. A wiped log alone is tolerated. A marker file beside the log
+//! refuses to start, because nobody has the lost data. Damaged frames are [salvaged](super::salvage) first. A wiped log alone is tolerated. A marker file beside the log
 //! records that a log once existed.
 
 use std::{
+    collections::BTreeSet,
     fs, io,
-    panic::resume_unwind,
     path::{Path, PathBuf},
     sync::{Arc, Mutex, OnceLock, RwLock},
     thread,
@@ -30,6 +30,7 @@ use super::{
     peer_table::PeerTable,
     peers::Peers,
     rollback_guard::{Floor, RollbackGuard},
+    salvage::{FrameSource, Salvage},
     settings::{RaftSettings, RaftSettingsError},
     state_machine::{EvictionPolicy, Machine},
     types::Raft,
@@ -134,6 +135,8 @@ pub struct Start {
     pub clock: Arc<dyn Clock>,
     /// The disk that holds `data`.
     pub disk: Disk,
+    /// The frames on the backup's drive, which are read only if frames of an open exam are damaged.
+    pub backup: Arc<FrameSource<'static>>,
 }
 
 /// Opens the log and the state, and starts Raft. Call [`crate::accept::spawn`] afterwards, or no peer's request is
@@ -152,7 +155,7 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
         start.settings.clone(),
         start.disk.clone(),
         EvictionPolicy::new(start.clock.clone(), &start.settings),
-        !seeds.is_empty(),
+        (!seeds.is_empty(), start.backup.clone()),
     )
     .await?;
     let lost = opened.lost.clone();
@@ -160,10 +163,12 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     for member in centre.members().into_iter().filter(|member| member.id != id) {
         centre.inner.peers.greet(member.id, &member.link_address);
     }
+    centre.note_rewound();
     tasks.spawn("raft", supervise_raft(centre.clone(), data, tasks.clone()));
     run_until_stopped(tasks, "rest", centre.clone().evict_periodically());
     run_until_stopped(tasks, "archiver", centre.clone().archive_periodically());
-    run_until_stopped(tasks, "scrubber", centre.clone().scrub_archive());
+    run_until_stopped(tasks, "sealer", centre.clone().seal_periodically());
+    run_until_stopped(tasks, "scrubber", centre.clone().scrub());
     run_until_stopped(tasks, "storage-reports", centre.clone().poll_storage_reports());
     run_until_stopped(
         tasks,
@@ -266,6 +271,22 @@ fn run_until_stopped(tasks: &Tasks, name: &str, task: impl Future<Output = ()> +
 }
 
 impl Centre {
+    fn note_rewound(&self) {
+        let nodes: BTreeSet<_> = self
+            .inner
+            .machine
+            .rewound()
+            .iter()
+            .map(|log| log.node.to_string())
+            .collect();
+        if !nodes.is_empty() {
+            self.note(format!(
+                "the main server's files lacked answers of exam servers {} when it started, so those deliver them again. Close an exam only once they are connected and `parikshactl sitting reconcile` balances. Unless the files were a copy, check the disk",
+                Vec::from_iter(nodes).join(", ")
+            ));
+        }
+    }
+
     /// Initialises the cluster with this coordinator as its only member. Does nothing if Raft is already initialised.
     async fn found(&self, link_address: &str) -> Result<(), StartError> {
         let raft = &self.inner.raft;
@@ -297,7 +318,7 @@ async fn open(
     settings: RaftSettings,
     disk: Disk,
     eviction_policy: EvictionPolicy,
-    has_seeds: bool,
+    (has_seeds, backup): (bool, Arc<FrameSource<'static>>),
 ) -> Result<Opened, StartError> {
     let opening = daemon::blocking::spawn(move || {
         let io = |source| StartError::Io {
@@ -308,7 +329,14 @@ async fn open(
         let others = PeerTable::open(&data).map_err(io)?;
         let is_new = !has_begun(&data);
         let others_have_it = has_seeds || others.addresses().iter().any(|(other, _)| *other != id);
-        let (stores, lost) = match open_stores(id, &data, &settings, &eviction_policy, is_new) {
+        let salvage = Salvage {
+            raft_log: None,
+            backup: Some(&*backup),
+            is_alone: !others_have_it,
+        };
+        let open =
+            |may_be_empty| open_stores((id, &data), &settings, &eviction_policy, salvage, may_be_empty);
+        let (stores, lost) = match open(is_new) {
             Err(error) if error.is_caused_by_data() && others_have_it => {
                 let aside = set_aside(&data).map_err(io)?;
                 let lost = format!(
@@ -316,10 +344,7 @@ async fn open(
                     error.in_short(),
                     aside.display()
                 );
-                (
-                    open_stores(id, &data, &settings, &eviction_policy, true)?,
-                    Some(lost),
-                )
+                (open(true)?, Some(lost))
             }
             stores => (stores?, None),
         };
@@ -344,19 +369,30 @@ async fn open(
 }
 
 fn open_stores(
-    id: CoordinatorId,
-    data: &Path,
+    (id, data): (CoordinatorId, &Path),
     settings: &RaftSettings,
     eviction_policy: &EvictionPolicy,
+    salvage: Salvage<'_>,
     may_be_empty: bool,
 ) -> Result<(LogStore, Machine), StartError> {
     let (log_dir, state_dir) = (data.join(LOG_DIRECTORY), data.join(STATE_DIRECTORY));
-    let (log, machine) = thread::scope(|scope| {
-        let log = scope.spawn(|| LogStore::open(id, &log_dir, settings.segment_bytes));
-        let machine = Machine::open(&state_dir, &settings.store, eviction_policy.clone());
-        (log.join().unwrap_or_else(|panic| resume_unwind(panic)), machine)
+    let (log, open_log) = (OnceLock::new(), || {
+        LogStore::open(id, &log_dir, settings.segment_bytes)
     });
-    let (log, machine) = (log?, machine?);
+    let raft_log = |visit: &mut dyn FnMut(_) -> _| {
+        if let Ok(log) = log.get_or_init(open_log) {
+            log.visit_frames(visit);
+        }
+    };
+    let machine = thread::scope(|scope| {
+        scope.spawn(|| log.get_or_init(open_log));
+        let salvage = Salvage {
+            raft_log: Some(&raft_log),
+            ..salvage
+        };
+        Machine::open(&state_dir, &settings.store, eviction_policy.clone(), salvage)
+    });
+    let (log, machine) = (log.into_inner().unwrap_or_else(open_log)?, machine?);
     // Losing only the log is tolerated: the state has every entry applied here, and the rollback guard compensates for
     // the lost Raft vote.
     if log.is_empty() && machine.last_applied().is_none() && !may_be_empty {

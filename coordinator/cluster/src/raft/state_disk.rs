@@ -1,16 +1,19 @@
-//! Persists the state machine: rows, frames and the last applied entry, in one durable store. The state machine calls
-//! it on blocking threads. It does not interpret the rows.
+//! Persists the state machine: rows and the last applied entry in a database, and frames in files beside it
+//! (`docs/decisions/0063-frames-lie-in-files.md`). The state machine calls it on blocking threads. It does not interpret
+//! the rows.
 //!
 //! | key | value |
 //! |---|---|
 //! | `m` | [`Manifest`] |
 //! | `r` generation, row key, part | a row, split into parts because the store limits a value's size; part 0 begins with the number of parts |
 //! | `k` generation, pack's name, part | neighbouring rows in one pack ([`pack`]), also in parts |
-//! | `f` node, incarnation, first sequence | one frame, or a run of frames ([`run`]), with their bytes unchanged |
+//! | `f` node, incarnation, first sequence | a run of frames ([`run`]) that was stored before the journal began |
+//! | `j` segment, part | the members of a sealed segment, or none while it is a journal ([`segments`]) |
 //! | `z` node, incarnation | the summary of the log's evicted frames ([`evicted`]) |
-//! | `a` node, incarnation, last sequence | the catalogue entry of an archive file ([`archive`]) |
+//! | `a` node, incarnation, last sequence | the catalogue entry of a member that has a file of its own ([`archive`]) |
 //! | `g` | the number of bytes moved to the archive since the last [`compaction`] |
 //! | `s` set of scores | the checksum of the set's rows ([`sets`]) |
+//! | `u` table's tag | the checksum of a paged table's rows ([`directories`]) |
 //! | `t` sitting, part | the tally of an evicted sitting ([`evicted`]) |
 //! | `n` note's number | a note from a node's log that belongs to no candidate |
 //!
@@ -18,18 +21,28 @@
 //! manifest. So a crash midway leaves the old state intact. Frames never change, and those in another coordinator's
 //! state are already committed, so they may be stored before the rows that refer to them.
 
+mod appending;
 mod archive;
 mod archive_file;
 mod archiving;
 mod compaction;
+mod directories;
 mod evicted;
 mod frame_reader;
 mod frames;
+mod held;
+mod holes;
+mod journal;
 mod missing;
 mod pack;
+mod packed;
+mod repair;
 mod rows;
 mod run;
+mod sealing;
+mod segments;
 mod sets;
+mod start_rows;
 #[cfg(test)]
 mod tests;
 mod view;
@@ -38,7 +51,7 @@ use std::{
     collections::BTreeMap,
     io,
     path::Path,
-    sync::{Arc, Mutex},
+    sync::{Arc, Mutex, atomic::AtomicBool},
 };
 
 use bytes::Bytes;
@@ -46,6 +59,7 @@ use protocol::{
     codec::{self, CodecError},
     frame::{Frame, FrameError},
     ids::{LogId, Sequence},
+    watermark::Watermark,
 };
 use serde::{Deserialize, Serialize};
 use state::StoredRow;
@@ -54,13 +68,19 @@ use store::{
     durable::{Batch, Durable},
 };
 
-pub(crate) use self::archive_file::Span;
 pub(super) use self::{
+    appending::JOURNAL_LEVEL,
     archive::{Archive, ArchiveEntry},
+    directories::TableSums,
     missing::Summaries,
+    packed::{CheckedRuns, unpack_all},
     view::View,
 };
-use self::{rows::Kind, view::Views};
+pub(crate) use self::{
+    archive_file::Span,
+    repair::{ArchiveRepair, FileKey},
+};
+use self::{journal::Journals, rows::Kind, view::Views};
 use super::{
     checksum::Checksum,
     types::{EntryId, Membership},
@@ -84,6 +104,8 @@ const EVICTED: u8 = b'z';
 const SET: u8 = b's';
 const NOTE: u8 = b'n';
 const TALLY: u8 = b't';
+const SEGMENT: u8 = b'j';
+const TABLE_SUM: u8 = b'u';
 
 #[derive(Debug, thiserror::Error)]
 pub enum StateDiskError {
@@ -101,8 +123,8 @@ pub enum StateDiskError {
         "the archive file {0} is damaged or missing; start the main server's other machines, or connect a drive with an earlier backup and name it as the backup's folder; then try again"
     )]
     Archive(std::path::PathBuf),
-    /// Renaming or deleting a directory failed during compaction.
-    #[error("{0}: {1}; check that this user may write there")]
+    /// A journal cannot be read or written, or a directory cannot be renamed or deleted.
+    #[error("{0}: {1}; check the disk, that it has room and that this user may write there")]
     Io(std::path::PathBuf, io::Error),
     #[error(transparent)]
     Codec(#[from] CodecError),
@@ -135,19 +157,33 @@ pub(super) struct Manifest {
 pub(super) struct StateDisk {
     store: Durable,
     pub(super) archive: Archive,
+    journals: Arc<Journals>,
+    is_journalling: Arc<AtomicBool>,
+    /// The furthest watermark that each log is known to have had stored.
+    log_ends: Arc<Mutex<BTreeMap<LogId, Watermark>>>,
+    rewriting: Arc<Mutex<()>>,
+    has_repaired: Arc<AtomicBool>,
+    /// The checksum for which each table's stored directory was made.
+    directories: Arc<Mutex<TableSums>>,
     views: Arc<Views>,
-    /// An upper bound on the frame sequences that are stored or in a pending batch, for each log written since the
+    /// An upper bound on the frame sequences that are in the database or in a pending batch, for each log written since the
     /// store was opened.
     frame_bounds: Arc<Mutex<BTreeMap<LogId, Sequence>>>,
 }
 
 impl StateDisk {
     /// Opens the store, and removes the remains of an interrupted snapshot install. It also groups into packs any rows
-    /// that an earlier version stored individually.
+    /// that an earlier version stored individually. Call [`Self::settle`] before any frame is stored.
     pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<(Self, Manifest), StateDiskError> {
         let state_disk = Self {
             store: compaction::open(dir, settings)?,
             archive: Archive::new(dir.with_file_name(ARCHIVE_DIRECTORY)),
+            journals: Arc::default(),
+            is_journalling: Arc::default(),
+            log_ends: Arc::default(),
+            rewriting: Arc::default(),
+            has_repaired: Arc::default(),
+            directories: Arc::default(),
             views: Arc::default(),
             frame_bounds: Arc::default(),
         };
@@ -157,14 +193,17 @@ impl StateDisk {
             }
             None => Manifest::default(),
         };
+        let journals = state_disk.load_segments()?;
+        // A member that was repaired has a file of its own, whose entry replaces the segment's.
         state_disk.load_catalogue()?;
+        state_disk.load_journals(journals)?;
         state_disk.remove_other_generations(&manifest)?;
         state_disk.gather_packs(manifest.generation)?;
         Ok((state_disk, manifest))
     }
 
-    /// Writes changed rows, new frames and the manifest in one commit, and updates the manifest's checksum. A row's
-    /// value of `None` deletes it.
+    /// Stores new frames, and then changed rows and the manifest in one commit. It updates the manifest's checksum. A
+    /// row's value of `None` deletes it.
     pub(super) fn write(
         &self,
         manifest: &mut Manifest,
@@ -206,15 +245,6 @@ impl StateDisk {
 
     pub(super) fn dir(&self) -> &Path {
         self.store.dir()
-    }
-
-    pub(super) fn is_deleted(&self) -> bool {
-        self.store.is_deleted()
-    }
-
-    /// Recreates the store's files after somebody has deleted them. The store must be reopened before the next write.
-    pub(super) fn put_back(&self) -> io::Result<()> {
-        self.store.put_back()
     }
 
     pub(super) fn remove_other_generations(&self, manifest: &Manifest) -> Result<(), StateDiskError> {

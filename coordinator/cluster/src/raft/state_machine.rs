@@ -1,11 +1,12 @@
 //! Implements openraft's state machine over the in-memory state and its store. Entries are applied in order, first in
-//! memory. They are acknowledged once their rows, their frames and the last applied entry are on the disk, in one
-//! commit. A restart reads the rows and folds the frames again, except the frames of exams that are over
+//! memory. They are acknowledged once their frames are on the disk, and after them their rows with the last applied
+//! entry. A restart reads the rows and folds the frames again, except the frames of exams that are over
 //! ([`eviction`]).
 
 mod eviction;
 mod page_source;
 mod prefetch;
+mod row_upkeep;
 mod snapshots;
 
 use std::{
@@ -30,13 +31,14 @@ pub use self::eviction::{LoadedScores, LoadedSitting};
 use self::page_source::{Failure, page_source};
 pub(super) use self::{eviction::EvictionPolicy, snapshots::OpenSnapshot};
 use super::{
-    restore::restore,
+    restore::{fold_frames, read_rows},
+    salvage::Salvage,
     snapshot::Spool,
     types::{
         Applied, Entry, EntryId, Membership, Snapshot, SnapshotMeta, StorageError, StorageIoError, TypeConfig,
     },
 };
-use crate::raft::state_disk::{COMMIT_BYTES, Manifest, StateDisk, StateDiskError};
+use crate::raft::state_disk::{COMMIT_BYTES, JOURNAL_LEVEL, Manifest, StateDisk, StateDiskError};
 
 /// The maximum number of recent alarms kept in memory, as raised while this process applied entries. `State` stores its
 /// own alarms separately.
@@ -72,6 +74,8 @@ struct Core {
     /// Held while a sitting is loaded, while sittings are evicted, and while the state is replaced. Lock it before
     /// `manifest`.
     eviction_lock: Mutex<()>,
+    /// The logs that were [rewound](super::salvage) when the store was opened.
+    rewound: Vec<LogId>,
 }
 
 impl Machine {
@@ -80,11 +84,21 @@ impl Machine {
         dir: &Path,
         settings: &store::Settings,
         eviction_policy: EvictionPolicy,
+        salvage: Salvage<'_>,
     ) -> Result<Self, StateDiskError> {
-        let (state_disk, manifest) = StateDisk::open(dir, settings)?;
+        let (state_disk, mut manifest) = StateDisk::open(dir, settings)?;
         let failure = Failure::default();
         let source = page_source(&state_disk, &manifest, &failure);
-        let state = restore(&state_disk, &manifest, &source, eviction_policy.before())?;
+        let (mut state, mut rewound) = (read_rows(&state_disk, &manifest, &source)?, Vec::new());
+        state_disk.settle(&state.watermarks().collect())?;
+        match fold_frames(&state_disk, &mut state, eviction_policy.before()) {
+            Err(StateDiskError::Archive(path)) => {
+                let salvaged = salvage.run(&state_disk, &mut manifest, &mut state);
+                rewound = salvaged.map_err(|error| StateDiskError::Io(path, std::io::Error::other(error)))?;
+                fold_frames(&state_disk, &mut state, eviction_policy.before())?;
+            }
+            folded => folded?,
+        }
         let (applied, _) = watch::channel(manifest.applied.map_or(0, |entry| entry.index));
         Ok(Self {
             core: Arc::new(Core {
@@ -100,8 +114,13 @@ impl Machine {
                 eviction_policy,
                 wanted: Mutex::default(),
                 eviction_lock: Mutex::default(),
+                rewound,
             }),
         })
+    }
+
+    pub(super) fn rewound(&self) -> &[LogId] {
+        &self.core.rewound
     }
 
     /// Makes each later write wait for free space on `disk`, because a failed write would stop the state machine.
@@ -178,22 +197,8 @@ impl Machine {
         max_bytes: usize,
     ) -> Result<Vec<Frame>, StateDiskError> {
         let held = self.read(|state| state.watermark(&log).sequence);
-        let mut frames = Vec::new();
-        let mut bytes = 0;
-        for frame in self.core.state_disk.frames_from(log, from)? {
-            let frame = match frame {
-                // Return the frames read so far. The caller may need nothing from the damaged file, as when two
-                // coordinators repair each other.
-                Err(StateDiskError::Archive(_)) if !frames.is_empty() => break,
-                frame => frame?,
-            };
-            bytes += frame.bytes().len();
-            if frame.last() > held || (bytes > max_bytes && !frames.is_empty()) {
-                break;
-            }
-            frames.push(frame);
-        }
-        Ok(frames)
+        let after = Sequence(from.0.saturating_sub(1));
+        self.core.state_disk.some_frames(log, (after, held), max_bytes)
     }
 
     pub(super) fn manifest(&self) -> MutexGuard<'_, Manifest> {
@@ -250,6 +255,9 @@ impl Machine {
 
     fn commit(&self, manifest: &mut Manifest, pending: &mut Pending) -> Result<(), StateDiskError> {
         self.has_room()?;
+        if self.read(State::level) >= JOURNAL_LEVEL {
+            self.core.state_disk.begin_journalling();
+        }
         self.core
             .state_disk
             .write(manifest, &pending.rows, &pending.frames)?;

@@ -3,9 +3,11 @@
 mod absence;
 mod archive;
 pub(crate) mod cluster;
+mod directories;
 mod eviction;
 mod golden;
 mod images;
+mod journal;
 mod members;
 pub(crate) mod past_exam;
 mod relay;

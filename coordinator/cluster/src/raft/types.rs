@@ -30,3 +30,14 @@ pub(super) type SnapshotMeta = openraft::SnapshotMeta<u64, BasicNode>;
 pub(super) type Snapshot = openraft::Snapshot<TypeConfig>;
 pub(super) type StorageError = openraft::StorageError<u64>;
 pub(super) type StorageIoError = openraft::StorageIOError<u64>;
+
+/// Returns the frames that an entry delivers, including duplicates and frames that were refused.
+pub(super) fn frames_in_entry(entry: Entry) -> Vec<bytes::Bytes> {
+    match entry.payload {
+        openraft::EntryPayload::Normal(Stamped {
+            command: state::Command::Frames { frames },
+            ..
+        }) => frames,
+        _ => Vec::new(),
+    }
+}

@@ -190,16 +190,6 @@ impl State {
         self.attempts.load(sitting, attempts);
     }
 
-    /// Marks a log's prefix as evicted, so that its frames are not replayed again. Call it after [`Self::restore`].
-    pub fn resume_after_evicted(&mut self, log: LogId, evicted: EvictedPrefix) {
-        for sitting in evicted.answered.keys() {
-            if *sitting != AttemptKey::OF_NO_CANDIDATE.sitting {
-                self.attempts.mark_evicted(*sitting);
-            }
-        }
-        self.ledger.folded.insert(log, Folded::after(evicted));
-    }
-
     /// Returns the nodes' incident notes that belong to no candidate.
     pub fn notes(&self) -> BTreeMap<GrantId, String> {
         self.progress(AttemptKey::OF_NO_CANDIDATE)

@@ -1,15 +1,15 @@
 //! Converts the state to rows and restores it from rows. Merged attempts are not stored as rows: after
-//! [`State::restore`], pass each log's stored frames in order to [`State::refold`]. [`State::unfolded`] must then be
+//! [`State::restore`], [fold the stored frames again](super::refold). [`State::unfolded`] must then be
 //! empty.
 
 use std::{iter, sync::Arc};
 
 use protocol::{
-    frame::Frame,
     ids::{CandidateId, LogId, Sequence},
     watermark::Watermark,
 };
 
+use super::directory::{CANDIDATES_TAG, NUMBER_HISTORIES_TAG};
 use crate::{
     state::State,
     storage::{
@@ -19,7 +19,6 @@ use crate::{
         table::{RestoreError, Tag},
     },
     subjects::exam::REGISTRATIONS_TAG,
-    tables::ledger::RefoldError,
 };
 
 impl State {
@@ -35,15 +34,20 @@ impl State {
         Self::new().with_rows(rows)
     }
 
-    /// Builds the state from `rows`, which must be the contents of `source` in key order. Large tables are only
-    /// indexed; their rows are read from `source` on demand.
+    /// Builds the state from the contents of `source`. `directories` stand for some paged tables, each with its tag, and
+    /// `rows` are those of all other tables, in key order. Paged tables are only indexed; their rows are read from
+    /// `source` on demand.
     pub fn restore_paged(
+        directories: &[(u8, Vec<u8>)],
         rows: impl IntoIterator<Item = StoredRow>,
         source: &Arc<dyn RowSource>,
     ) -> Result<Self, RestoreError> {
         let mut state = Self::new();
         for table in state.paged_tables_mut() {
             table.attach(source.clone());
+        }
+        for (tag, directory) in directories {
+            state.load_directory(*tag, directory)?;
         }
         state.with_rows(rows)
     }
@@ -68,17 +72,16 @@ impl State {
     }
 
     /// Loads rows whose keys begin with `tag`. Each row is indexed immediately, while its page is still in memory.
+    /// An index that is built here must also be in its table's [directory](super::directory).
     fn load_table(&mut self, tag: u8, mut rows: impl Iterator<Item = StoredRow>) -> Result<(), RestoreError> {
-        const CANDIDATES: u8 = Tag::Candidates as u8;
-        const NUMBER_HISTORIES: u8 = Tag::NumberHistories as u8;
         let id = |key: &[u8]| CandidateId::read(key).ok_or(RestoreError::Key { table: tag });
         match tag {
-            CANDIDATES => rows.try_for_each(|(key, value)| {
+            CANDIDATES_TAG => rows.try_for_each(|(key, value)| {
                 self.registry.candidates.load(&key[1..], &value)?;
                 self.registry.index(id(&key[1..])?);
                 Ok(())
             }),
-            NUMBER_HISTORIES => rows.try_for_each(|(key, value)| {
+            NUMBER_HISTORIES_TAG => rows.try_for_each(|(key, value)| {
                 self.roster_history.numbers.load(&key[1..], &value)?;
                 self.roster_history.index(id(&key[1..])?);
                 Ok(())
@@ -89,11 +92,6 @@ impl State {
                 rows.try_for_each(|(key, value)| table.load(&key[1..], &value))
             }
         }
-    }
-
-    /// Replays a stored frame into the merged attempts, after [`Self::restore`].
-    pub fn refold(&mut self, frame: &Frame) -> Result<(), RefoldError> {
-        self.ledger.refold(frame, &mut self.attempts)
     }
 
     /// Returns each log that still lacks frames, with the sequence replayed so far and the watermark that it must

@@ -15,7 +15,7 @@ use std::{
     },
 };
 
-use serde::{Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::{
     model::effects::Changes,
@@ -84,6 +84,14 @@ struct Page<K, V> {
     used_at_tick: AtomicU32,
 }
 
+/// What a table knows of its pages while all are evicted.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct PageBounds {
+    rows: usize,
+    /// Each page's first key, last key and checksum. The keys include the table's tag.
+    pages: Vec<(Vec<u8>, Vec<u8>, u64)>,
+}
+
 /// The type-erased eviction interface of a [`PagedTable`].
 pub(crate) trait Evict {
     fn attach(&mut self, source: Arc<dyn RowSource>);
@@ -96,6 +104,13 @@ pub(crate) trait Evict {
     fn evict(&mut self, idle_ticks: u32) -> Box<dyn Send>;
 
     fn loaded_rows(&self) -> usize;
+
+    fn page_count(&self) -> usize;
+
+    fn bounds(&self) -> PageBounds;
+
+    /// Replaces all pages by evicted ones with these bounds. The table must have a source.
+    fn load_bounds(&mut self, bounds: PageBounds) -> Result<(), RestoreError>;
 }
 
 impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
@@ -362,6 +377,41 @@ impl<K: RowKey + Send + 'static, V: Serialize + DeserializeOwned + Send + 'stati
             .map(Rows::len)
             .sum()
     }
+
+    fn page_count(&self) -> usize {
+        self.pages.len()
+    }
+
+    fn bounds(&self) -> PageBounds {
+        let pages = self.pages.iter().map(|(first, page)| {
+            let checksum = page.rows.get().map_or(page.sum, sum);
+            (
+                key_bytes(self.tag, first),
+                key_bytes(self.tag, &page.last),
+                checksum,
+            )
+        });
+        PageBounds {
+            rows: self.len,
+            pages: pages.collect(),
+        }
+    }
+
+    fn load_bounds(&mut self, bounds: PageBounds) -> Result<(), RestoreError> {
+        let key = |bytes: &[u8]| K::read(bytes.get(1..)?);
+        let pages = bounds.pages.iter().map(|(first, last, sum)| {
+            let page = Page {
+                last: key(last)?,
+                rows: OnceLock::new(),
+                sum: *sum,
+                used_at_tick: AtomicU32::new(0),
+            };
+            Some((key(first)?, page))
+        });
+        let pages: Option<_> = pages.collect();
+        (self.pages, self.len) = (pages.ok_or(RestoreError::Key { table: self.tag })?, bounds.rows);
+        Ok(())
+    }
 }
 
 /// The clone keeps all pages in memory, because the source receives only the original's changes.
@@ -393,7 +443,7 @@ impl<K, V> Page<K, V> {
     }
 }
 
-/// Hashes a row to detect a corrupted page. The checksum is never stored, so the algorithm may change.
+/// Hashes a row to detect a corrupted page. The algorithm may change with [`crate::directory_format`].
 fn checksum(key: &[u8], value: &[u8]) -> u64 {
     BuildHasherDefault::<DefaultHasher>::new().hash_one((key, value))
 }

@@ -12,7 +12,7 @@ use protocol::{
     site::{Site, VenueId},
     wire::join::Newcomer,
 };
-use serde::{Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::model::script::ScriptId;
 
@@ -65,7 +65,7 @@ number_key!(
 pub(crate) struct Number(pub(crate) u64);
 
 /// A 32-bit key, such as a byte offset in a blob or a page number.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Offset(pub(crate) u32);
 
 impl RowKey for () {

@@ -1,5 +1,5 @@
 //! An index of candidate numbers by district and group, at about two bytes a candidate. It finds and counts the candidates of a sitting
-//! without loading those of other years. It is derived from the rows, and never stored.
+//! without loading those of other years. It is derived from the rows.
 
 use std::collections::BTreeMap;
 
@@ -10,10 +10,11 @@ use protocol::{
     sitting::Sitting,
 };
 use roaring::{MultiOps, RoaringBitmap};
+use serde::{Deserialize, Serialize};
 
 /// The batch or exam sitting that, together with the district, determines a person's sittings. A person is in one group
 /// for the roster, and in one for each exam.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Group<Name> {
     /// A batch of the roster. Its name may be empty.
     Batch(Name),
@@ -30,7 +31,7 @@ pub struct Cohort<'a> {
     pub(crate) ids: &'a RoaringBitmap,
 }
 
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Cohorts {
     groups: BTreeMap<(DistrictId, Group<String>), RoaringBitmap>,
     /// For each venue and exam, the candidates whose seat names that venue, whether or not it has its own nodes. No set
@@ -90,6 +91,36 @@ impl Cohort<'_> {
 }
 
 impl Cohorts {
+    /// Returns the part that is derived from the roster.
+    pub(crate) fn of_roster(&self) -> Self {
+        self.filtered(|group| group.exam().is_none())
+    }
+
+    /// Returns the part that is derived from the exams' registrations.
+    pub(crate) fn of_exams(&self) -> Self {
+        Self {
+            venues: self.venues.clone(),
+            ..self.filtered(|group| group.exam().is_some())
+        }
+    }
+
+    fn filtered(&self, is_wanted: impl Fn(Group<&str>) -> bool) -> Self {
+        let groups = self
+            .groups
+            .iter()
+            .filter(|((_, group), _)| is_wanted(group.borrowed()));
+        Self {
+            groups: groups.map(|(key, ids)| (key.clone(), ids.clone())).collect(),
+            venues: BTreeMap::new(),
+        }
+    }
+
+    /// Adds a part that shares no group or venue with this one.
+    pub(crate) fn append(&mut self, mut part: Self) {
+        self.groups.append(&mut part.groups);
+        self.venues.append(&mut part.venues);
+    }
+
     pub(crate) fn insert(&mut self, id: CandidateId, district: DistrictId, group: Group<&str>) {
         self.groups
             .entry((district, group.owned()))

@@ -38,7 +38,7 @@ pub(crate) struct Ledger {
 /// A stored frame does not continue its log, so the store has lost or duplicated frames.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "the stored frame at sequence {first} of log {log} does not follow sequence {held}, or lies after the log's watermark; \
+    "the stored frame at sequence {first} of log {log} does not follow sequence {held}; \
      the store of this coordinator is damaged, restore it from the others"
 )]
 pub struct RefoldError {
@@ -61,21 +61,6 @@ impl Ledger {
 
     pub(crate) fn watermark(&self, log: &LogId) -> Watermark {
         self.watermarks.get(log).copied().unwrap_or_default()
-    }
-
-    /// Replays a stored frame into memory while restoring. Each log's frames must be passed in order.
-    pub(crate) fn refold(&mut self, frame: &Frame, attempts: &mut Attempts) -> Result<(), RefoldError> {
-        let log = frame.log();
-        let held = self.folded.get(&log).map_or(Sequence(0), Folded::last);
-        if frame.first() != held.next() || frame.last() > self.watermark(&log).sequence {
-            return Err(RefoldError {
-                log,
-                first: frame.first(),
-                held,
-            });
-        }
-        self.fold(frame, attempts, |_, _| {});
-        Ok(())
     }
 
     /// Merges a frame's records into `attempts`, passes each to `show`, and records the frame in its log's summary.

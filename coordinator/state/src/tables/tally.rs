@@ -146,6 +146,14 @@ impl Tally {
         }
     }
 
+    /// Raises each node's last end to that in `other`, which may come from a hand-in that was undone since.
+    pub(crate) fn keep_last_ends(&mut self, other: &Self) {
+        for (id, theirs) in &other.nodes {
+            let node = self.nodes.entry(*id).or_default();
+            node.last_end = node.last_end.max(theirs.last_end);
+        }
+    }
+
     /// Like [`Self::replace`], but if the attempt has evicted records, only marks the tally as stale.
     pub(crate) fn replace_unless_evicted(
         &mut self,

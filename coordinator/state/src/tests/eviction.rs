@@ -114,11 +114,11 @@ fn a_start_goes_on_after_what_is_evicted() {
     world.deliver(&[&frames[3]]);
     let mut restored = State::restore(world.disk.clone()).unwrap();
     restored.note(notes);
-    for (log, evicted) in logs {
-        restored.resume_after_evicted(log, evicted);
-    }
-    assert!(restored.refold(&frames[2]).is_err(), "it is evicted");
-    restored.refold(&frames[3]).unwrap();
+    assert!(
+        restored.refold(logs.clone(), [&frames[2]]).is_err(),
+        "it is evicted"
+    );
+    restored.refold(logs, [&frames[3]]).unwrap();
     assert_eq!(restored, world.state);
     assert_eq!(restored.unfolded(), []);
 }
@@ -131,10 +131,9 @@ fn a_start_keeps_what_other_logs_have_of_an_exam_that_is_evicted() {
     let own = chain(log(2), &[vec![started(1), answered(1, 1, 1, 2)]]);
     world.deliver(&[&today[0], &own[0]]);
     let mut restored = State::restore(world.disk.clone()).unwrap();
-    restored.refold(&today[0]).unwrap();
     let mut evicted = EvictedPrefix::default();
     assert!(evicted.add(&own[0], |_| true));
-    restored.resume_after_evicted(log(2), evicted);
+    restored.refold([(log(2), evicted)], &today).unwrap();
     load(&mut restored, &own);
     assert_eq!(merged(&restored), merged(&world.state));
     assert_eq!(restored.check(), Vec::<String>::new());

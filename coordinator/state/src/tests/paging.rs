@@ -79,9 +79,18 @@ pub(super) fn paged(world: &World) -> (State, Arc<Disk>) {
         ..Disk::default()
     });
     (
-        State::restore_paged(world.disk.clone(), &(disk.clone() as _)).unwrap(),
+        State::restore_paged(&[], world.disk.clone(), &(disk.clone() as _)).unwrap(),
         disk,
     )
+}
+
+/// Restores the state from the directories of all paged tables, without their rows.
+pub(super) fn from_directories(world: &World) -> State {
+    let directory = |(tag, _)| (tag, world.state.page_directory(tag).unwrap());
+    let directories: Vec<_> = world.state.page_counts().map(directory).collect();
+    let mut others = world.disk.clone();
+    others.retain(|key, _| directories.iter().all(|(tag, _)| *tag != key[0]));
+    State::restore_paged(&directories, others, &(paged(world).1 as _)).unwrap()
 }
 
 fn import(numbers: std::ops::Range<u32>, district: DistrictId, batch: &str) -> Command {
@@ -261,6 +270,7 @@ proptest! {
             disk.write(expected.rows);
         }
         prop_assert_eq!(&paged(&world).0, &state);
+        prop_assert_eq!(&from_directories(&world), &state);
         for sitting in state.sittings() {
             let walked = (1..20).map(CandidateId).filter_map(|id| Some((id, state.rostered_person(sitting, id)?)));
             prop_assert!(state.rostered_people(sitting).eq(walked));

@@ -8,11 +8,12 @@ pub(crate) fn stands_after_a_restart(world: &World) {
     let mut frames = world.frames.clone();
     frames.sort_by_key(|frame| (frame.log(), frame.first()));
     assert_eq!(restored.unfolded().is_empty(), frames.is_empty());
-    for frame in &frames {
-        restored.refold(frame).unwrap();
-    }
+    restored.refold([], &frames).unwrap();
     assert_eq!(restored, world.state);
     assert_eq!(restored.check(), Vec::<String>::new());
+    let mut from_directories = paging::from_directories(world);
+    from_directories.refold([], &frames).unwrap();
+    assert_eq!(from_directories, world.state);
 }
 
 fn busy_world() -> World {
@@ -60,9 +61,10 @@ fn replaying_the_same_commands_gives_the_same_rows_byte_for_byte() {
 fn a_store_that_lacks_a_frame_is_noticed() {
     let world = busy_world();
     let mut restored = State::restore(world.disk.clone()).unwrap();
-    assert!(restored.refold(&world.frames[1]).is_err(), "the first is missing");
-    restored.refold(&world.frames[0]).unwrap();
-    assert!(restored.refold(&world.frames[0]).is_err(), "twice");
+    let [first, second] = [&world.frames[0], &world.frames[1]];
+    assert!(restored.refold([], [second]).is_err(), "the first is missing");
+    assert!(restored.refold([], [first, first]).is_err(), "twice");
+    restored.refold([], [first]).unwrap();
     assert_eq!(restored.unfolded().len(), 1);
     assert!(!restored.check().is_empty());
 }

@@ -122,18 +122,11 @@ impl Coordinator {
 
     fn restart(&mut self) {
         let mut state = State::restore(self.world.disk.clone()).unwrap();
-        for (log, prefix) in &self.prefixes {
-            state.resume_after_evicted(*log, prefix.clone());
-        }
-        for frame in &self.world.frames {
-            if self
-                .prefixes
-                .get(&frame.log())
-                .is_none_or(|prefix| prefix.end.sequence < frame.last())
-            {
-                state.refold(frame).unwrap();
-            }
-        }
+        let frames = self.world.frames.iter().filter(|frame| {
+            let prefix = self.prefixes.get(&frame.log());
+            prefix.is_none_or(|prefix| prefix.end.sequence < frame.last())
+        });
+        state.refold(self.prefixes.clone(), frames).unwrap();
         if let Some(tally) = &self.tally {
             let stored = protocol::codec::encode_large(tally).unwrap();
             state.resume_tallies([protocol::codec::decode_large(&stored).unwrap()]);

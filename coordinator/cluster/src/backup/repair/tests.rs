@@ -68,7 +68,7 @@ impl Drive {
             centre.clone(),
             self.key.clone(),
             self.data.path(),
-            BackupSettings::default(),
+            (BackupSettings::default(), None),
             CancellationToken::new(),
         )
     }

@@ -1,14 +1,16 @@
-//! The folder of archive files, and the catalogue of the files that must exist. The catalogue is stored in the
-//! database, so startup opens none of the files. Calls that access a file block.
+//! The folder of archive files, and the catalogue of their members. The catalogue is stored in the database, so startup
+//! reads none of the files. Calls that access a file block.
 
 use std::{
     collections::BTreeMap,
-    fs, io,
-    path::PathBuf,
+    fs::{self, File},
+    io,
+    path::{Path, PathBuf},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
 use anyhow::{Result, ensure};
+use bytes::Bytes;
 use protocol::{
     frame::Frame,
     ids::{LogId, Sequence},
@@ -16,14 +18,22 @@ use protocol::{
     watermark::{Continuity, Watermark},
 };
 use serde::{Deserialize, Serialize};
-use store::whole_file;
+use store::{page_cache, whole_file};
 
 use super::{
     StateDiskError,
     archive_file::{self, Reader, Span},
+    journal::record::Record,
 };
+use crate::listing::names_in;
 
-const NOTE: &str = "These are the ANSWERS of past exams. Delete nothing here, also when the disk is full.\n";
+const NOTE: &str = "These are the ANSWERS of all exams. Delete nothing here, also when the disk is full.\n";
+const EXTENSION: &str = ".frames";
+
+/// The number of newest sealed segments that are held open. That is more than the state's test writes.
+pub(super) const HELD_FILES_MAX: usize = 128;
+
+pub(in crate::raft) type SegmentNumber = u32;
 
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(in crate::raft) struct ArchiveEntry {
@@ -33,9 +43,12 @@ pub(in crate::raft) struct ArchiveEntry {
     pub(in crate::raft) is_in_database: bool,
     #[serde(skip)]
     pub(in crate::raft) is_damaged: bool,
+    /// The segment that has the member, and its offset there. `None` if the member has a file of its own.
+    #[serde(skip)]
+    pub(in crate::raft) place: Option<(SegmentNumber, u64)>,
 }
 
-/// The entries by their log and last sequence. A log's files have no gap, and begin with its first frame.
+/// The entries by their log and last sequence. They do not overlap. Frames between them are in a journal or the database.
 type Catalogue = BTreeMap<(LogId, Sequence), ArchiveEntry>;
 
 /// A handle to the directory of archive files. Clones share its catalogue.
@@ -47,9 +60,21 @@ pub(in crate::raft) struct Archive {
     writing: Arc<Mutex<()>>,
     /// Held while a log's next file is chosen and entered, so that two files never begin at the same frame.
     extending: Arc<Mutex<()>>,
+    held: Arc<Mutex<BTreeMap<SegmentNumber, Arc<File>>>>,
 }
 
 impl ArchiveEntry {
+    /// Returns the entry of a file of its own, whose frames the database does not have.
+    pub(super) fn new(span: Span) -> Self {
+        Self {
+            span,
+            written_at: Instant(0),
+            is_in_database: false,
+            is_damaged: false,
+            place: None,
+        }
+    }
+
     /// Returns whether this coordinator is known to lack some of the file's frames.
     pub(in crate::raft) fn is_lost(&self) -> bool {
         self.is_damaged && !self.is_in_database
@@ -63,7 +88,34 @@ impl Archive {
             catalogue: Arc::default(),
             writing: Arc::default(),
             extending: Arc::default(),
+            held: Arc::default(),
         }
+    }
+
+    pub(in crate::raft) fn dir(&self) -> &Path {
+        &self.dir
+    }
+
+    pub(super) fn segment_path(&self, segment: SegmentNumber) -> PathBuf {
+        self.dir.join(format!("{segment:08}{EXTENSION}"))
+    }
+
+    /// Returns the highest number among the segments in the folder, whichever store wrote them.
+    pub(super) fn last_segment_file(&self) -> io::Result<Option<SegmentNumber>> {
+        let number = |name: &String| name.strip_suffix(EXTENSION)?.parse().ok();
+        Ok(names_in(&self.dir)?.iter().filter_map(number).max())
+    }
+
+    pub(super) fn hold(&self, segment: SegmentNumber, file: File) {
+        let mut held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
+        held.insert(segment, Arc::new(file));
+        if held.len() > HELD_FILES_MAX {
+            held.pop_first();
+        }
+    }
+
+    pub(super) fn held(&self) -> BTreeMap<SegmentNumber, Arc<File>> {
+        self.held.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     pub(super) fn lock_ends(&self) -> MutexGuard<'_, ()> {
@@ -84,11 +136,48 @@ impl Archive {
             .insert((entry.span.log, entry.span.end.sequence), entry);
     }
 
+    pub(super) fn insert_members(&self, segment: SegmentNumber, members: &[(Span, u64)]) {
+        for &(span, offset) in members {
+            self.insert(ArchiveEntry {
+                place: Some((segment, offset)),
+                ..ArchiveEntry::new(span)
+            });
+        }
+    }
+
+    pub(super) fn insert_hole(&self, span: Span) {
+        let (after, last) = (span.after.sequence.0, span.end.sequence.0);
+        tracing::error!(log = %span.log, after, last, "a part of a journal is damaged or missing");
+        self.insert(ArchiveEntry {
+            is_damaged: true,
+            ..ArchiveEntry::new(span)
+        });
+    }
+
+    /// Removes the entries of `log` that end after `sequence`, and returns their spans.
+    pub(super) fn remove_after(&self, log: LogId, sequence: Sequence) -> Vec<Span> {
+        let later = (log, sequence.next())..=(log, Sequence(u64::MAX));
+        let mut catalogue = self.catalogue();
+        let removed = catalogue.extract_if(later, |_, _| true);
+        removed.map(|(_, entry)| entry.span).collect()
+    }
+
     pub(in crate::raft) fn entries(&self, is_wanted: impl Fn(&ArchiveEntry) -> bool) -> Vec<ArchiveEntry> {
         self.catalogue().values().copied().filter(is_wanted).collect()
     }
 
-    /// Returns the watermark up to which `log` is archived.
+    pub(super) fn entry(&self, span: Span) -> ArchiveEntry {
+        let entry = self.catalogue().get(&(span.log, span.end.sequence)).copied();
+        entry.unwrap_or(ArchiveEntry::new(span))
+    }
+
+    pub(super) fn spans_of(&self, log: LogId) -> Vec<Span> {
+        let catalogue = self.catalogue();
+        let entries = catalogue.range((log, Sequence(0))..=(log, Sequence(u64::MAX)));
+        entries.map(|(_, entry)| entry.span).collect()
+    }
+
+    /// Returns the watermark at the end of the last entry of `log`.
     pub(in crate::raft) fn end(&self, log: LogId) -> Watermark {
         let catalogue = self.catalogue();
         let last = catalogue
@@ -97,11 +186,18 @@ impl Archive {
         last.map(|(_, entry)| entry.span.end).unwrap_or_default()
     }
 
+    /// Returns the watermark up to which `log` is archived without a gap.
+    pub(in crate::raft) fn end_of_prefix(&self, log: LogId) -> Watermark {
+        let next = |end: Watermark, span: Span| if span.after == end { span.end } else { end };
+        self.spans_of(log).into_iter().fold(Watermark::default(), next)
+    }
+
     pub(in crate::raft) fn holding(&self, log: LogId, sequence: Sequence) -> Option<Span> {
         self.catalogue()
             .range((log, sequence)..=(log, Sequence(u64::MAX)))
             .next()
             .map(|(_, entry)| entry.span)
+            .filter(|span| span.contains(log, sequence))
     }
 
     /// Returns whether a file with frames of `span` is known to be lost.
@@ -113,8 +209,8 @@ impl Archive {
             .any(|(_, entry)| entry.is_lost())
     }
 
-    /// Writes a new file durably, or replaces a damaged one. Fails unless `frames` are exactly the frames of `span`.
-    pub(in crate::raft) fn write(&self, span: Span, frames: &[Frame]) -> Result<()> {
+    /// Writes `span` durably into a file of its own. Fails unless `frames` are exactly the frames of `span`.
+    pub(super) fn write(&self, span: Span, frames: &[Frame]) -> Result<()> {
         let end = frames.iter().try_fold(span.after, |at, frame| {
             (at.continuity(frame) == Continuity::Next).then(|| Watermark::after(frame))
         });
@@ -125,35 +221,52 @@ impl Archive {
         );
         let _one = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         self.create_dir()?;
-        whole_file::replace(&self.path(span), &archive_file::encode(span, frames)?)?;
-        Ok(self.verify(span)?)
+        let path = self.own_path(span);
+        whole_file::replace(&path, &archive_file::encode(span, &archive_file::pack(frames)?)?)?;
+        verify_file(&path, 0, span)
     }
 
-    /// Reads a file's runs of frames, starting with the run that contains `from`.
+    /// Reads a member's packed runs, starting with the run that contains `from`.
     pub(super) fn read(
         &self,
         span: Span,
         from: Sequence,
-    ) -> Result<impl Iterator<Item = Result<Vec<Frame>, StateDiskError>> + use<>, StateDiskError> {
-        let archive = self.clone();
-        let runs = Reader::open(&self.path(span), span, from).map_err(|error| self.damage(span, &error))?;
+    ) -> Result<impl Iterator<Item = Result<Record<Bytes>, StateDiskError>> + use<>, StateDiskError> {
+        let (archive, (path, offset)) = (self.clone(), self.place(&self.entry(span)));
+        let runs = Reader::open(&path, offset, span, from).map_err(|error| self.damage(span, &error))?;
         Ok(runs.map(move |run| run.map_err(|error| archive.damage(span, &error))))
     }
 
-    /// Verifies a file's checksums, and records the result in its catalogue entry.
+    /// Verifies a member's checksums, and records the result in its catalogue entry.
     pub(in crate::raft) fn verify(&self, span: Span) -> Result<(), StateDiskError> {
-        archive_file::verify(&self.path(span), span).map_err(|error| self.damage(span, &error))?;
+        let (path, offset) = self.place(&self.entry(span));
+        verify_file(&path, offset, span).map_err(|error| self.damage(span, &error))?;
         if let Some(entry) = self.catalogue().get_mut(&(span.log, span.end.sequence)) {
             entry.is_damaged = false;
         }
         Ok(())
     }
 
-    /// Marks each missing file as damaged, without reading any file.
+    /// Returns the entries that `is_wanted` selects, grouped by their files.
+    pub(in crate::raft) fn by_file(
+        &self,
+        is_wanted: impl Fn(&ArchiveEntry) -> bool,
+    ) -> Vec<Vec<ArchiveEntry>> {
+        let mut entries = self.entries(is_wanted);
+        entries.sort_by_key(|entry| entry.place);
+        let segment = |entry: &ArchiveEntry| entry.place.map(|(segment, _)| segment);
+        let files = entries.chunk_by(|one, next| one.place.is_some() && segment(one) == segment(next));
+        files.map(<[_]>::to_vec).collect()
+    }
+
+    /// Marks the members of each missing file as damaged, without reading any file.
     pub(in crate::raft) fn find_missing(&self) {
-        for entry in self.entries(|entry| !entry.is_damaged) {
-            if let Err(error) = fs::metadata(self.path(entry.span)) {
-                self.damage(entry.span, &error.into());
+        for members in self.by_file(|entry| !entry.is_damaged) {
+            if let Err(error) = fs::metadata(self.place(&members[0]).0) {
+                let error = error.into();
+                for entry in members {
+                    self.damage(entry.span, &error);
+                }
             }
         }
     }
@@ -165,13 +278,13 @@ impl Archive {
     ) -> Result<(), StateDiskError> {
         self.find_missing();
         let damaged = self.entries(|entry| entry.is_damaged && is_wanted(&entry.span.log));
-        damaged.first().map_or(Ok(()), |entry| {
-            Err(StateDiskError::Archive(self.path(entry.span)))
-        })
+        damaged
+            .first()
+            .map_or(Ok(()), |entry| Err(StateDiskError::Archive(self.place(entry).0)))
     }
 
     fn damage(&self, span: Span, error: &anyhow::Error) -> StateDiskError {
-        let path = self.path(span);
+        let (path, _) = self.place(&self.entry(span));
         if let Some(entry) = self.catalogue().get_mut(&(span.log, span.end.sequence))
             && !std::mem::replace(&mut entry.is_damaged, true)
         {
@@ -180,9 +293,17 @@ impl Archive {
         StateDiskError::Archive(path)
     }
 
-    fn path(&self, Span { log, after, .. }: Span) -> PathBuf {
+    /// Returns the path of an entry's file, and its offset there.
+    fn place(&self, entry: &ArchiveEntry) -> (PathBuf, u64) {
+        match entry.place {
+            Some((segment, offset)) => (self.segment_path(segment), offset),
+            None => (self.own_path(entry.span), 0),
+        }
+    }
+
+    fn own_path(&self, Span { log, after, .. }: Span) -> PathBuf {
         self.dir.join(format!(
-            "{}-{:016x}-{}.frames",
+            "{}-{:016x}-{}{EXTENSION}",
             log.node,
             log.incarnation.0,
             after.sequence.next()
@@ -192,4 +313,10 @@ impl Archive {
     fn catalogue(&self) -> MutexGuard<'_, Catalogue> {
         self.catalogue.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// Verifies every checksum of a member, reading from the disk and not from the page cache.
+fn verify_file(path: &Path, offset: u64, span: Span) -> Result<()> {
+    page_cache::forget(&File::open(path)?)?;
+    Reader::open(path, offset, span, Sequence(0))?.try_for_each(|run| run.map(drop))
 }

@@ -1,18 +1,20 @@
-//! The format of an archive file, which holds consecutive frames of one log.
+//! The format of an archive file: one or more **members**, each with consecutive frames of one log. A sealed segment
+//! has many. A file that is named after a log has one.
 //!
 //! ```text
-//! magic "PKA" and the format version, then sections: length (4, big-endian), BLAKE3 (32), bytes
+//! a member: magic "PKA" and the format version, then sections: length (4, big-endian), BLAKE3 (32), bytes
 //! the first section: a `Header`, encoded with `codec`
-//! each further one: a run of frames as the database stores it, compressed with zstd
+//! each further one: a packed run of frames
 //! ```
 
 use std::{
     fs::File,
-    io::{Read, Seek},
+    io::{Read, Seek, SeekFrom},
     path::Path,
 };
 
 use anyhow::{Result, ensure};
+use bytes::Bytes;
 use protocol::{
     codec,
     frame::Frame,
@@ -21,16 +23,16 @@ use protocol::{
     watermark::Watermark,
 };
 use serde::{Deserialize, Serialize};
-use store::page_cache;
 
-use super::run::{self, Run};
+use super::{StateDiskError, journal::record::Record, run::Run};
 
-const MAGIC: [u8; 4] = *b"PKA\x01";
-/// The maximum length of a section, both compressed and decompressed.
+pub(super) const MAGIC: [u8; 4] = *b"PKA\x01";
 const SECTION_BYTES_MAX: usize = 256 * 1024;
-const ZSTD_LEVEL: i32 = 3;
+/// The approximate size of the frames in one member, before compression. A member is built in memory, when it is
+/// written and when it is repaired.
+pub(super) const MEMBER_BYTES: usize = if cfg!(test) { 100 << 10 } else { 16 << 20 };
 
-/// The range of frames in one archive file. Frames form a hash chain, so the two watermarks determine every frame
+/// The range of frames in one member. Frames form a hash chain, so the two watermarks determine every frame
 /// between them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Span {
@@ -46,10 +48,14 @@ struct Header {
     runs: Vec<(Sequence, u32)>,
 }
 
-/// Reads an archive file, one run of consecutive frames at a time.
+/// Reads a member, one packed run at a time.
 pub(super) struct Reader {
     file: File,
-    runs_left: usize,
+    log: LogId,
+    /// The last sequence before the next run.
+    at: Sequence,
+    /// The last sequence of each run that is left.
+    lasts: std::vec::IntoIter<Sequence>,
 }
 
 impl Span {
@@ -70,58 +76,85 @@ impl Span {
     }
 }
 
-pub(super) fn encode(span: Span, frames: &[Frame]) -> Result<Vec<u8>> {
-    let (mut header, mut body) = (
-        Header {
-            span,
-            runs: Vec::new(),
-        },
-        Vec::new(),
-    );
-    for run in Run::of(frames) {
-        let section = section(&zstd::bulk::compress(&run.value()?, ZSTD_LEVEL)?);
-        header.runs.push((run.last(), section.len() as u32));
-        body.extend_from_slice(&section);
-    }
-    Ok([&MAGIC[..], &section(&codec::encode(&header)?), &body].concat())
+/// Packs consecutive frames into runs, each with its last sequence.
+pub(super) fn pack(frames: &[Frame]) -> Result<Vec<(Sequence, Bytes)>, StateDiskError> {
+    let runs = Run::of(frames).into_iter();
+    runs.map(|run| Ok((run.last(), run.packed()?))).collect()
 }
 
-/// Verifies every checksum in the file, reading from the disk and not from the page cache.
-pub(super) fn verify(path: &Path, span: Span) -> Result<()> {
-    page_cache::forget(&File::open(path)?)?;
-    let mut reader = Reader::open(path, span, Sequence(0))?;
-    (0..reader.runs_left).try_for_each(|_| read_section(&mut reader.file).map(drop))
+pub(super) fn encode(span: Span, runs: &[(Sequence, Bytes)]) -> Result<Vec<u8>> {
+    let (mut index, mut body) = (Vec::new(), Vec::new());
+    for (last, run) in runs {
+        let section = section(run);
+        index.push((*last, section.len() as u32));
+        body.extend_from_slice(&section);
+    }
+    let header = codec::encode(&Header { span, runs: index })?;
+    Ok([&MAGIC[..], &section(&header), &body].concat())
+}
+
+/// Lists a file's members with their offsets, up to the first whose header is damaged.
+pub(super) fn members(path: &Path) -> Vec<(Span, u64)> {
+    let mut members = Vec::new();
+    let mut list = || -> Result<()> {
+        let mut file = File::open(path)?;
+        loop {
+            let (offset, header) = (file.stream_position()?, read_header(&mut file)?);
+            members.push((header.span, offset));
+            file.seek_relative(bytes_of(&header.runs))?;
+        }
+    };
+    // The end of the file ends the list with an error too.
+    let _ = list();
+    members
 }
 
 impl Reader {
-    /// Opens the file of `span`, positioned at the run that contains `from`.
-    pub(super) fn open(path: &Path, span: Span, from: Sequence) -> Result<Self> {
+    /// Opens the member of `span` at `offset`, positioned at the run that contains `from`.
+    pub(super) fn open(path: &Path, offset: u64, span: Span, from: Sequence) -> Result<Self> {
         let mut file = File::open(path)?;
-        ensure!(read_array(&mut file)? == MAGIC, "it is no archive file");
-        let header: Header = codec::decode(&read_section(&mut file)?)?;
+        file.seek(SeekFrom::Start(offset))?;
+        let header = read_header(&mut file)?;
         ensure!(header.span == span, "it holds other frames");
         let (skipped, wanted) = header
             .runs
             .split_at(header.runs.partition_point(|(last, _)| *last < from));
-        file.seek_relative(skipped.iter().map(|(_, bytes)| i64::from(*bytes)).sum())?;
+        file.seek_relative(bytes_of(skipped))?;
         Ok(Self {
             file,
-            runs_left: wanted.len(),
+            log: span.log,
+            at: skipped.last().map_or(span.after.sequence, |(last, _)| *last),
+            lasts: wanted
+                .iter()
+                .map(|(last, _)| *last)
+                .collect::<Vec<_>>()
+                .into_iter(),
         })
     }
 }
 
 impl Iterator for Reader {
-    type Item = Result<Vec<Frame>>;
+    type Item = Result<Record<Bytes>>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        self.runs_left = self.runs_left.checked_sub(1)?;
-        Some(read_section(&mut self.file).and_then(|packed| {
-            Ok(run::frames(
-                zstd::bulk::decompress(&packed, SECTION_BYTES_MAX)?.into(),
-            )?)
+        let last = self.lasts.next()?;
+        let first = std::mem::replace(&mut self.at, last).next();
+        Some(read_section(&mut self.file).map(|run| Record {
+            log: self.log,
+            first,
+            last,
+            run: run.into(),
         }))
     }
+}
+
+fn bytes_of(runs: &[(Sequence, u32)]) -> i64 {
+    runs.iter().map(|(_, bytes)| i64::from(*bytes)).sum()
+}
+
+fn read_header(file: &mut File) -> Result<Header> {
+    ensure!(read_array(file)? == MAGIC, "it is no archive file");
+    Ok(codec::decode(&read_section(file)?)?)
 }
 
 fn section(bytes: &[u8]) -> Vec<u8> {

@@ -1,5 +1,5 @@
-//! Moves frames from the database to the archive in two steps: copy, then remove. A crash between any two writes leaves
-//! each frame in at least one of the two places.
+//! Moves the frames that were stored before the journal began from the database to the archive, in two steps: copy,
+//! then remove. A crash between any two writes leaves each frame in at least one of the two places.
 
 use protocol::{
     codec,
@@ -12,15 +12,12 @@ use store::durable::Batch;
 use super::{
     ARCHIVED, FRAME, FREED, StateDisk, StateDiskError,
     archive::ArchiveEntry,
-    archive_file::Span,
+    archive_file::{MEMBER_BYTES, Span},
     compaction,
     frames::{frame_key, log_key},
     run,
 };
 
-/// The approximate size of the frames in one file, before compression. A file is built in memory, when it is written
-/// and when it is repaired.
-const FILE_BYTES: usize = if cfg!(test) { 100 << 10 } else { 16 << 20 };
 /// Removals are committed in batches of this size, because Raft entries cannot be applied during a commit.
 const REMOVALS_PER_COMMIT: usize = 1000;
 
@@ -34,7 +31,13 @@ impl StateDisk {
         Ok(())
     }
 
-    /// Copies a log's next frames, up to `last` at most, into one new file.
+    /// Returns whether the database has frames of `log` up to `last` that the archive lacks.
+    pub(in crate::raft) fn has_to_archive(&self, log: LogId, last: Sequence) -> Result<bool, StateDiskError> {
+        let archived = self.archive.end_of_prefix(log).sequence;
+        Ok(archived < last && archived < self.last_sequence(log)?)
+    }
+
+    /// Copies a log's next frames in the database, up to `last` at most, into one new file.
     pub(in crate::raft) fn copy_to_archive(
         &self,
         log: LogId,
@@ -42,7 +45,10 @@ impl StateDisk {
         now: Instant,
     ) -> anyhow::Result<()> {
         let _ends = self.archive.lock_ends();
-        let after = self.archive.end(log);
+        let (after, last) = (
+            self.archive.end_of_prefix(log),
+            last.min(self.last_sequence(log)?),
+        );
         let (mut span, mut frames, mut bytes) = (
             Span {
                 log,
@@ -52,9 +58,9 @@ impl StateDisk {
             Vec::new(),
             0,
         );
-        for frame in self.frames_from(log, after.sequence.next())? {
+        for frame in self.frames_from(log, after.sequence.next()) {
             let frame = frame?;
-            if frame.last() > last || bytes >= FILE_BYTES {
+            if frame.last() > last || bytes >= MEMBER_BYTES {
                 break;
             }
             bytes += frame.bytes().len();
@@ -70,10 +76,9 @@ impl StateDisk {
         Ok(self.put_entry(
             Batch::default(),
             ArchiveEntry {
-                span,
                 written_at: now,
                 is_in_database: true,
-                is_damaged: false,
+                ..ArchiveEntry::new(span)
             },
         )?)
     }
@@ -84,7 +89,7 @@ impl StateDisk {
         self.archive.verify(entry.span)?;
         self.archive
             .read(entry.span, Sequence(0))?
-            .try_for_each(|run| run.map(drop))?;
+            .try_for_each(|packed| run::frames(packed?.run).map(drop))?;
         let (mut batch, mut freed) = (Batch::default(), compaction::freed_bytes(&self.store)?);
         for (count, stored) in (1..).zip(self.store.prefix(&log_key(FRAME, entry.span.log))) {
             let (key, value) = stored?;
@@ -109,11 +114,15 @@ impl StateDisk {
     }
 
     pub(super) fn put_entry(&self, mut batch: Batch, entry: ArchiveEntry) -> Result<(), StateDiskError> {
-        let mut key = frame_key(entry.span.log, entry.span.end.sequence);
-        key[0] = ARCHIVED;
-        batch.put(&key, &codec::encode(&entry)?);
+        batch.put(&entry_key(entry.span), &codec::encode(&entry)?);
         self.store.commit(batch)?;
         self.archive.insert(entry);
         Ok(())
     }
+}
+
+pub(super) fn entry_key(span: Span) -> Vec<u8> {
+    let mut key = frame_key(span.log, span.end.sequence);
+    key[0] = ARCHIVED;
+    key
 }

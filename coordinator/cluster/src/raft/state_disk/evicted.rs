@@ -113,7 +113,7 @@ impl StateDisk {
     /// Returns whether the stored frames of `log` reach `end`. It looks only at the last frame, and does not check for
     /// gaps.
     pub(in crate::raft) fn has_frames_to(&self, log: LogId, end: Sequence) -> Result<bool, StateDiskError> {
-        Ok(self.archive.end(log).sequence >= end || self.last_sequence(log)? >= end)
+        Ok(self.archive.end(log).sequence >= end || self.last_stored(log)? >= end)
     }
 }
 

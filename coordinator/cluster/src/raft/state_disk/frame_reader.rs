@@ -1,5 +1,5 @@
-//! Reads a log's frames from the database or the archive. It falls back to the archive whenever the database lacks the
-//! next frame, so frames may be archived during the read.
+//! Reads a log's frames from wherever they are: a journal, the database or the archive. Frames only ever move towards
+//! the archive, which is asked last, so they may move during the read.
 
 use std::iter;
 
@@ -8,7 +8,7 @@ use protocol::{
     ids::{LogId, Sequence},
 };
 
-use super::{StateDisk, StateDiskError};
+use super::{StateDisk, StateDiskError, run};
 
 type Runs = Box<dyn Iterator<Item = Result<Vec<Frame>, StateDiskError>> + Send>;
 
@@ -17,29 +17,50 @@ struct FrameReader {
     log: LogId,
     wanted: Sequence,
     run: std::vec::IntoIter<Frame>,
+    /// The runs that follow `run` in the same place.
     runs: Runs,
-    is_in_file: bool,
 }
 
 impl StateDisk {
-    /// Iterates over a log's frames, starting with the frame that contains `from`. The iterator ends after an error.
-    /// The caller must check for gaps.
+    /// Iterates over a log's frames, starting with the frame that contains `from`. The iterator ends after an error, and
+    /// at a gap.
     pub(in crate::raft) fn frames_from(
         &self,
         log: LogId,
         from: Sequence,
-    ) -> Result<impl Iterator<Item = Result<Frame, StateDiskError>> + use<>, StateDiskError> {
+    ) -> impl Iterator<Item = Result<Frame, StateDiskError>> + use<> {
         let mut reader = Some(FrameReader {
             disk: self.clone(),
             log,
             wanted: from.max(Sequence(1)),
             run: Vec::new().into_iter(),
-            runs: Box::new(self.runs_from(log, from)?),
-            is_in_file: false,
+            runs: Box::new(iter::empty()),
         });
-        Ok(iter::from_fn(move || {
-            reader.as_mut()?.read().inspect_err(|_| reader = None).transpose()
-        }))
+        iter::from_fn(move || reader.as_mut()?.read().inspect_err(|_| reader = None).transpose())
+    }
+
+    /// Returns about `bytes_max` of a log's frames after `after` and up to `end`.
+    pub(in crate::raft) fn some_frames(
+        &self,
+        log: LogId,
+        (after, end): (Sequence, Sequence),
+        bytes_max: usize,
+    ) -> Result<Vec<Frame>, StateDiskError> {
+        let (mut frames, mut bytes) = (Vec::new(), 0);
+        for frame in self.frames_from(log, after.next()) {
+            let frame = match frame {
+                // Return the frames read so far. The caller may need nothing from the damaged file, as when two
+                // coordinators repair each other.
+                Err(StateDiskError::Archive(_)) if !frames.is_empty() => break,
+                frame => frame?,
+            };
+            bytes += frame.bytes().len();
+            if frame.last() > end || (bytes > bytes_max && !frames.is_empty()) {
+                break;
+            }
+            frames.push(frame);
+        }
+        Ok(frames)
     }
 }
 
@@ -51,20 +72,39 @@ impl FrameReader {
                 self.wanted = frame.last().next();
                 return Ok(Some(frame));
             }
-            let run = self.runs.next().transpose()?.unwrap_or_default();
-            let follows = run.first().is_some_and(|frame| frame.first() <= self.wanted);
-            if run.is_empty() && self.is_in_file {
-                (self.runs, self.is_in_file) = (Box::new(self.disk.runs_from(self.log, self.wanted)?), false);
-            } else if !follows
-                && !self.is_in_file
-                && let Some(span) = self.disk.archive.holding(self.log, self.wanted)
-            {
-                (self.runs, self.is_in_file) = (Box::new(self.disk.archive.read(span, self.wanted)?), true);
-            } else if run.is_empty() {
-                return Ok(None);
-            } else {
-                self.run = run.into_iter();
-            }
+            let run = match self.next_run()? {
+                Some(run) => Some(run),
+                None => self.seek()?,
+            };
+            let Some(run) = run else { return Ok(None) };
+            self.run = run.into_iter();
         }
+    }
+
+    /// Returns the next run in the current place, unless there is a gap before it.
+    fn next_run(&mut self) -> Result<Option<Vec<Frame>>, StateDiskError> {
+        let run = self.runs.next().transpose()?;
+        Ok(run.filter(|run| run.first().is_some_and(|frame| frame.first() <= self.wanted)))
+    }
+
+    /// Goes to the place that has the wanted frame, and returns its run.
+    fn seek(&mut self) -> Result<Option<Vec<Frame>>, StateDiskError> {
+        let (log, wanted) = (self.log, self.wanted);
+        self.runs = Box::new(iter::empty());
+        match self.disk.journalled_run(log, wanted) {
+            Ok(None) => {}
+            Ok(run) => return Ok(run),
+            Err(error) => return self.disk.check_journals().and(Err(error)),
+        }
+        self.runs = Box::new(self.disk.runs_from(log, wanted)?);
+        if let Some(run) = self.next_run()? {
+            return Ok(Some(run));
+        }
+        let Some(span) = self.disk.archive.holding(log, wanted) else {
+            return Ok(None);
+        };
+        let packed = self.disk.archive.read(span, wanted)?;
+        self.runs = Box::new(packed.map(|packed| run::frames(packed?.run)));
+        self.next_run()
     }
 }

@@ -1,4 +1,4 @@
-//! Stores frames in the database, one run of frames per row.
+//! Stores frames in the database, one run of frames per row, until the upgrade is finished and the journal begins.
 //!
 //! Within a log, both the first and the last sequences of the rows increase, so no row is contained in another. A
 //! sequence is therefore in the last row that begins at or before it, if it is stored at all. A frame may be written
@@ -21,26 +21,25 @@ use super::{
 use crate::raft::state_disk::{StateDisk, StateDiskError};
 
 impl StateDisk {
-    /// Returns the watermark of the last stored frame of `log`, in the database or the archive.
+    /// Returns the watermark of the last stored frame of `log`, wherever it is.
     pub(in crate::raft) fn frames_end(&self, log: LogId) -> Result<Watermark, StateDiskError> {
-        let archived = self.archive.end(log);
-        let Some(stored) = self.store.prefix(&log_key(FRAME, log)).next_back() else {
-            return Ok(archived);
-        };
-        let end = run::frames(stored?.1)?.last().map(Watermark::after);
-        Ok(end
-            .filter(|end| end.sequence > archived.sequence)
-            .unwrap_or(archived))
+        let end = || self.watermark_at(log, self.last_stored(log)?);
+        // The second attempt finds a damaged run as a hole, or a run that was moving in its new place.
+        end().or_else(|_| self.check_journals().and_then(|()| end()))
     }
 
-    /// Stores frames in one commit. The caller must have verified that they continue their log.
+    /// Stores frames durably. The caller must have verified that they continue their log.
     pub(in crate::raft) fn put_frames(&self, frames: &[Frame]) -> Result<(), StateDiskError> {
         let mut batch = Batch::default();
         self.add_frames(&mut batch, frames)?;
         Ok(self.store.commit(batch)?)
     }
 
+    /// Appends frames to the journal if that has begun, and otherwise adds them to `batch`.
     pub(super) fn add_frames(&self, batch: &mut Batch, frames: &[Frame]) -> Result<(), StateDiskError> {
+        if self.is_journalling() {
+            return self.append_frames(frames);
+        }
         let mut bounds = self.frame_bounds.lock().unwrap_or_else(PoisonError::into_inner);
         for run in Run::of(frames) {
             let bound = match bounds.entry(run.log()) {
@@ -194,7 +193,7 @@ mod tests {
     }
 
     fn from(state_disk: &StateDisk, log: LogId, from: u64) -> Vec<Frame> {
-        let frames = state_disk.frames_from(log, Sequence(from)).unwrap();
+        let frames = state_disk.frames_from(log, Sequence(from));
         frames.collect::<Result<_, _>>().unwrap()
     }
 

@@ -62,23 +62,22 @@ impl StateDisk {
         self.put_evicted(&Vec::from_iter(summaries.logs), &summaries.notes)
     }
 
-    /// Enters a missing file into the catalogue. The log's earlier frames must be stored. They are copied to the archive
-    /// first, because a log's files have no gap.
+    /// Enters a missing file into the catalogue. The log's earlier frames must be stored. Those in the database are
+    /// copied to the archive first, because version 0.7.0 expects no gap between a log's files.
     pub(in crate::raft) fn put_missing(&self, span: Span, now: Instant) -> Result<()> {
         self.archive.create_dir()?;
-        while self.archive.end(span.log).sequence < span.after.sequence {
+        while self.has_to_archive(span.log, span.after.sequence)? {
             self.copy_to_archive(span.log, span.after.sequence, now)?;
         }
         let _ends = self.archive.lock_ends();
         // A coordinator's own files may reach into the span, because each one divides a log by itself.
-        let after = self.archive.end(span.log);
+        let after = if self.is_journalling() {
+            self.frames_end(span.log)?
+        } else {
+            self.archive.end(span.log)
+        };
         if after.sequence < span.end.sequence {
-            let entry = ArchiveEntry {
-                span: Span { after, ..span },
-                written_at: now,
-                is_in_database: false,
-                is_damaged: false,
-            };
+            let entry = ArchiveEntry::new(Span { after, ..span });
             self.put_entry(Batch::default(), entry)?;
             // The failure marks the entry as damaged, and names the file in the log.
             let _ = self.archive.verify(entry.span);

@@ -153,12 +153,21 @@ impl StateDisk {
         rows: &BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     ) -> Result<(), StateDiskError> {
         let mut packs: BTreeMap<Vec<u8>, Vec<Changed<'_>>> = BTreeMap::new();
+        let mut tables: BTreeMap<u8, Checksum> = BTreeMap::new();
         for (key, value) in rows {
             let value = value.as_deref();
-            match state::pack_of(key) {
-                Some(name) => packs.entry(name).or_default().push((key, value)),
-                None => self.add_alone(batch, manifest, key, value)?,
+            if let Some(name) = state::pack_of(key) {
+                packs.entry(name).or_default().push((key, value));
+            } else {
+                let by = tables
+                    .entry(key.first().copied().unwrap_or_default())
+                    .or_default();
+                self.add_alone(batch, manifest.generation, (key, value), by)?;
             }
+        }
+        for (tag, by) in tables {
+            manifest.checksum = [manifest.checksum, by].into_iter().sum();
+            self.change_table_sum(batch, tag, by)?;
         }
         let mut sets: BTreeMap<&[u8], Checksum> = BTreeMap::new();
         for (name, changes) in &packs {
@@ -175,18 +184,13 @@ impl StateDisk {
     fn add_alone(
         &self,
         batch: &mut Batch,
-        manifest: &mut Manifest,
-        key: &[u8],
-        value: Option<&[u8]>,
+        generation: u64,
+        (key, value): Changed<'_>,
+        by: &mut Checksum,
     ) -> Result<(), StateDiskError> {
-        let old = self.value(Kind::Alone, manifest.generation, key)?;
-        change(&mut manifest.checksum, key, old.as_deref(), value);
-        exchange(
-            batch,
-            (Kind::Alone, manifest.generation, key),
-            old.as_deref(),
-            value,
-        );
+        let old = self.value(Kind::Alone, generation, key)?;
+        change(by, key, old.as_deref(), value);
+        exchange(batch, (Kind::Alone, generation, key), old.as_deref(), value);
         Ok(())
     }
 

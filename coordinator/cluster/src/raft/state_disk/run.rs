@@ -1,12 +1,12 @@
-//! The encoding of frames in one row of the store: either a single frame, or a *run* of consecutive frames of one log.
-//! sled's cost is per row, and during an exam a frame has only one or two answers. With a row for each frame, that
-//! overhead took half of the centre's processor time while it caught up.
+//! The encoding of a *run*: consecutive frames of one log, as a journal, the archive and the database store them. During
+//! an exam a frame has only one or two answers, so storing each by itself would cost more than the answers do.
 //!
 //! ```text
 //! a frame alone: its bytes, which begin with "PKF"
 //! a run: magic "PKR" and the format version, the last sequence (8, big-endian), then
 //!     version 2: the frames as a [`Chain`], encoded with `codec`
 //!     version 1, which is read and no longer written: for each frame its length (4) and bytes
+//! a packed run: either of those, compressed with zstd
 //! ```
 //!
 //! A chain omits the fields that can be derived, which during an exam are more than half of a frame's bytes. Reading a
@@ -18,6 +18,7 @@ use protocol::{
     codec,
     frame::Frame,
     ids::{LogId, Sequence},
+    watermark::Watermark,
     wire::chain::Chain,
 };
 
@@ -29,10 +30,14 @@ const HEADER_BYTES: usize = MAGIC.len() + 1 + size_of::<u64>();
 const WHOLE: u8 = 1;
 const CHAINED: u8 = 2;
 const LENGTH_BYTES: usize = 4;
+const ZSTD_MAGIC: [u8; 4] = [0x28, 0xb5, 0x2f, 0xfd];
+const ZSTD_LEVEL: i32 = 3;
+/// The most bytes that a packed run may expand to.
+const UNPACKED_BYTES_MAX: usize = 256 * 1024;
 
 /// The maximum total size of a run's frames. That is hundreds of small frames, or about 28 KiB once encoded as a
 /// [`Chain`], and always below the store's limit for a row.
-const RUN_BYTES: usize = 64 * 1024;
+pub(super) const RUN_BYTES: usize = 64 * 1024;
 
 /// Consecutive frames of one log that are stored in one row.
 #[derive(Debug, Clone)]
@@ -101,9 +106,32 @@ impl Run {
         value.put_slice(&chain);
         Ok(value.freeze())
     }
+
+    pub(super) fn packed(&self) -> Result<Bytes, StateDiskError> {
+        let packed = zstd::bulk::compress(&self.value()?, ZSTD_LEVEL);
+        Ok(packed
+            .map_err(|error| StateDiskError::Damaged(error.to_string()))?
+            .into())
+    }
 }
 
-pub(super) fn frames(value: Bytes) -> Result<Vec<Frame>, StateDiskError> {
+pub(super) fn is_packed(value: &[u8]) -> bool {
+    value.starts_with(&ZSTD_MAGIC)
+}
+
+pub(super) fn watermark_before(frame: &Frame) -> Watermark {
+    Watermark {
+        sequence: Sequence(frame.first().0 - 1),
+        hash: frame.prev(),
+    }
+}
+
+/// Decodes a plain or packed run, which has at least one frame.
+pub(super) fn frames(mut value: Bytes) -> Result<Vec<Frame>, StateDiskError> {
+    if is_packed(&value) {
+        let unpacked = zstd::bulk::decompress(&value, UNPACKED_BYTES_MAX).map_err(|_| cut())?;
+        value = unpacked.into_boxed_slice().into();
+    }
     let frames = match version(&value) {
         None => return Ok(vec![parse(value)?]),
         Some(CHAINED) => chained(&value.slice(HEADER_BYTES..))?,

@@ -75,7 +75,7 @@ fn a_row_that_is_missing_is_noticed_at_the_start() {
     batch.remove(&rows::part_key(Kind::Alone, 0, b"a", 0));
     state_disk.store.commit(batch).unwrap();
     assert!(matches!(
-        state_disk.without_scores(&manifest, |rows| Ok(rows.count())),
+        state_disk.start_rows(&manifest, |_, rows| Ok(rows.count())),
         Err(StateDiskError::Damaged(_))
     ));
     assert!(matches!(
@@ -239,7 +239,7 @@ fn a_start_reads_no_scores_unless_their_sums_are_old_or_damage_was_found() {
     batch.put(&key, &old_sum);
     state_disk.store.commit(batch).unwrap();
     let (rows, sums) = state_disk
-        .without_scores(&manifest, |rows| Ok(rows.count()))
+        .start_rows(&manifest, |_, rows| Ok(rows.count()))
         .unwrap();
     assert_eq!((rows, sums[&set].rows), (0, 130));
 
@@ -248,7 +248,7 @@ fn a_start_reads_no_scores_unless_their_sums_are_old_or_damage_was_found() {
     state_disk.store.commit(batch).unwrap();
     assert!(
         state_disk
-            .without_scores(&manifest, |rows| Ok(rows.count()))
+            .start_rows(&manifest, |_, rows| Ok(rows.count()))
             .is_ok()
     );
     assert!(matches!(
@@ -256,7 +256,7 @@ fn a_start_reads_no_scores_unless_their_sums_are_old_or_damage_was_found() {
         Err(StateDiskError::Damaged(_))
     ));
     assert!(matches!(
-        state_disk.without_scores(&manifest, |rows| Ok(rows.count())),
+        state_disk.start_rows(&manifest, |_, rows| Ok(rows.count())),
         Err(StateDiskError::Damaged(_))
     ));
 }
@@ -319,8 +319,8 @@ fn a_start_gets_all_rows_in_order_and_may_give_up_early() {
     let (state_disk, empty) = open(dir.path());
     let rows: Vec<StoredRow> = (0..40).map(|key| (vec![b'a', key], vec![key; 50_000])).collect();
     let manifest = state_disk.replace(&empty, &rows).unwrap();
-    let read = state_disk.without_scores(&manifest, |read| Ok(read.collect::<Vec<_>>()));
+    let read = state_disk.start_rows(&manifest, |_, read| Ok(read.collect::<Vec<_>>()));
     assert_eq!(read.unwrap().0, rows);
-    let refused = state_disk.without_scores::<()>(&manifest, |_| Err(StateDiskError::Stopped));
+    let refused = state_disk.start_rows::<()>(&manifest, |_, _| Err(StateDiskError::Stopped));
     assert!(matches!(refused, Err(StateDiskError::Stopped)));
 }

@@ -240,7 +240,7 @@ impl Machine {
         if let Some(contradicts) = self.read(in_memory) {
             return Ok(contradicts);
         }
-        let mut frames = self.core.state_disk.frames_from(log, said.sequence)?;
+        let mut frames = self.core.state_disk.frames_from(log, said.sequence);
         let held = frames.next().transpose()?;
         Ok(said.sequence > Sequence(0) && held.map(|frame| Watermark::after(&frame)) != Some(said))
     }
@@ -280,7 +280,7 @@ fn read_range(
     (mut last, end): (Sequence, Sequence),
     mut visit: impl FnMut(&Frame),
 ) -> Result<(), StateDiskError> {
-    let mut frames = state_disk.frames_from(log, last.next())?;
+    let mut frames = state_disk.frames_from(log, last.next());
     while last < end
         && let Some(frame) = frames.next().transpose()?
         && frame.first() == last.next()

@@ -52,6 +52,8 @@ impl RowSource for PageSource {
     }
 
     fn fail(&self, why: &str) {
+        // Otherwise the next start could rely on the table's directory, and would not see the damage.
+        self.state_disk.invalidate_set_checksums();
         self.failure.raise(&why);
     }
 }

@@ -72,7 +72,7 @@ impl Machine {
 
     fn visit_referred(&self, command: &Command, visit: impl Fn(&Frame)) -> Result<(), StateDiskError> {
         for (log, (from, to)) in self.read(|state| state.frames_to_prefetch(command)) {
-            for frame in self.core.state_disk.frames_from(log, from)? {
+            for frame in self.core.state_disk.frames_from(log, from) {
                 let frame = frame?;
                 visit(&frame);
                 if frame.last() >= to {

@@ -8,7 +8,7 @@ use protocol::{ids::LogId, watermark::Watermark};
 use super::{Machine, lock, page_source::page_source};
 use crate::raft::{
     message::SNAPSHOT_CHUNK_BYTES,
-    restore::restore,
+    restore::{fold_frames, read_rows},
     snapshot::{self, Spool},
     state_disk::{Manifest, StateDiskError, Summaries, View},
     types::{Snapshot, SnapshotMeta},
@@ -20,7 +20,7 @@ use crate::raft::{
 pub(in crate::raft) struct OpenSnapshot {
     pub(in crate::raft) meta: SnapshotMeta,
     pub(in crate::raft) logs: Vec<(LogId, Watermark)>,
-    rows: View,
+    pub(super) rows: View,
 }
 
 impl OpenSnapshot {
@@ -86,7 +86,8 @@ impl Machine {
             ..staged
         };
         let source = page_source(state_disk, &staged, &self.core.failure);
-        let state = restore(state_disk, &staged, &source, self.core.eviction_policy.before())?;
+        let mut state = read_rows(state_disk, &staged, &source)?;
+        fold_frames(state_disk, &mut state, self.core.eviction_policy.before())?;
         state_disk.switch_to(&staged)?;
         *manifest = staged;
         self.exchange(&manifest, state)?;

@@ -193,7 +193,7 @@ fn frames_are_read_while_they_move_and_after_an_interrupted_compaction() {
         .collect();
     let reads_all = |disk: &StateDisk| {
         for skipped in (0..=2000).step_by(125) {
-            let read = disk.frames_from(log, Sequence(skipped as u64 * 5 + 3)).unwrap();
+            let read = disk.frames_from(log, Sequence(skipped as u64 * 5 + 3));
             assert!(
                 read.map(Result::unwrap).eq(frames[skipped..].iter().cloned()),
                 "after {skipped}"
@@ -205,7 +205,7 @@ fn frames_are_read_while_they_move_and_after_an_interrupted_compaction() {
     for some in frames.chunks(37) {
         disk.put_frames(some).unwrap();
     }
-    let mut early = disk.frames_from(log, Sequence(1)).unwrap().peekable();
+    let mut early = disk.frames_from(log, Sequence(1)).peekable();
     assert!(early.peek().is_some());
     while disk.archive.end(log).sequence < Sequence(10_000) {
         disk.copy_to_archive(log, Sequence(10_000), Instant(0)).unwrap();
@@ -245,10 +245,7 @@ fn frames_are_read_while_they_move_and_after_an_interrupted_compaction() {
         fs::write(&file, bytes).unwrap();
         assert!(
             disk.archive.verify(span).is_err()
-                && disk
-                    .frames_from(log, Sequence(1))
-                    .unwrap()
-                    .any(|frame| frame.is_err()),
+                && disk.frames_from(log, Sequence(1)).any(|frame| frame.is_err()),
             "byte {place}"
         );
     }

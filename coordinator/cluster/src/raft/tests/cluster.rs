@@ -107,7 +107,7 @@ pub(super) struct Content {
     pub(super) state: State,
 }
 
-fn copy(from: &Path, to: &Path) {
+pub(super) fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
     for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
         let to = to.join(entry.file_name());
@@ -352,6 +352,7 @@ impl Cluster {
             link_address: self.addresses[&id].to_string(),
             clock: Arc::new(SystemClock),
             disk: Disk::open(self.dir.path(), RESERVE),
+            backup: Arc::new(|_| {}),
         };
         let centre = start(with, &tasks).await?;
         accept::spawn(&tasks, endpoint.clone(), centre.clone(), Arc::new(Nobody));

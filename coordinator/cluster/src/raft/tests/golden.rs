@@ -203,6 +203,13 @@ fn every_question() {
         (EVIDENCE, PeerRequest::Evidence(evidence(), 3)),
         ("13", PeerRequest::StorageReport),
         ("14 03", PeerRequest::Loss(3)),
+        (
+            "15 0506 07",
+            PeerRequest::Runs {
+                log,
+                after: Sequence(7),
+            },
+        ),
     ];
     check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
 }

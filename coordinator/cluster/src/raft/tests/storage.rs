@@ -10,6 +10,7 @@ use tempfile::TempDir;
 use crate::raft::{
     RaftSettings,
     log_store::LogStore,
+    salvage::Salvage,
     state_machine::{EvictionPolicy, Machine},
     types::{StorageError, TypeConfig},
 };
@@ -22,7 +23,13 @@ impl StoreBuilder<TypeConfig, LogStore, Machine, TempDir> for Fresh {
         let log = LogStore::open(CoordinatorId(1), &dir.path().join("raft"), 4096).unwrap();
         let settings = store::Settings::default().with_cache_bytes(1 << 20);
         let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), &RaftSettings::default());
-        let machine = Machine::open(&dir.path().join("state"), &settings, eviction_policy).unwrap();
+        let machine = Machine::open(
+            &dir.path().join("state"),
+            &settings,
+            eviction_policy,
+            Salvage::default(),
+        )
+        .unwrap();
         Ok((dir, log, machine))
     }
 }

@@ -17,6 +17,18 @@ impl Wal {
         self.metadata.vote
     }
 
+    /// Passes the frames in all readable entries to `visit`, until it breaks.
+    pub(in crate::raft) fn visit_frames(
+        &self,
+        visit: &mut dyn FnMut(bytes::Bytes) -> std::ops::ControlFlow<()>,
+    ) {
+        let read = |index: &u64| self.find(index..=index, usize::MAX).read().unwrap_or_default();
+        let entries = self.places.keys().flat_map(read);
+        let _ = entries
+            .flat_map(crate::raft::types::frames_in_entry)
+            .try_for_each(visit);
+    }
+
     pub(in crate::raft) fn committed(&self) -> Option<EntryId> {
         self.metadata.committed
     }

@@ -1,4 +1,4 @@
-//! In-memory indexes that are derived from the registrations and never stored: which feed page contains whom, who sits
+//! In-memory indexes that are derived from the registrations: which feed page contains whom, who sits
 //! in which hall, and who has extra time. They take about 30 bytes per registration, and let a seat be checked without
 //! loading other candidates' rows.
 
@@ -16,6 +16,7 @@ use protocol::{
     site::Site,
 };
 use roaring::{MultiOps, RoaringBitmap};
+use serde::{Deserialize, Serialize};
 
 use super::{RegistrationRow, namesakes::Namesakes};
 use crate::{
@@ -28,7 +29,7 @@ use crate::{
     tables::cohorts::{Cohorts, Group},
 };
 
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Index {
     /// The candidates on each feed page. No set is empty.
     pages: BTreeMap<(Site, ExamId, u32), RoaringBitmap>,
@@ -54,7 +55,7 @@ impl Tables for Index {
     }
 }
 
-/// Hashes a seat's label for the index. The hash is never stored, so the algorithm may change.
+/// Hashes a seat's label for the index. The algorithm may change with [`crate::directory_format`].
 fn label_hash(label: &str) -> u32 {
     BuildHasherDefault::<DefaultHasher>::new().hash_one(fold(label)) as u32
 }
@@ -197,6 +198,14 @@ impl State {
     /// Returns the index of all registrations by name and date of birth.
     pub fn namesakes(&self) -> &Namesakes {
         &self.subjects.exams.index.namesakes
+    }
+
+    pub(crate) fn registrations_index(&self) -> &Index {
+        &self.subjects.exams.index
+    }
+
+    pub(crate) fn registrations_index_mut(&mut self) -> &mut Index {
+        &mut self.subjects.exams.index
     }
 
     /// Inserts and indexes a stored registration while restoring. `key` excludes the tag.

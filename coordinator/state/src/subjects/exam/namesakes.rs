@@ -1,9 +1,10 @@
-//! Finds an exam's registrations by name and date of birth. The index is derived and never stored, and no command may depend on it.
+//! Finds an exam's registrations by name and date of birth. The index is derived, and no command may depend on it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use exams::{PersonKey, Registration};
 use protocol::{exam::ExamId, ids::CandidateId};
+use serde::{Deserialize, Serialize};
 
 /// The maximum number of registrations that one lookup returns. It keeps an import linear even if every row has the
 /// same name and date.
@@ -11,7 +12,7 @@ const NAMESAKES_MAX: usize = 20;
 
 /// An index of the shortened `PersonKey` of each registration that has a date of birth, including removed ones. No set
 /// is empty.
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Namesakes(BTreeMap<ExamId, BTreeSet<(u32, CandidateId)>>);
 
 impl Namesakes {

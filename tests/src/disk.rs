@@ -13,7 +13,9 @@ pub mod control;
 mod fuse;
 pub mod image;
 mod state;
+mod tripwire;
 
 pub use content::{Keep, Taken};
 pub use control::Disk;
 pub use state::Counts;
+pub use tripwire::{Failure, Tripwire};

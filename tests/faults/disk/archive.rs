@@ -1,4 +1,4 @@
-//! A lone coordinator loses power while frames move to its archive. Then its files are damaged and deleted, the backup
+//! A lone coordinator loses power, or finds its disk full, at each step of writing and sealing a journal. Then its files are damaged and deleted, the backup
 //! goes on without them, and an earlier series repairs them.
 
 use std::{
@@ -14,7 +14,7 @@ use tests::{
     backup::{self, Drive},
     cluster::{Cluster, EVICT_EARLY, PATIENCE, until},
     crowd::{self, Memories},
-    disk::{Keep, Taken},
+    disk::{Failure, Keep, Tripwire},
     exam::Exam,
     portal::sample::ctl,
 };
@@ -28,7 +28,11 @@ const SETTINGS: [(&str, &str); 2] = [
     EVICT_EARLY[0],
     ("PARIKSHA_COORDINATOR_DISK__BALLAST_BYTES", "1048576"),
 ];
-const SYNC_MS: u64 = 40;
+/// The steps of beginning a journal are: create, sync the folder, set the length, sync, append, sync, and sync the rows. Those of sealing
+/// one are: create, write, sync, sync before reading back, rename, sync the folder, and sync the rows.
+const STEPS: u32 = 7;
+/// Each step of both, with both failures.
+const CASES: u32 = STEPS * 2 * 2;
 
 fn files(data: &Path) -> Vec<PathBuf> {
     let all = fs::read_dir(data.join("archive")).into_iter().flatten().flatten();
@@ -71,38 +75,46 @@ async fn the_status_says_how_the_backup_is_checked(
     until_checked("trial-restore", "checked by a trial restore").await
 }
 
-/// Cuts in turn shortly after a file was begun, and after rows were removed. Returns how many cuts met a write.
-async fn cut_power(campaign: &Campaign, own: &Drive, runs: usize) -> Result<usize> {
-    let (cluster, mut random, mut torn) = (&campaign.cluster, campaign.random(), 0);
-    for run in 0..runs {
-        let progress = || {
-            if run % 2 == 0 {
-                Ok(files(&own.path().join("data")).len())
-            } else {
-                moved(cluster)
-            }
+/// Lets the disk fail `runs` times. Any [`CASES`] runs in a row try all cases, and any four all kinds.
+async fn fail_at_each_step(campaign: &Campaign, own: &Drive, runs: usize) -> Result<()> {
+    let (cluster, mut random) = (&campaign.cluster, campaign.random());
+    for run in (random.random_range(0..CASES)..).take(runs) {
+        let wire = Tripwire {
+            extension: ["frames", "new"][run as usize % 2],
+            failure: [Failure::Dead, Failure::Full][run as usize / 2 % 2],
+            step: run % STEPS,
         };
-        let before = progress()?;
-        own.disk.slow_syncs(Duration::from_millis(SYNC_MS));
-        let moving = async {
-            while progress()? == before {
+        let before = cluster.process_ids().await?;
+        own.disk.set_tripwire(Some(wire));
+        let tripped = async {
+            while !own.disk.has_tripped() {
                 sleep(Duration::from_millis(5)).await;
             }
-            anyhow::Ok(())
         };
-        timeout(PATIENCE, moving).await??;
-        sleep(Duration::from_millis(random.random_range(0..3 * SYNC_MS))).await;
-        cluster.kill(COORDINATOR).await?;
-        torn += usize::from(
+        timeout(PATIENCE, tripped)
+            .await
+            .with_context(|| format!("{wire:?}"))?;
+        if wire.failure == Failure::Dead {
+            // It may have ended by itself.
+            let _ = cluster.kill(COORDINATOR).await;
             own.disk
-                .cut_power(Keep::Sectors(random.random_range(0..=100)), &mut random)
-                != Taken::default(),
-        );
-        own.disk.slow_syncs(Duration::ZERO);
-        cluster.start_again(COORDINATOR).await?;
-        cluster.takes_commands().await?;
+                .cut_power(Keep::Sectors(random.random_range(0..=100)), &mut random);
+            own.disk.set_tripwire(None);
+            cluster.start_again(COORDINATOR).await?;
+        } else {
+            own.disk.leave_free(0);
+            sleep(Duration::from_millis(500)).await;
+            own.disk.set_tripwire(None);
+            own.disk.leave_free(8 << 30);
+        }
+        until("the coordinator writes again", async || {
+            cluster.takes_commands().await
+        })
+        .await?;
+        let has_ended = cluster.process_ids().await?.get(COORDINATOR) != before.get(COORDINATOR);
+        ensure!(has_ended == (wire.failure == Failure::Dead), "{wire:?}");
     }
-    Ok(torn)
+    Ok(())
 }
 
 async fn receipts_hold(cluster: &Cluster, memories: &Memories) -> Result<()> {
@@ -208,7 +220,12 @@ async fn backups_go_on(cluster: &Cluster, spare: &Drive) -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
-    let (name, runs, own, drive) = ("archive", campaign::runs(4, 40), Drive::mount()?, Drive::mount()?);
+    let (name, runs, own, drive) = (
+        "archive",
+        campaign::runs(8, 2 * CASES as usize),
+        Drive::mount()?,
+        Drive::mount()?,
+    );
     let data = own.path().join("data");
     fs::create_dir(&data)?;
     fs::File::open(own.path())?.sync_all()?;
@@ -231,14 +248,10 @@ async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
         seed: campaign::seed(name),
     };
     let (answering, cluster) = (campaign.sit(), &campaign.cluster);
-    let torn = cut_power(&campaign, &own, runs).await?;
+    fail_at_each_step(&campaign, &own, runs).await?;
     let memories = campaign.finish(answering).await?;
     campaign
-        .judge(
-            &memories,
-            runs,
-            &format!(", cuts that met a write {torn}, files moved {}", moved(cluster)?),
-        )
+        .judge(&memories, runs, &format!(", journals sealed {}", moved(cluster)?))
         .await?;
     ensure!(
         !fs::read_to_string(cluster.plan.log_of(COORDINATOR))?.contains("damaged or missing"),

@@ -9,6 +9,7 @@ use super::{
     content::{Keep, Taken},
     fuse::Mounted,
     state::{Counts, Shared},
+    tripwire::{Armed, Tripwire},
 };
 
 /// Threads that answer the kernel: one that waits in a slow sync must not hold up the others.
@@ -85,6 +86,20 @@ impl Disk {
     /// provisioned volume), or all find some again.
     pub fn refuse_writes(&self, of: Option<&'static str>) {
         self.shared.state().faults.no_space_for = of;
+    }
+
+    /// Sets a failure that waits for its step, or with `None` ends it.
+    pub fn set_tripwire(&self, wire: Option<Tripwire>) {
+        self.shared.state().faults.tripwire = wire.map(Armed::new);
+    }
+
+    /// Returns whether the tripwire's step has come.
+    pub fn has_tripped(&self) -> bool {
+        self.shared
+            .state()
+            .faults
+            .tripwire
+            .is_some_and(|wire| wire.has_tripped())
     }
 
     /// What it has done.

@@ -65,6 +65,12 @@ fn attributes(state: &State, inode: Inode) -> Answer<FileAttr> {
 }
 
 impl Mounted {
+    fn step(&self, request: &Request, created: Option<&OsStr>) -> Result<(), Errno> {
+        let mut state = self.0.state();
+        let wire = state.faults.tripwire.as_mut();
+        wire.map_or(Ok(()), |wire| wire.step(request.pid(), created))
+    }
+
     fn make(&self, parent: INodeNo, name: &OsStr, entry: Entry) -> Answer<FileAttr> {
         let mut state = self.0.state();
         if state.faults.is_unplugged {
@@ -201,7 +207,7 @@ impl Filesystem for Mounted {
 
     fn setattr(
         &self,
-        _: &Request,
+        request: &Request,
         ino: INodeNo,
         mode: Option<u32>,
         _uid: Option<u32>,
@@ -217,6 +223,9 @@ impl Filesystem for Mounted {
         _flags: Option<BsdFileFlags>,
         reply: ReplyAttr,
     ) {
+        if let Err(errno) = self.step(request, None) {
+            return reply.error(errno);
+        }
         attr(reply, self.set(ino.0, mode, size));
     }
 
@@ -229,7 +238,7 @@ impl Filesystem for Mounted {
 
     fn create(
         &self,
-        _: &Request,
+        request: &Request,
         parent: INodeNo,
         name: &OsStr,
         mode: u32,
@@ -237,13 +246,19 @@ impl Filesystem for Mounted {
         _flags: i32,
         reply: ReplyCreate,
     ) {
+        if let Err(errno) = self.step(request, Some(name)) {
+            return reply.error(errno);
+        }
         match self.make(parent, name, Entry::file((mode & !umask & 0o7777) as u16)) {
             Ok(made) => reply.created(&REMEMBER, &made, Generation(0), FileHandle(0), DIRECT),
             Err(refusal) => reply.error(errno(refusal)),
         }
     }
 
-    fn unlink(&self, _: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {
+    fn unlink(&self, request: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {
+        if let Err(errno) = self.step(request, None) {
+            return reply.error(errno);
+        }
         empty(reply, self.0.state().image.remove(parent.0, name).map_err(errno));
     }
 
@@ -253,7 +268,7 @@ impl Filesystem for Mounted {
 
     fn rename(
         &self,
-        _: &Request,
+        request: &Request,
         parent: INodeNo,
         name: &OsStr,
         newparent: INodeNo,
@@ -261,6 +276,9 @@ impl Filesystem for Mounted {
         flags: RenameFlags,
         reply: ReplyEmpty,
     ) {
+        if let Err(errno) = self.step(request, None) {
+            return reply.error(errno);
+        }
         let mut state = self.0.state();
         let done = if flags.is_empty() {
             state
@@ -296,7 +314,7 @@ impl Filesystem for Mounted {
 
     fn write(
         &self,
-        _: &Request,
+        request: &Request,
         ino: INodeNo,
         _: FileHandle,
         offset: u64,
@@ -306,6 +324,9 @@ impl Filesystem for Mounted {
         _: Option<LockOwner>,
         reply: ReplyWrite,
     ) {
+        if let Err(errno) = self.step(request, None) {
+            return reply.error(errno);
+        }
         match self.write_some(ino.0, offset as usize, flags, data) {
             Ok(()) => reply.written(data.len() as u32),
             Err(refusal) => reply.error(errno(refusal)),
@@ -317,7 +338,10 @@ impl Filesystem for Mounted {
         reply.ok();
     }
 
-    fn fsync(&self, _: &Request, ino: INodeNo, _: FileHandle, _datasync: bool, reply: ReplyEmpty) {
+    fn fsync(&self, request: &Request, ino: INodeNo, _: FileHandle, _datasync: bool, reply: ReplyEmpty) {
+        if let Err(errno) = self.step(request, None) {
+            return reply.error(errno);
+        }
         let synced = self.sync(ino.0);
         if synced.is_ok() {
             self.0.state().counts.syncs += 1;
@@ -325,7 +349,10 @@ impl Filesystem for Mounted {
         empty(reply, synced);
     }
 
-    fn fsyncdir(&self, _: &Request, ino: INodeNo, _: FileHandle, _datasync: bool, reply: ReplyEmpty) {
+    fn fsyncdir(&self, request: &Request, ino: INodeNo, _: FileHandle, _datasync: bool, reply: ReplyEmpty) {
+        if let Err(errno) = self.step(request, None) {
+            return reply.error(errno);
+        }
         let synced = self.sync(ino.0);
         if synced.is_ok() {
             self.0.state().counts.directory_syncs += 1;

@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 
-use super::image::Image;
+use super::{image::Image, tripwire::Armed};
 
 /// The disk with its faults and counts.
 #[derive(Debug, Default)]
@@ -23,6 +23,7 @@ pub(super) struct Faults {
     pub(super) sync_takes: Duration,
     pub(super) reads_fail_of: Option<&'static str>,
     pub(super) no_space_for: Option<&'static str>,
+    pub(super) tripwire: Option<Armed>,
 }
 
 /// What it has done.

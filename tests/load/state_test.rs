@@ -55,3 +55,21 @@ async fn a_day_at_venues_with_their_own_nodes_agrees_with_the_oracle() -> Result
     assert!(figures("oracle")["found"].as_u64() > figures("live")["acknowledged"].as_u64());
     Ok(())
 }
+
+#[tokio::test]
+async fn two_batches_of_the_programme_get_their_marks_and_their_report() -> Result<()> {
+    let out = tests::binary::workspace().join("target/test-logs/state_test/programme");
+    let output = tokio::process::Command::new(env!("CARGO_BIN_EXE_state-test"))
+        .args(["--programme", "80", "--out"])
+        .arg(&out)
+        .stdin(Stdio::null())
+        .stderr(Stdio::inherit())
+        .output()
+        .await?;
+    let printed = String::from_utf8(output.stdout)?;
+    ensure!(
+        output.status.success() && printed.contains("80 teachers in 4 tests"),
+        "{printed}"
+    );
+    Ok(())
+}

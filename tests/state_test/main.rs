@@ -11,6 +11,8 @@ mod meter;
 mod model;
 mod oracle;
 mod pacer;
+mod pc;
+mod programme;
 mod real_district;
 mod report;
 mod scenario;
@@ -64,6 +66,9 @@ struct Arguments {
     /// Hold so many class tests on one PC instead, and print what it costs after ten and after all of them
     #[arg(long, conflicts_with_all = ["scale", "tenth", "venues", "backup", "exams"])]
     class_tests: Option<u32>,
+    /// Hold a year of the teachers' programme on one PC instead, with so many teachers, and print what it costs at its end
+    #[arg(long, value_name = "TEACHERS", conflicts_with_all = ["scale", "tenth", "venues", "backup", "exams", "class_tests"])]
+    programme: Option<u32>,
     /// The mean number of answers in a simulated node's frame
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=500))]
     answers_per_frame: u32,
@@ -78,7 +83,12 @@ struct Arguments {
 #[tokio::main]
 async fn main() -> Result<()> {
     let arguments = Arguments::parse();
-    if arguments.exams.or(arguments.class_tests).is_some() {
+    if arguments
+        .exams
+        .or(arguments.class_tests)
+        .or(arguments.programme)
+        .is_some()
+    {
         calendar::install(&arguments.out)?;
     }
     let mut terminate = signal(SignalKind::terminate())?;
@@ -103,6 +113,9 @@ async fn run(arguments: &Arguments) -> Result<()> {
     };
     if let Some(count) = arguments.class_tests {
         return college::run(count).await;
+    }
+    if let Some(teachers) = arguments.programme {
+        return programme::run(teachers).await;
     }
     if let Some(count) = arguments.exams {
         return scenario::run(model, Part::Exams(count), &arguments.out.join("exams"))

@@ -19,7 +19,7 @@ const LONG_BACKOFF_MS: u64 = 30_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Cursor {
-    /// The highest watermark that the centre has ever acknowledged. It never decreases.
+    /// The highest watermark that the centre has acknowledged. Only the first reply on a connection can lower it.
     delivered: Watermark,
     /// Whether the centre has reported its watermark for the log on the current connection.
     is_known: bool,
@@ -65,12 +65,13 @@ impl Cursor {
         self.in_flight.push_back(last);
     }
 
-    /// Handles the centre's reply to a watermark query. The first reply on a connection sets where sending resumes.
+    /// Handles the centre's reply to a watermark query. The first reply on a connection sets where sending resumes. It
+    /// counts even if it is lower than before, because the centre may have been restored from a backup.
     pub fn watermark(&mut self, watermark: Watermark) {
-        self.advance(watermark);
-        if !self.is_known {
-            self.is_known = true;
-            self.sent = watermark.sequence;
+        if std::mem::replace(&mut self.is_known, true) {
+            self.advance(watermark);
+        } else {
+            (self.delivered, self.sent) = (watermark, watermark.sequence);
         }
     }
 
@@ -179,6 +180,19 @@ mod tests {
         assert_eq!(cursor.next(Sequence(30), 0), None);
         cursor.watermark(mark(10));
         assert_eq!(cursor.next(Sequence(30), 0), Some(Sequence(11)));
+    }
+
+    #[test]
+    fn a_restored_centre_gets_all_that_it_lacks_and_not_only_one_window() {
+        let mut cursor = known_at(100);
+        cursor.reconnected();
+        cursor.watermark(mark(1));
+        for next in 2..=100 {
+            assert_eq!(cursor.delivered(), mark(next - 1));
+            assert_eq!(cursor.next(Sequence(100), 0), Some(Sequence(next)));
+            cursor.sent(Sequence(next));
+            cursor.delivered_to(mark(next));
+        }
     }
 
     #[test]

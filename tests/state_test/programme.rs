@@ -57,9 +57,6 @@ pub(crate) async fn run(teachers: u32) -> Result<()> {
                 batches.len(),
                 began.elapsed()
             );
-            if round == Round::After && batches.last() == all.last() {
-                sleep(REST).await;
-            }
             stop(serving).await?;
             pc.stay_off_until(first_day + next_day).await?;
             let began = Instant::now();

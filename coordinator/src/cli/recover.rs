@@ -47,6 +47,12 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
     let _own = OwnData::take(data, "pariksha-coordinator run")?;
     let recovered = make_alone(CoordinatorId(id), data, &settings)?;
     begin_history(data, &recovered).with_context(|| data.display().to_string())?;
+    for log in &recovered.rewound {
+        telemetry::say(format_args!(
+            "WARNING: the files lacked answers of log {log}. Keep exam server {} running until `parikshactl sitting reconcile` balances: it delivers them again.",
+            log.node
+        ));
+    }
     telemetry::say(format_args!(
         "Machine {id} is the whole main server now, as it was after change {}. Start it, see what is missing, then join further machines with `parikshactl coordinator invite`.",
         recovered.last

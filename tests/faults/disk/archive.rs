@@ -262,3 +262,47 @@ async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
     ensure!(ctl(cluster, &format!("result reconcile {sitting}")).await?["balances"] == true);
     campaign.judge(&memories, runs, ", after the repair").await
 }
+
+/// Stops the coordinator, and deletes its archive and Raft's log, which might still have the frames.
+async fn lose_open_exam(cluster: &Cluster) -> Result<()> {
+    cluster.kill(COORDINATOR).await?;
+    for folder in ["archive", "raft"] {
+        fs::remove_dir_all(cluster.path(COORDINATOR).join(folder))?;
+    }
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_open_exams_lost_journal_comes_back_from_the_backup_or_the_node() -> Result<()> {
+    let drive = Drive::mount()?;
+    let campaign = Campaign::start("journal", Cluster::builder().districts(&["pune"]), 8, 12).await?;
+    let (cluster, data) = (&campaign.cluster, campaign.cluster.path(COORDINATOR));
+    drive.follow(&data).await?;
+    let answering = campaign.sit();
+    campaign.answers_more(5).await?;
+    let memories = campaign.finish(answering).await?;
+    tests::oracle::all_is_delivered(cluster).await?;
+    backup::until_current(cluster).await?;
+
+    lose_open_exam(cluster).await?;
+    cluster.start_again(COORDINATOR).await?;
+    cluster.takes_commands().await?;
+    backup::until_alarm(cluster, "has repaired").await?;
+    receipts_hold(cluster, &memories).await?;
+
+    backup::coordinator(&format!("backup --stop --data {}", data.display())).await?;
+    lose_open_exam(cluster).await?;
+    // It ends at once, which may or may not count as a failed start.
+    let _ = cluster.start_again(COORDINATOR).await;
+    until("the start is refused", async || {
+        let log = fs::read_to_string(cluster.plan.log_of(COORDINATOR))?;
+        ensure!(log.contains("lacks answers of an open exam"));
+        ensure!(!cluster.process_ids().await?.contains_key(COORDINATOR));
+        Ok(())
+    })
+    .await?;
+    backup::coordinator(&format!("recover --yes --data {}", data.display())).await?;
+    cluster.start_again(COORDINATOR).await?;
+    cluster.takes_commands().await?;
+    campaign.judge(&memories, 2, "").await
+}

@@ -13,7 +13,11 @@ use std::{
 
 use daemon::SystemClock;
 use openraft::{BasicNode, CommittedLeaderId, EntryPayload};
-use protocol::{history::History, ids::CoordinatorId, time::Instant};
+use protocol::{
+    history::History,
+    ids::{CoordinatorId, LogId},
+    time::Instant,
+};
 
 use super::{
     peer_table::{self, PeerTable},
@@ -33,6 +37,8 @@ pub struct Recovered {
     pub lost: Vec<CoordinatorId>,
     /// The history that the state has recorded.
     pub history: History,
+    /// The logs whose last frames were lost, and must be delivered again.
+    pub rewound: Vec<LogId>,
 }
 
 /// Makes this coordinator the only voter of its cluster. The coordinator must be stopped. Blocks.
@@ -48,7 +54,7 @@ pub fn make_alone(
     let salvage = Salvage {
         raft_log: Some(&|visit| wal.visit_frames(visit)),
         backup: None,
-        is_alone: true,
+        may_rewind: true,
     };
     let machine = Machine::open(&state_dir, &settings.store, eviction_policy, salvage)?;
     let applied = machine.last_applied();
@@ -83,6 +89,7 @@ pub fn make_alone(
         last: index,
         lost: lost.into_iter().collect(),
         history: machine.read(state::State::history),
+        rewound: machine.rewound().to_vec(),
     })
 }
 

@@ -1,8 +1,7 @@
 //! Gets back frames that a start must fold and cannot read, because a file is damaged or a copy of the folder lacks it.
 //!
-//! It looks in Raft's log first, and then in copies of the archive. If frames are still missing, a coordinator with
-//! peers gives up, and takes everything from them. One without peers also searches its backup. As a last resort it
-//! **rewinds** the log to before the damage, so that the node delivers the rest again, as after a restore.
+//! It looks in Raft's log, in copies of the archive, and in the backup. If frames are still missing, the start fails.
+//! Only `recover` goes further: it **rewinds** the log to before the damage, so that the node delivers the rest again.
 
 use std::ops::ControlFlow;
 
@@ -24,8 +23,7 @@ pub type FrameSource<'a> = dyn Fn(&mut dyn FnMut(Bytes) -> ControlFlow<()>) + Se
 pub(super) struct Salvage<'a> {
     pub(super) raft_log: Option<&'a FrameSource<'a>>,
     pub(super) backup: Option<&'a FrameSource<'a>>,
-    /// Whether no other coordinator has this one's state.
-    pub(super) is_alone: bool,
+    pub(super) may_rewind: bool,
 }
 
 impl Salvage<'_> {
@@ -49,10 +47,10 @@ impl Salvage<'_> {
         let mut repair = ArchiveRepair::new(disk, lost().into_iter().map(|entry| entry.span));
         search(&mut repair, self.raft_log)?;
         repair.offer_files(&disk.copied_files())?;
-        if !self.is_alone {
+        search(&mut repair, self.backup)?;
+        if !self.may_rewind {
             return Ok(Vec::new());
         }
-        search(&mut repair, self.backup)?;
         let (lost, mut rewound) = (lost(), Vec::new());
         let firsts = lost
             .chunk_by(|one, next| one.span.log == next.span.log)
@@ -78,7 +76,6 @@ impl Salvage<'_> {
             let held = state.watermark(&log).sequence;
             if to.sequence < held {
                 disk.write(manifest, &state.rewind_log(log, to).into_iter().collect(), &[])?;
-                tracing::error!(%log, from = held.0, to = to.sequence.0, "a log is rewound; its node must deliver the rest again");
                 rewound.push(log);
             }
         }

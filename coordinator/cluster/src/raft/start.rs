@@ -6,7 +6,6 @@
 //! records that a log once existed.
 
 use std::{
-    collections::BTreeSet,
     fs, io,
     path::{Path, PathBuf},
     sync::{Arc, Mutex, OnceLock, RwLock},
@@ -78,6 +77,11 @@ pub enum StartError {
         "{0} is gone or was put back from an older copy, and this machine of the main server knows no other that has what was in it: put back a copy of the whole data directory, or take it away and join the machine with a new token"
     )]
     Wiped(PathBuf),
+    /// Frames that a start must fold are damaged or missing, and there is no peer.
+    #[error(
+        "this machine lacks answers of an open exam, because {0} is damaged or missing. Connect the backup's drive, or put the folder `archive` of a copy beside that file. If you have neither, stop the service and run `pariksha-coordinator recover`: the exam servers then deliver those answers again"
+    )]
+    LacksFrames(PathBuf),
     /// Somebody deleted the files while the coordinator ran.
     #[error("somebody deleted the files of Raft's log or of the state")]
     Deleted,
@@ -115,6 +119,7 @@ impl StartError {
             | Self::Settings(_)
             | Self::Io { .. }
             | Self::Raft(_)
+            | Self::LacksFrames(_)
             | Self::Deleted => false,
         }
     }
@@ -163,7 +168,6 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     for member in centre.members().into_iter().filter(|member| member.id != id) {
         centre.inner.peers.greet(member.id, &member.link_address);
     }
-    centre.note_rewound();
     tasks.spawn("raft", supervise_raft(centre.clone(), data, tasks.clone()));
     run_until_stopped(tasks, "rest", centre.clone().evict_periodically());
     run_until_stopped(tasks, "archiver", centre.clone().archive_periodically());
@@ -271,22 +275,6 @@ fn run_until_stopped(tasks: &Tasks, name: &str, task: impl Future<Output = ()> +
 }
 
 impl Centre {
-    fn note_rewound(&self) {
-        let nodes: BTreeSet<_> = self
-            .inner
-            .machine
-            .rewound()
-            .iter()
-            .map(|log| log.node.to_string())
-            .collect();
-        if !nodes.is_empty() {
-            self.note(format!(
-                "the main server's files lacked answers of exam servers {} when it started, so those deliver them again. Close an exam only once they are connected and `parikshactl sitting reconcile` balances. Unless the files were a copy, check the disk",
-                Vec::from_iter(nodes).join(", ")
-            ));
-        }
-    }
-
     /// Initialises the cluster with this coordinator as its only member. Does nothing if Raft is already initialised.
     async fn found(&self, link_address: &str) -> Result<(), StartError> {
         let raft = &self.inner.raft;
@@ -329,10 +317,10 @@ async fn open(
         let others = PeerTable::open(&data).map_err(io)?;
         let is_new = !has_begun(&data);
         let others_have_it = has_seeds || others.addresses().iter().any(|(other, _)| *other != id);
+        // The backup's drive may be slow or hang, so it is searched only if there is no peer.
         let salvage = Salvage {
-            raft_log: None,
-            backup: Some(&*backup),
-            is_alone: !others_have_it,
+            backup: (!others_have_it).then_some(&*backup),
+            ..Salvage::default()
         };
         let open =
             |may_be_empty| open_stores((id, &data), &settings, &eviction_policy, salvage, may_be_empty);
@@ -345,6 +333,9 @@ async fn open(
                     aside.display()
                 );
                 (open(true)?, Some(lost))
+            }
+            Err(StartError::State(StateDiskError::Archive(path))) => {
+                return Err(StartError::LacksFrames(path));
             }
             stores => (stores?, None),
         };

@@ -92,7 +92,7 @@ impl State {
     }
 
     /// Lowers a log's watermark to `to`, so that its node delivers the later frames again. Returns the rows to store.
-    /// Only a coordinator without peers may call it, because it is no command, and only before the log is folded.
+    /// It is no command, so only a coordinator that is being made the whole centre may call it, before the log is folded.
     pub fn rewind_log(&mut self, log: LogId, to: Watermark) -> Vec<Row> {
         let mut changes = Changes::default();
         if to.sequence == Sequence(0) {
@@ -100,6 +100,7 @@ impl State {
         } else {
             self.ledger.watermarks.put(&mut changes, log, to);
         }
+        self.cancel_confirmations(log.node, &mut changes);
         changes.rows.into_iter().collect()
     }
 }

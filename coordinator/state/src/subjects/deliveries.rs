@@ -317,6 +317,14 @@ impl State {
         }
     }
 
+    /// Cancels a node's confirmations of all sittings that are not closed, because the centre has lost records of it.
+    pub(crate) fn cancel_confirmations(&mut self, node: NodeId, changes: &mut Changes) {
+        let confirmed = self.subjects.deliveries.confirmed.iter().map(|(key, _)| *key);
+        let open = confirmed.filter(|(sitting, by)| *by == node && !self.is_closed(*sitting));
+        let activity = Activity(open.map(|(sitting, _)| (sitting, None)).collect());
+        self.note_activity(node, activity, changes);
+    }
+
     /// Records that a candidate was moved away from a site, which may not receive the change in time.
     pub(crate) fn note_departure(&mut self, key: (SittingId, Site), who: CandidateId, changes: &mut Changes) {
         let departed = &mut self.subjects.deliveries.departed;

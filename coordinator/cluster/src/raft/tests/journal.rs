@@ -5,16 +5,20 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use protocol::{frame::Frame, ids::Sequence, time::Instant};
+use protocol::{
+    frame::Frame,
+    ids::{CoordinatorId, Sequence},
+    time::Instant,
+};
 use state::Command;
 
 use super::{
-    cluster::{Cluster, copy, eventually},
+    cluster::{Cluster, copy, eventually, settings},
     eviction::plan,
     writer::Writer,
 };
 use crate::{
-    raft::{Centre, backup::Piece, take_back},
+    raft::{Centre, Founding, StartError, backup::Piece, make_alone, take_back},
     samples,
 };
 
@@ -90,6 +94,23 @@ impl OpenExam {
         self.cluster.leader().await;
     }
 
+    /// Starts the stopped, lone coordinator, after `recover` if it asks for that. Returns whether it did.
+    async fn start_or_recover(&mut self) -> bool {
+        let started = self.cluster.try_start(1, Founding::First).await;
+        let needs_recovery = matches!(started, Err(StartError::LacksFrames(_)));
+        if needs_recovery {
+            let (data, address) = (self.cluster.data(1), self.cluster.addresses().remove(0).1);
+            eventually("the port is free", || std::net::UdpSocket::bind(&address).is_ok()).await;
+            let recovered = make_alone(CoordinatorId(1), &data, &settings(), &address).unwrap();
+            assert!(!recovered.rewound.is_empty());
+            self.cluster.start(1).await;
+        } else {
+            started.unwrap();
+        }
+        self.cluster.leader().await;
+        needs_recovery
+    }
+
     fn has_all(&self, id: u64) -> bool {
         let centre = self.cluster.centre(id);
         self.nodes.iter().all(|node| {
@@ -113,7 +134,7 @@ fn segments(data: &Path) -> Vec<PathBuf> {
         .unwrap()
         .map(|entry| entry.unwrap().path());
     let is_segment = |path: &PathBuf| {
-        path.extension().unwrap() == "frames"
+        path.extension().is_some_and(|extension| extension == "frames")
             && path.file_stem().unwrap().to_str().unwrap().parse::<u32>().is_ok()
     };
     let mut all: Vec<_> = all.filter(is_segment).collect();
@@ -184,11 +205,7 @@ async fn frames_bypass_the_database_also_in_a_snapshot_and_a_backup() {
 
     let restore = |pieces: Vec<Vec<u8>>| {
         let data = tempfile::tempdir().unwrap();
-        take_back(
-            data.path(),
-            &super::cluster::settings(),
-            pieces.into_iter().map(Ok),
-        )
+        take_back(data.path(), &settings(), pieces.into_iter().map(Ok))
     };
     assert!(restore(pieces.clone()).unwrap().holds.ends_with("answers 31000"));
     let refusal = restore(pieces[1..].to_vec()).unwrap_err().to_string();
@@ -209,17 +226,15 @@ async fn a_copy_of_a_running_coordinator_starts_whichever_folder_was_read_first(
     let mut rewinds = 0;
     for (rows_at, rows) in images.iter().enumerate() {
         for (frames_at, frames) in images.iter().enumerate() {
-            exam.restart(1, |data| {
-                fs::remove_dir_all(data).unwrap();
-                copy(rows.path(), data);
-                // The log is the oldest, so that it can make up for as little as possible.
-                for (folder, image) in [("archive", frames), ("raft", &images[0])] {
-                    fs::remove_dir_all(data.join(folder)).unwrap();
-                    copy(&image.path().join(folder), &data.join(folder));
-                }
-            })
-            .await;
-            let is_rewound = says(exam.cluster.centre(1), "deliver them again");
+            exam.cluster.stop(1).await;
+            exam.cluster.put_back(1, rows);
+            // The log is the oldest, so that it can make up for as little as possible.
+            for (folder, image) in [("archive", frames), ("raft", &images[0])] {
+                let own = exam.cluster.data(1).join(folder);
+                fs::remove_dir_all(&own).unwrap();
+                copy(&image.path().join(folder), &own);
+            }
+            let is_rewound = exam.start_or_recover().await;
             assert!(
                 !is_rewound || frames_at < rows_at,
                 "rows of {rows_at}, frames of {frames_at}"
@@ -268,13 +283,14 @@ async fn a_start_repairs_an_open_exam_from_rafts_log_or_a_copy_and_otherwise_has
         copy(&image.path().join("archive"), &data.join("archive/copy"));
     })
     .await;
-    assert!(exam.has_all(1) && !says(exam.cluster.centre(1), "deliver them again"));
+    assert!(exam.has_all(1));
 
     exam.seal(1);
     deliver_two_segments(&mut exam).await;
     exam.purge_log().await;
-    exam.restart(1, damage_newest_two).await;
-    assert!(!exam.has_all(1) && says(exam.cluster.centre(1), "deliver them again"));
+    exam.cluster.stop(1).await;
+    damage_newest_two(&exam.cluster.data(1));
+    assert!(exam.start_or_recover().await && !exam.has_all(1));
     exam.deliver_again().await;
     assert!(exam.has_all(1));
     exam.restart(1, |_| {}).await;
@@ -308,7 +324,6 @@ async fn a_peer_makes_up_for_damage_while_a_coordinator_runs_and_at_its_start() 
     })
     .await;
     eventually("it has taken everything from the others", || exam.has_all(3)).await;
-    assert!(!says(exam.cluster.centre(3), "deliver them again"));
     exam.cluster.stop_all().await;
 }
 

@@ -40,6 +40,33 @@ fn a_site_is_waiting_until_each_of_its_nodes_has_spoken_after_the_end() {
 }
 
 #[test]
+fn a_rewound_log_keeps_its_site_waiting_and_a_closing_counts_what_it_had() {
+    let mut stage = Stage::new();
+    stage.now = CLOSES + HOUR;
+    stage.deliver(3, (11, OPENS), start(CLOSES));
+    stage.deliver(3, (11, OPENS + 5), hand_in());
+    stage.report(&[3, 4, 5], stage.now);
+    stage.apply(deliveries(DeliveryCommand::Settle(EXAM_SITTING)));
+    let is_counted = |stage: &Stage, after| stage.state().is_counted_after(log(3), Sequence(after));
+    assert!(stage.awaited().is_empty() && !is_counted(&stage, 0));
+
+    let whole = stage.world.state.clone();
+    stage
+        .world
+        .state
+        .rewind_log(log(3), protocol::watermark::Watermark::default());
+    assert_eq!(
+        (stage.awaited(), stage.state().watermarks().count()),
+        (vec![3], 0)
+    );
+
+    stage.world.state = whole;
+    let close = ClosingCommand::Close(ExamId::of("tet"), [EXAM_SITTING].into());
+    stage.apply(alone(SubjectCommand::Closing(close)));
+    assert_eq!([1, 2].map(|after| is_counted(&stage, after)), [true, false]);
+}
+
+#[test]
 fn extra_time_and_later_records_keep_a_site_waiting() {
     let (mut stage, deadline) = (Stage::new(), CLOSES + HOUR / 2);
     stage.now = CLOSES + 5 * HOUR;

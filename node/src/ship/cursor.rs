@@ -187,6 +187,8 @@ mod tests {
         let mut cursor = known_at(100);
         cursor.reconnected();
         cursor.watermark(mark(1));
+        // Only the first reply lowers it.
+        cursor.watermark(mark(0));
         for next in 2..=100 {
             assert_eq!(cursor.delivered(), mark(next - 1));
             assert_eq!(cursor.next(Sequence(100), 0), Some(Sequence(next)));

@@ -114,7 +114,6 @@ impl Node {
 
     /// Something arrives from the centre.
     pub fn receive_from_centre(&mut self, connection: u64, message: Down, step: &mut Step<'_>) {
-        let number = self.number;
         let Some(live) = self.live.as_mut() else { return };
         let Some((centre, _)) = live.uplink.linked.filter(|(_, current)| *current == connection) else {
             return;
@@ -124,11 +123,7 @@ impl Node {
         match message {
             Down::Watermarks(watermarks) => {
                 for (log, watermark) in watermarks {
-                    let before = live.deliveries.delivered(&log);
                     live.deliveries.watermark(log, watermark, now_ms);
-                    if live.deliveries.delivered(&log).sequence < before.sequence {
-                        step.wrong(format!("node {number}: the watermark of {log} went back"));
-                    }
                 }
                 self.check_own_history(step);
             }

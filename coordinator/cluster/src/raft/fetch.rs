@@ -3,11 +3,13 @@
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use bytes::Bytes;
+use futures::{StreamExt as _, TryStreamExt as _, stream};
 use protocol::{
     frame::Frame,
     ids::{CoordinatorId, LogId, Sequence},
     watermark::{Continuity, Watermark},
 };
+use tokio::sync::Mutex;
 
 use super::{
     centre::Centre,
@@ -16,6 +18,9 @@ use super::{
     state_disk::{CheckedRuns, StateDiskError},
     target::TRANSFER_SILENCE,
 };
+
+/// The number of logs that are fetched at the same time, so that reading, sending, verifying and storing overlap.
+const LOGS_AT_ONCE: usize = 4;
 
 /// Consecutive frames that were verified to continue a log.
 enum Fetched {
@@ -42,13 +47,26 @@ impl Centre {
     }
 }
 
+/// Fetches all frames that a snapshot with these `logs` needs, and returns how many it fetched.
+pub(super) async fn fetch_logs(
+    centre: &Centre,
+    holders: &[(CoordinatorId, String)],
+    logs: Vec<(LogId, Watermark)>,
+) -> Result<u64> {
+    let losses = Mutex::new(Losses::new(centre, holders, &logs));
+    let counts = stream::iter(logs).map(|log| fetch_log(centre, holders, &losses, log));
+    let counts: Vec<u64> = counts.buffer_unordered(LOGS_AT_ONCE).try_collect().await?;
+    losses.into_inner().take_summaries().await?;
+    Ok(counts.into_iter().sum())
+}
+
 /// Fetches the frames of `log` that are missing locally, up to `upto`, and returns how many it fetched. Each batch is
 /// stored durably, so an interrupted fetch resumes where it stopped. It skips an archive file that nobody gives, if a
 /// holder reports it as lost.
-pub(super) async fn fetch_log(
+async fn fetch_log(
     centre: &Centre,
     holders: &[(CoordinatorId, String)],
-    losses: &mut Losses<'_>,
+    losses: &Mutex<Losses<'_>>,
     (log, upto): (LogId, Watermark),
 ) -> Result<u64> {
     let disk = centre.inner.machine.state_disk();
@@ -86,7 +104,7 @@ pub(super) async fn fetch_log(
                 daemon::blocking::spawn(store).await??;
             }
             Err(why) => {
-                let skipped = losses.skip(log, at.sequence.next()).await?;
+                let skipped = losses.lock().await.skip(log, at.sequence.next()).await?;
                 at = skipped.with_context(|| {
                     format!(
                         "the frames of log {log} after {} cannot be had: {why}",

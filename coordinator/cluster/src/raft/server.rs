@@ -17,9 +17,8 @@ use tokio::{
 
 use super::{
     centre::Centre,
-    fetch::fetch_log,
+    fetch::fetch_logs,
     message::{Append, PeerRequest, PeerResponse, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer},
-    missing::Losses,
     peer_heartbeat::HeartbeatSource,
     peers::PEER_MESSAGE_BYTES_MAX,
     snapshot::{IN_MEMORY_BYTES_MAX, Spool},
@@ -264,12 +263,8 @@ async fn install(
         centre.inner.machine.state_disk().begin_journalling();
     }
     let holders = holders(centre.id(), sender, &offer.meta);
-    let (mut fetched, mut losses) = (0, Losses::new(centre, &holders, &logs));
-    for log in &logs {
-        let more = fetch_log(centre, &holders, &mut losses, *log).await;
-        fetched += more.map_err(|error| error.to_string())?;
-    }
-    losses.take_summaries().await.map_err(|error| error.to_string())?;
+    let fetched = fetch_logs(centre, &holders, logs).await;
+    let fetched = fetched.map_err(|error| error.to_string())?;
     let entry = offer.meta.last_log_id.map_or(0, |entry| entry.index);
     tracing::info!(from = %sender, entry, bytes = offer.bytes, frames = fetched, "a snapshot is installed");
     let made = Snapshot {

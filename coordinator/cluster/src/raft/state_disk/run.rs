@@ -108,11 +108,16 @@ impl Run {
     }
 
     pub(super) fn packed(&self) -> Result<Bytes, StateDiskError> {
-        let packed = zstd::bulk::compress(&self.value()?, ZSTD_LEVEL);
-        Ok(packed
-            .map_err(|error| StateDiskError::Damaged(error.to_string()))?
-            .into())
+        pack(&self.value()?)
     }
+}
+
+/// Compresses a plain run.
+pub(super) fn pack(value: &[u8]) -> Result<Bytes, StateDiskError> {
+    let packed = zstd::bulk::compress(value, ZSTD_LEVEL);
+    Ok(packed
+        .map_err(|error| StateDiskError::Damaged(error.to_string()))?
+        .into())
 }
 
 pub(super) fn is_packed(value: &[u8]) -> bool {

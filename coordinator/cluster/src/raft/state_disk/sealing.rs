@@ -4,6 +4,7 @@
 //! the folder gets them in one form or the other.
 
 use std::{
+    collections::BTreeSet,
     fs::{self, File, OpenOptions},
     io::{self, Write},
     os::unix::fs::OpenOptionsExt,
@@ -12,7 +13,11 @@ use std::{
 
 use anyhow::Result;
 use bytes::Bytes;
-use protocol::{frame::Frame, ids::Sequence, watermark::Watermark};
+use protocol::{
+    frame::Frame,
+    ids::{LogId, Sequence},
+    watermark::Watermark,
+};
 use store::{page_cache, whole_file};
 
 use super::{
@@ -20,20 +25,25 @@ use super::{
     archive::SegmentNumber,
     archive_file::{self, MEMBER_BYTES, Reader, Span},
     journal::{self, Indexed},
-    run::{self, RUN_BYTES},
+    run::{self, RUN_BYTES, Run},
     segments::Members,
 };
+
+/// A plain run of this length compresses well by itself, so its frames are not decoded and merged with their neighbours.
+/// Most of a backlog's runs are that long, and decoding them would slow its delivery.
+const LONG_RUN_BYTES: usize = 8 * 1024;
 
 /// Writes the members of one sealed segment.
 struct Writer {
     file: File,
     bytes: u64,
-    /// Each member and its offset, with whether its frames were encoded anew.
-    members: Vec<(Span, u64, bool)>,
-    /// The next member's frames or packed runs. At most one of the two has any.
-    frames: Vec<Frame>,
+    members: Members,
+    /// The next member's packed runs, and the frames after them that are not packed yet.
     packed: Vec<(Sequence, Bytes)>,
-    /// The size that those have as frames, at most.
+    frames: Vec<Frame>,
+    /// The runs that were encoded anew, by their logs and last sequences. They are decoded when they are read back.
+    encoded_anew: BTreeSet<(LogId, Sequence)>,
+    /// The size that the next member has as frames, at most.
     pending_bytes: usize,
 }
 
@@ -96,6 +106,7 @@ fn write(source: &File, runs: &[Indexed], path: &Path) -> Result<(File, Members)
         members: Vec::new(),
         frames: Vec::new(),
         packed: Vec::new(),
+        encoded_anew: BTreeSet::new(),
         pending_bytes: 0,
     };
     for consecutive in runs.chunk_by(|one, next| one.log == next.log && one.last.next() == next.first) {
@@ -106,27 +117,33 @@ fn write(source: &File, runs: &[Indexed], path: &Path) -> Result<(File, Members)
     }
     writer.file.sync_all()?;
     page_cache::forget(&writer.file)?;
-    for &(span, offset, is_encoded_anew) in &writer.members {
-        for run in Reader::open(path, offset, span, Sequence(0))? {
-            let run = run?.run;
-            if is_encoded_anew {
-                run::frames(run)?;
+    for &(span, offset) in &writer.members {
+        for packed in Reader::open(path, offset, span, Sequence(0))? {
+            let packed = packed?;
+            if writer.encoded_anew.contains(&(packed.log, packed.last)) {
+                run::frames(packed.run)?;
             }
         }
     }
-    let members = writer.members.iter().map(|(span, offset, _)| (*span, *offset));
-    Ok((writer.file, members.collect()))
+    Ok((writer.file, writer.members))
 }
 
 impl Writer {
     fn add(&mut self, last: Sequence, run: Bytes) -> Result<()> {
-        let is_packed = run::is_packed(&run);
-        if self.pending_bytes >= MEMBER_BYTES || is_packed == self.packed.is_empty() {
+        if self.pending_bytes >= MEMBER_BYTES {
             self.end_member()?;
         }
-        if is_packed {
+        if run::is_packed(&run) || run.len() >= LONG_RUN_BYTES {
+            self.pack_frames()?;
             self.pending_bytes += RUN_BYTES;
-            self.packed.push((last, run));
+            self.packed.push((
+                last,
+                if run::is_packed(&run) {
+                    run
+                } else {
+                    run::pack(&run)?
+                },
+            ));
         } else {
             let frames = run::frames(run)?;
             self.pending_bytes += frames.iter().map(|frame| frame.bytes().len()).sum::<usize>();
@@ -135,10 +152,17 @@ impl Writer {
         Ok(())
     }
 
+    fn pack_frames(&mut self) -> Result<()> {
+        for run in Run::of(&std::mem::take(&mut self.frames)) {
+            self.encoded_anew.insert((run.log(), run.last()));
+            self.packed.push((run.last(), run.packed()?));
+        }
+        Ok(())
+    }
+
     fn end_member(&mut self) -> Result<()> {
-        let is_encoded_anew = !self.frames.is_empty();
-        let mut runs = std::mem::take(&mut self.packed);
-        runs.extend(archive_file::pack(&std::mem::take(&mut self.frames))?);
+        self.pack_frames()?;
+        let runs = std::mem::take(&mut self.packed);
         self.pending_bytes = 0;
         let (Some((_, first)), Some((_, last))) = (runs.first(), runs.last()) else {
             return Ok(());
@@ -153,7 +177,7 @@ impl Writer {
         };
         let member = archive_file::encode(span, &runs)?;
         self.file.write_all(&member)?;
-        self.members.push((span, self.bytes, is_encoded_anew));
+        self.members.push((span, self.bytes));
         self.bytes += member.len() as u64;
         Ok(())
     }

@@ -53,9 +53,12 @@ impl OpenExam {
     /// Delivers 500 answers of each log `times` times. About ten times fill a journal.
     async fn deliver(&mut self, times: usize) {
         for node in (0..2 * times).map(|turn| turn % 2) {
-            let command = self.nodes[node].frames(100, 5);
-            self.cluster.give(1, command.clone()).await;
-            self.delivered.push(command);
+            // Sealing merges short runs, and keeps long ones.
+            for frames in [90, 5, 5] {
+                let command = self.nodes[node].frames(frames, 5);
+                self.cluster.give(1, command.clone()).await;
+                self.delivered.push(command);
+            }
         }
     }
 
@@ -176,7 +179,7 @@ async fn frames_bypass_the_database_also_in_a_snapshot_and_a_backup() {
     })
     .await;
     let before = exam.cluster.content(1).state.stages(exam.nodes[0].sitting);
-    exam.restart(1, |data| assert_eq!(frames_in_database(data), 2))
+    exam.restart(1, |data| assert_eq!(frames_in_database(data), 6))
         .await;
     assert!(exam.has_all(1) && exam.cluster.content(1).state.stages(exam.nodes[0].sitting) == before);
 

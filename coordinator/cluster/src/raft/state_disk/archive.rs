@@ -23,7 +23,7 @@ use store::{page_cache, whole_file};
 use super::{
     StateDiskError,
     archive_file::{self, Reader, Span},
-    journal::record::Record,
+    journal::{SegmentNumber, record::Record},
 };
 use crate::listing::names_in;
 
@@ -32,8 +32,6 @@ const EXTENSION: &str = ".frames";
 
 /// The number of newest sealed segments that are held open. That is more than the state's test writes.
 pub(super) const HELD_FILES_MAX: usize = 128;
-
-pub(in crate::raft) type SegmentNumber = u32;
 
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(in crate::raft) struct ArchiveEntry {

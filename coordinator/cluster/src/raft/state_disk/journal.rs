@@ -16,7 +16,9 @@ use protocol::ids::{LogId, Sequence};
 use store::page_cache;
 
 use self::record::Record;
-use super::archive::SegmentNumber;
+
+/// The number in the name of a journal, which the sealed file keeps.
+pub(in crate::raft) type SegmentNumber = u32;
 
 /// Where one run is stored.
 #[derive(Debug, Clone, Copy)]

@@ -22,9 +22,8 @@ use store::{page_cache, whole_file};
 
 use super::{
     StateDisk,
-    archive::SegmentNumber,
     archive_file::{self, MEMBER_BYTES, Reader, Span},
-    journal::{self, Indexed},
+    journal::{self, Indexed, SegmentNumber},
     run::{self, RUN_BYTES, Run},
     segments::Members,
 };

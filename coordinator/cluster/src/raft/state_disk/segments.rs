@@ -21,9 +21,9 @@ use store::{durable::Batch, whole_file};
 
 use super::{
     SEGMENT, StateDisk, StateDiskError,
-    archive::{HELD_FILES_MAX, SegmentNumber},
+    archive::HELD_FILES_MAX,
     archive_file::{self, Span},
-    journal::{Tail, record},
+    journal::{SegmentNumber, Tail, record},
 };
 
 /// The most members in one row, which keeps it below the store's limit for a value.

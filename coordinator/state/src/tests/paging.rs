@@ -90,7 +90,10 @@ pub(super) fn from_directories(world: &World) -> State {
     let directories: Vec<_> = world.state.page_counts().map(directory).collect();
     let mut others = world.disk.clone();
     others.retain(|key, _| directories.iter().all(|(tag, _)| *tag != key[0]));
-    State::restore_paged(&directories, others, &(paged(world).1 as _)).unwrap()
+    let state = State::restore_paged(&directories, others, &(paged(world).1 as _)).unwrap();
+    // A start learns only afterwards whether the directories were current, so it must read no page by them.
+    assert_eq!(state.loaded_rows(), 0);
+    state
 }
 
 fn import(numbers: std::ops::Range<u32>, district: DistrictId, batch: &str) -> Command {

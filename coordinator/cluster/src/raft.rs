@@ -33,6 +33,7 @@ mod fetch;
 mod files;
 mod lag;
 mod lag_history;
+mod liveness;
 mod loading;
 mod local_member;
 mod log_store;

@@ -17,6 +17,7 @@ use tokio::{
 };
 
 use super::{
+    liveness::Liveness,
     message::{HeartbeatReply, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
     peer_table::PeerTable,
 };
@@ -27,18 +28,6 @@ const REDIAL_AFTER: Duration = Duration::from_millis(500);
 
 /// How long a request waits for the link to come up. The dialling continues after that.
 const LINK_WITHIN: Duration = Duration::from_secs(1);
-
-/// A link is dropped as dead after this many consecutive timeouts, if it has also received no packet for [`SILENCE`]. A
-/// peer that was killed and restarted does not know the old link, and QUIC itself would notice that only after its idle
-/// timeout.
-const SILENCES_MAX: u32 = 3;
-
-/// How long a link must have received no packet before [`SILENCES_MAX`] timeouts mark it as dead.
-const SILENCE: Duration = Duration::from_secs(3);
-
-/// If a peer dials this coordinator while our link to it has timed out and received nothing for this long, the peer is
-/// assumed to have restarted.
-const RESTART: Duration = Duration::from_secs(1);
 
 /// The maximum size of a message between coordinators. It must fit a Raft entry and its envelope.
 pub(super) const PEER_MESSAGE_BYTES_MAX: usize = protocol::limits::MESSAGE_BYTES_MAX;
@@ -72,10 +61,8 @@ struct Link {
     /// The number of consecutive failed dials.
     failures: u32,
     state: LinkState,
-    silences: u32,
     answered: Option<Instant>,
-    /// The link's count of received bytes, and when that count was first observed.
-    received: (u64, Instant),
+    liveness: Liveness,
 }
 
 #[derive(Debug, Clone)]
@@ -86,29 +73,21 @@ enum LinkState {
 }
 
 impl Link {
-    /// Returns whether no bytes have been seen to arrive for `time`. Late responses alone do not count as silence,
-    /// because on a slow line they queue behind a transfer.
-    fn is_silent_for(&self, time: Duration) -> bool {
-        self.received.1.elapsed() > time
-    }
-
-    fn look_at_traffic(&mut self) {
-        if let LinkState::Up(connection) = &self.state {
-            let bytes = connection.progress().traffic().received_bytes;
-            if bytes != self.received.0 {
-                self.received = (bytes, Instant::now());
-            }
-        }
-    }
-
-    fn disconnect(&mut self, why: &str) {
-        if let LinkState::Up(connection) = &self.state {
+    /// Passes an event to the link's [`Liveness`], and closes the link if it is dead then.
+    fn judge(&mut self, event: fn(&mut Liveness)) {
+        let LinkState::Up(connection) = &self.state else {
+            return;
+        };
+        let now = Instant::now();
+        self.liveness
+            .observe(connection.progress().traffic().received_bytes, now);
+        event(&mut self.liveness);
+        if let Some(why) = self.liveness.failure(now) {
             connection.close(why);
             self.state = LinkState::Down {
                 until: None,
                 why: why.to_owned(),
             };
-            self.silences = 0;
         }
     }
 }
@@ -206,26 +185,18 @@ impl Peers {
     pub(super) fn record_answer(&self, id: CoordinatorId, answered: bool) {
         let mut links = self.lock();
         let Some(link) = links.get_mut(&id) else { return };
-        link.look_at_traffic();
         if answered {
-            link.silences = 0;
             link.answered = Some(Instant::now());
+            link.judge(Liveness::on_response);
         } else {
-            link.silences += 1;
-            if link.silences >= SILENCES_MAX && link.is_silent_for(SILENCE) {
-                link.disconnect("it did not answer");
-            }
+            link.judge(Liveness::on_timeout);
         }
     }
 
-    /// Called when a peer has dialled this coordinator. Drops our outgoing link to it if that is unresponsive, because
-    /// the peer has probably restarted.
+    /// Called when a peer has dialled this coordinator, which it does after each start.
     pub(super) fn on_incoming_link(&self, id: CoordinatorId) {
-        if let Some(link) = self.lock().get_mut(&id)
-            && link.silences > 0
-            && link.is_silent_for(RESTART)
-        {
-            link.disconnect("it was restarted");
+        if let Some(link) = self.lock().get_mut(&id) {
+            link.judge(Liveness::on_peer_dialled);
         }
     }
 
@@ -262,9 +233,8 @@ impl Peers {
                 until: None,
                 why: String::new(),
             },
-            silences: 0,
             answered: None,
-            received: (0, Instant::now()),
+            liveness: Liveness::new(Instant::now()),
         });
         let moved = link.listed != address && link.address != address;
         address.clone_into(&mut link.listed);
@@ -277,7 +247,7 @@ impl Peers {
             let (done, dialling) = watch::channel(false);
             link.address = self.others.dial_address(id, address, link.failures);
             link.state = LinkState::Dialling(dialling);
-            link.silences = 0;
+            link.liveness = Liveness::new(Instant::now());
             self.tasks
                 .spawn_brief("dial", self.clone().dial(id, link.address.clone(), done));
         }

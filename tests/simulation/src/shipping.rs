@@ -41,6 +41,7 @@ impl Node {
             let connection = self.life << 32 | live.uplink.connections;
             live.uplink.linked = Some((step.rng.random_range(0..3), connection));
             live.uplink.asked_ms = None;
+            live.uplink.known_logs.clear();
             live.deliveries.reconnected();
             let logs = live.deliveries.logs();
             self.send_up(Upward::Message(Up::Logs(logs)), number, step);
@@ -114,6 +115,7 @@ impl Node {
 
     /// Something arrives from the centre.
     pub fn receive_from_centre(&mut self, connection: u64, message: Down, step: &mut Step<'_>) {
+        let number = self.number;
         let Some(live) = self.live.as_mut() else { return };
         let Some((centre, _)) = live.uplink.linked.filter(|(_, current)| *current == connection) else {
             return;
@@ -123,7 +125,13 @@ impl Node {
         match message {
             Down::Watermarks(watermarks) => {
                 for (log, watermark) in watermarks {
+                    let before = live.deliveries.delivered(&log);
                     live.deliveries.watermark(log, watermark, now_ms);
+                    // Only the first reply on a connection may lower it, because the centre may have been restored.
+                    let is_first = live.uplink.known_logs.insert(log);
+                    if !is_first && live.deliveries.delivered(&log).sequence < before.sequence {
+                        step.wrong(format!("node {number}: the watermark of {log} went back"));
+                    }
                 }
                 self.check_own_history(step);
             }

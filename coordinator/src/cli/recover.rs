@@ -53,8 +53,19 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
             log.node
         ));
     }
+    for log in &recovered.incomplete {
+        telemetry::say(format_args!(
+            "WARNING: answers of past exams are missing from log {log}, and do not come again by themselves. After the start, run `log export` at exam server {}, and `log import` here. An exam server keeps answers only for `retention.days`.",
+            log.node
+        ));
+    }
+    let next = if recovered.lost.is_empty() {
+        "Start it, and see what is missing"
+    } else {
+        "Start it, see what is missing, then join further machines with `parikshactl coordinator invite`"
+    };
     telemetry::say(format_args!(
-        "Machine {id} is the whole main server now, as it was after change {}. Start it, see what is missing, then join further machines with `parikshactl coordinator invite`.",
+        "Machine {id} is the whole main server now, as it was after change {}. {next}.",
         recovered.last
     ));
     Ok(())

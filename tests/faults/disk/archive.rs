@@ -1,5 +1,5 @@
 //! A lone coordinator loses power, or finds its disk full, at each step of writing and sealing a journal. Then its files are damaged and deleted, the backup
-//! goes on without them, and an earlier series repairs them.
+//! goes on without them, and an earlier series or the node's export repairs them.
 
 use std::{
     fs,
@@ -18,7 +18,10 @@ use tests::{
     exam::Exam,
     portal::sample::ctl,
 };
-use tokio::time::{sleep, timeout};
+use tokio::{
+    process::Command,
+    time::{sleep, timeout},
+};
 
 use crate::campaign::{self, Campaign};
 
@@ -260,7 +263,30 @@ async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
 
     lose_files(cluster, &drive, &memories).await?;
     ensure!(ctl(cluster, &format!("result reconcile {sitting}")).await?["balances"] == true);
-    campaign.judge(&memories, runs, ", after the repair").await
+    the_nodes_export_repairs(cluster, &drive).await?;
+    campaign.judge(&memories, runs, ", after the repairs").await
+}
+
+/// Loses a past exam's files while there is no backup. `recover` cannot bring them back, and says what can.
+async fn the_nodes_export_repairs(cluster: &Cluster, drive: &Drive) -> Result<()> {
+    let (data, export) = (cluster.path(COORDINATOR), cluster.path("pune.export"));
+    backup::coordinator(&format!("backup --stop --data {}", data.display())).await?;
+    drive.disk.pull(Keep::Nothing, &mut rand::rng());
+    cluster.kill(COORDINATOR).await?;
+    files(&data).into_iter().try_for_each(fs::remove_file)?;
+    let mut recovering = Command::new(&cluster.program);
+    recovering.args(["as-coordinator", "recover", "--yes", "--data"]);
+    let said = String::from_utf8(recovering.arg(&data).output().await?.stderr)?;
+    ensure!(said.contains("run `log export` at exam server"), "{said}");
+    cluster.start_again(COORDINATOR).await?;
+    cluster.takes_commands().await?;
+    backup::until_alarm(cluster, "files in its archive").await?;
+
+    let mut exporting = Cluster::at_node(&cluster.nodes_of("pune")[0], ["log", "export"]);
+    let exported = exporting.arg("--out").arg(&export).output().await?;
+    ensure!(exported.status.success(), "{exported:?}");
+    ctl(cluster, "log import @pune.export").await?;
+    ctl(cluster, "sitting export 1 --out @again").await.map(drop)
 }
 
 /// Stops the coordinator, and deletes its archive and Raft's log, which might still have the frames.

@@ -12,7 +12,7 @@
 //! | `two officers now`, `no backup yet`, the console's drives | `offices::lost_disk` |
 //! | `only read`, for lack of room; `files in its archive`; `INCOMPLETE` | `faults::disk::archive`, `cluster::backup::repair` |
 //! | the same alarm, repaired by another machine | `cluster::raft::tests::archive` |
-//! | `lacks answers of an open exam` | `faults::disk::archive` |
+//! | `lacks answers of an open exam`, `answers of past exams are missing` | `faults::disk::archive` |
 //! | `lost with the data folder`, `there already`, `too large`, `no complete backup` | [`files`] |
 //! | `data is missing`, `holds an installation already` | [`restores`] |
 //! | the export of an exam server that joined after the backup | [`restores`] |

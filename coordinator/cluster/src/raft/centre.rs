@@ -85,6 +85,8 @@ pub(super) struct Inner {
     pub(super) purged_at_start: u64,
     pub(super) storage_reports:
         Mutex<std::collections::BTreeMap<CoordinatorId, super::message::StorageReport>>,
+    /// The frames that earlier parts of an import have brought for lost files.
+    pub(super) import_repair: Mutex<Option<super::state_disk::ArchiveRepair>>,
     pub(super) evidence: crate::evidence_files::EvidenceFiles,
 }
 

@@ -24,6 +24,7 @@ use super::{
     salvage::Salvage,
     settings::RaftSettings,
     start::{LOG_DIRECTORY, STATE_DIRECTORY, StartError},
+    state_disk::{ArchiveEntry, StateDiskError},
     state_machine::{EvictionPolicy, Machine},
     types::{Entry, EntryId, Vote},
     wal::Wal,
@@ -39,6 +40,8 @@ pub struct Recovered {
     pub history: History,
     /// The logs whose last frames were lost, and must be delivered again.
     pub rewound: Vec<LogId>,
+    /// The logs that have lost frames of past exams. Nodes do not deliver those again by themselves.
+    pub incomplete: BTreeSet<LogId>,
 }
 
 /// Makes this coordinator the only voter of its cluster. The coordinator must be stopped. Blocks.
@@ -56,7 +59,10 @@ pub fn make_alone(
         backup: None,
         may_rewind: true,
     };
-    let machine = Machine::open(&state_dir, &settings.store, eviction_policy, salvage)?;
+    let machine = match Machine::open(&state_dir, &settings.store, eviction_policy, salvage) {
+        Err(StateDiskError::Archive(_)) => return Err(StartError::CannotRewind(data.to_owned())),
+        opened => opened?,
+    };
     let applied = machine.last_applied();
     if applied.is_none() || wal.purged() > applied {
         return Err(StartError::Wiped(state_dir));
@@ -85,11 +91,15 @@ pub fn make_alone(
     });
     lost.extend(registered_after(&wal, applied.map_or(0, |entry| entry.index))?);
     lost.remove(&id);
+    let archive = &machine.state_disk().archive;
+    archive.find_missing();
+    let lost_files = archive.entries(ArchiveEntry::is_lost);
     Ok(Recovered {
         last: index,
         lost: lost.into_iter().collect(),
         history: machine.read(state::State::history),
         rewound: machine.rewound().to_vec(),
+        incomplete: lost_files.into_iter().map(|entry| entry.span.log).collect(),
     })
 }
 

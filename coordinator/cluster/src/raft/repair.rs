@@ -1,7 +1,8 @@
 //! Has the archive's damaged members repaired while the coordinator runs: from its own database, from the other
-//! coordinators, or from copies that people have put into the archive's folder. The backup has a search of its own.
+//! coordinators, from copies that people have put into the archive's folder, or from a node's imported export. The
+//! backup has a search of its own.
 
-use std::{collections::BTreeSet, path::PathBuf};
+use std::{collections::BTreeSet, path::PathBuf, sync::PoisonError};
 
 use anyhow::{Result, anyhow};
 use protocol::{frame::Frame, ids::LogId, watermark::Watermark};
@@ -28,6 +29,34 @@ impl Centre {
 
     pub(crate) fn archive_repair(&self) -> ArchiveRepair {
         self.inner.machine.state_disk().repair()
+    }
+
+    /// Repairs lost files from imported `frames`. A file's frames may come in several calls. Returns `frames` without
+    /// those of files that are still lost, because a proposal with them would be refused. Blocks.
+    pub fn repair_from_import(&self, mut frames: Vec<Frame>) -> Result<Vec<Frame>> {
+        let slot = self.inner.import_repair.lock();
+        let (mut slot, fresh) = (
+            slot.unwrap_or_else(PoisonError::into_inner),
+            self.archive_repair(),
+        );
+        let begun = slot.take().filter(|begun| begun.wanted() == fresh.wanted());
+        let mut repair = begun.unwrap_or(fresh);
+        if repair.is_done() {
+            return Ok(frames);
+        }
+        for frame in &frames {
+            repair.offer(frame.bytes().clone())?;
+        }
+        frames.retain(|frame| !repair.wants(frame.log(), frame.first(), frame.last()));
+        *slot = Some(repair);
+        Ok(frames)
+    }
+
+    /// Frees what an unfinished import has brought for files that are repaired by now.
+    pub(super) fn forget_imported_frames(&self) {
+        if let Ok(mut slot) = self.inner.import_repair.try_lock() {
+            *slot = None;
+        }
     }
 
     /// Searches the copies in the archive's subfolders, unless nothing has changed since they were `searched`. Blocks.

@@ -101,7 +101,9 @@ impl Centre {
             let sittings = self.sittings_needing(&damaged);
             self.report_storage(|report| report.damaged_archive = sittings);
             let began = Instant::now();
-            if !damaged.is_empty() {
+            if damaged.is_empty() {
+                self.forget_imported_frames();
+            } else {
                 let centre = self.clone();
                 let search = daemon::blocking::spawn(move || centre.repair_from_copies(&searched));
                 searched = search.await.ok().and_then(Result::ok).unwrap_or_default();

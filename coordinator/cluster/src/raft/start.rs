@@ -77,11 +77,16 @@ pub enum StartError {
         "{0} is gone or was put back from an older copy, and this machine of the main server knows no other that has what was in it: put back a copy of the whole data directory, or take it away and join the machine with a new token"
     )]
     Wiped(PathBuf),
-    /// Frames that a start must fold are damaged or missing, and there is no peer.
+    /// Frames that a start must fold are damaged or missing in this data directory, and there is no peer.
     #[error(
-        "this machine lacks answers of an open exam, because {0} is damaged or missing. Connect the backup's drive, or put the folder `archive` of a copy beside that file. If you have neither, stop the service and run `pariksha-coordinator recover`: the exam servers then deliver those answers again"
+        "this machine lacks answers of an open exam, because a file in {0}/archive is damaged or missing. Connect the backup's drive, or copy the folder `archive` of a copy to {0}/archive/copy. If you have neither, stop the service and run `pariksha-coordinator recover --data {0}`, or on one PC `pariksha as-coordinator recover --data {0}`: the exam servers then deliver those answers again"
     )]
     LacksFrames(PathBuf),
+    /// `recover` lacks frames in this data directory, and may not rewind their logs.
+    #[error(
+        "a file in {0}/archive is damaged or missing. The exam servers cannot deliver its answers again, because a closing has counted them or the upgrade is not finished. Copy the folder `archive` of a copy to {0}/archive/copy, or restore a backup"
+    )]
+    CannotRewind(PathBuf),
     /// Somebody deleted the files while the coordinator ran.
     #[error("somebody deleted the files of Raft's log or of the state")]
     Deleted,
@@ -120,6 +125,7 @@ impl StartError {
             | Self::Io { .. }
             | Self::Raft(_)
             | Self::LacksFrames(_)
+            | Self::CannotRewind(_)
             | Self::Deleted => false,
         }
     }
@@ -256,6 +262,7 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         backed_up: backed_up.into(),
         purged_at_start,
         storage_reports: Mutex::default(),
+        import_repair: Mutex::default(),
         evidence: crate::evidence_files::EvidenceFiles::within(&start.data),
         tasks: tasks.clone(),
     };
@@ -334,8 +341,8 @@ async fn open(
                 );
                 (open(true)?, Some(lost))
             }
-            Err(StartError::State(StateDiskError::Archive(path))) => {
-                return Err(StartError::LacksFrames(path));
+            Err(StartError::State(StateDiskError::Archive(_))) => {
+                return Err(StartError::LacksFrames(data));
             }
             stores => (stores?, None),
         };

@@ -118,9 +118,11 @@ pub enum StateDiskError {
         "the coordinator's state on the disk cannot be trusted ({0}): keep the data directory for an inquiry, and join this machine anew with a new token"
     )]
     Damaged(String),
-    /// An archive file cannot be read. Only its own exams are affected.
+    /// An archive file cannot be read. Only its own exams are affected. The message names its folder, because a hole
+    /// has no file yet.
     #[error(
-        "the archive file {0} is damaged or missing; start the main server's other machines, or connect a drive with an earlier backup and name it as the backup's folder; then try again"
+        "a file of answers in {} is damaged or missing; start the main server's other machines, connect a drive with an earlier backup and name it as the backup's folder, or import the exam server's exported logs; then try again",
+        .0.parent().unwrap_or(.0).display()
     )]
     Archive(std::path::PathBuf),
     /// A journal cannot be read or written, or a directory cannot be renamed or deleted.

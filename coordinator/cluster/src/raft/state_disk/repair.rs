@@ -153,7 +153,8 @@ impl ArchiveRepair {
         Ok(())
     }
 
-    fn wants(&self, log: LogId, first: Sequence, last: Sequence) -> bool {
+    /// Returns whether a file that is still to be repaired has any of the frames from `first` to `last`.
+    pub(in crate::raft) fn wants(&self, log: LogId, first: Sequence, last: Sequence) -> bool {
         let next = self.files.range((log, first)..).next();
         next.is_some_and(|(_, file)| file.span.log == log && file.span.after.sequence < last)
     }

@@ -14,6 +14,7 @@ use state::Command;
 use super::{
     cluster::{Cluster, eventually, settings},
     eviction::plan,
+    past_exam::PastExam,
     writer::Writer,
 };
 use crate::raft::{Centre, RaftSettings, StateDiskError, pacer::Pacer, state_disk::StateDisk};
@@ -249,4 +250,29 @@ fn frames_are_read_while_they_move_and_after_an_interrupted_compaction() {
             "byte {place}"
         );
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn an_import_in_many_parts_repairs_lost_files_and_a_fork_does_not() {
+    let exam = PastExam::archived().await;
+    let import = |command: &Command| {
+        let Command::Frames { frames } = command else {
+            panic!("these are no frames");
+        };
+        let frames = frames.iter().map(|bytes| Frame::parse(bytes.clone()).unwrap());
+        exam.centre().repair_from_import(frames.collect()).unwrap().len()
+    };
+    assert_eq!(import(&exam.delivered[0]), 100);
+    exam.files()
+        .iter()
+        .for_each(|file| fs::remove_file(file).unwrap());
+    exam.centre().find_missing_files();
+
+    assert_eq!(import(&exam.forked()), 0);
+    assert_eq!(import(&exam.delivered[0]), 0);
+    assert_eq!(exam.frames_lacking_at(1), 2_000);
+    exam.delivered[1..].iter().for_each(|part| _ = import(part));
+    assert_eq!(exam.frames_lacking_at(1), 0);
+    exam.until_alarm_names(1, None).await;
+    exam.stop().await;
 }

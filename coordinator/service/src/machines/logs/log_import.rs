@@ -1,6 +1,6 @@
 //! Imports exported logs. Each uploaded part consists of the file's header and some of its pieces. A part is verified
 //! on its own, decrypted with the cluster's secret, and delivered like frames from a node's link, so it is deduplicated
-//! by log and sequence number.
+//! by log and sequence number. Its frames also repair the archive.
 
 use bytes::Bytes;
 use cluster::{gateway::entries, keys::evidence};
@@ -54,7 +54,10 @@ impl Handler for ImportLog {
         admit(&service, &caller, log, &maker).await?;
         let before = service.centre.read(|state| state.watermark(&log)).sequence;
         let count = part.frames.len() as u64;
-        let after = deliver(&service, &caller, part, before).await?;
+        let centre = service.centre.clone();
+        let frames = blocking::run(move || centre.repair_from_import(part.frames)).await?;
+        let frames = frames.map_err(ServiceError::fault)?;
+        let after = deliver(&service, &caller, Part { log, frames }, before).await?;
         Ok(ImportedPart {
             log: log.to_string(),
             frames: count,

@@ -136,6 +136,9 @@ async fn damaged_and_foreign_files_are_refused_by_name(cluster: &Cluster, file: 
     altered[middle] ^= 1;
     let altered = cluster.file("altered.pkx", altered)?;
     let cut_off = cluster.file("cut-off.pkx", &bytes[..bytes.len() - 10])?;
+    let in_a_header = cluster.file("in-a-header.pkx", [&bytes, &bytes[..20]].concat())?;
+    let refused = cluster.ctl_output(&["log", "import", &in_a_header]).await?;
+    assert!(String::from_utf8(refused.stderr)?.contains("cut off"));
     for (path, words) in [(&altered, "sequence"), (&cut_off, "cut off")] {
         let refused = cluster.ctl_output(&["log", "import", path]).await?;
         let said = String::from_utf8_lossy(&refused.stderr).into_owned();

@@ -111,7 +111,11 @@ impl<R: Read> Exported<R> {
             return Ok(None);
         }
         let opened = ExportReader::open(&self.buffer)?;
-        let (reader, used) = opened.ok_or(ExportError::NotAnExport)?;
+        let (reader, used) = opened.ok_or(if self.logs > 0 {
+            ExportError::CutOff(Sequence(0))
+        } else {
+            ExportError::NotAnExport
+        })?;
         let step = Step::Log {
             header: Box::new(reader.header().clone()),
             bytes: self.buffer.drain(..used).collect(),

@@ -285,7 +285,14 @@ async fn the_nodes_export_repairs(cluster: &Cluster, drive: &Drive) -> Result<()
     let mut exporting = Cluster::at_node(&cluster.nodes_of("pune")[0], ["log", "export"]);
     let exported = exporting.arg("--out").arg(&export).output().await?;
     ensure!(exported.status.success(), "{exported:?}");
-    ctl(cluster, "log import @pune.export").await?;
+    let imported = cluster
+        .ctl_output(&["log", "import", &export.to_string_lossy()])
+        .await?;
+    let said = String::from_utf8(imported.stderr)?;
+    ensure!(
+        imported.status.success() && !said.contains("still lacks"),
+        "{said}"
+    );
     ctl(cluster, "sitting export 1 --out @again").await.map(drop)
 }
 

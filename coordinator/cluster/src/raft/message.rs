@@ -56,6 +56,8 @@ pub struct StorageReport {
     pub missing_evidence: Option<String>,
     /// If archive files are damaged, the numbers of some of the affected sittings.
     pub damaged_archive: Option<Vec<u32>>,
+    /// When it last repaired an archive file since its start.
+    pub repaired_at: Option<protocol::time::Instant>,
 }
 
 /// A [`StorageReport`] as protocol version 15 encodes it.
@@ -276,6 +278,7 @@ impl From<StorageReportV15> for StorageReport {
             }),
             missing_evidence: report.missing_evidence,
             damaged_archive: report.damaged_archive,
+            repaired_at: None,
         }
     }
 }

@@ -91,10 +91,9 @@ impl Centre {
         let mut searched = SearchedCopies::default();
         loop {
             if self.inner.machine.state_disk().take_has_repaired() {
-                self.note(format!(
-                    "the main server's machine {} has repaired files of answers within the last day, and lost nothing; unless somebody deleted them, check its disk",
-                    self.id()
-                ));
+                let now = self.now();
+                self.note_repair(self.id(), now);
+                self.report_storage(|report| report.repaired_at = Some(now));
             }
             let damaged = self.archive().entries(|entry| entry.is_damaged);
             let damaged: Vec<_> = damaged.into_iter().map(|entry| entry.span).collect();

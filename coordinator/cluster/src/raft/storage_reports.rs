@@ -10,7 +10,7 @@ use std::{
 use bytes::Bytes;
 use futures::future::join_all;
 use portal_format::wire::SEALED_BYTES_MAX;
-use protocol::ids::CoordinatorId;
+use protocol::{ids::CoordinatorId, time::Instant};
 
 use super::{
     centre::{Centre, Member},
@@ -72,7 +72,19 @@ impl Centre {
             Some(PeerResponse::Storage(report)) => report.into(),
             Some(_) | None => return,
         };
-        self.reports().insert(member.id, report);
+        let repaired_at = report.repaired_at;
+        let known = self.reports().insert(member.id, report);
+        if let Some(at) = repaired_at.filter(|at| known.and_then(|known| known.repaired_at) != Some(*at)) {
+            self.note_repair(member.id, at);
+        }
+    }
+
+    /// Raises an alarm for a day. Every coordinator does, because a repair may end the damage before anybody sees it.
+    pub(super) fn note_repair(&self, id: CoordinatorId, at: Instant) {
+        let text = format!(
+            "the main server's machine {id} has repaired files of answers within the last day, and lost nothing; unless somebody deleted them, check its disk"
+        );
+        self.inner.others.note(at, text);
     }
 
     #[must_use]

@@ -16,7 +16,7 @@ use crate::{
     serve,
 };
 
-/// Pariksha on one machine: a main server, exam servers in five districts, a portal, and lines that can be cut.
+/// Pariksha on one machine: a main server, exam servers in six districts, a portal, and lines that can be cut.
 ///
 /// Without a command it starts the whole system and stays until Ctrl-C. The other commands act on the running system
 /// from another terminal.

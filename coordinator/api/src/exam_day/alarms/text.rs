@@ -103,7 +103,7 @@ impl Alarm {
             Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::Irregularity { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::PortalTrouble { .. }
             | Kind::BackupTrouble { .. }
             | Kind::EvidenceNotCopied { .. } | Kind::Unknown(_) => "",
-            Kind::ArchiveDamaged { .. } => ". Until they are repaired, its new backups lack those answers too. It repairs them by itself once you start the other machines, or connect a drive with an earlier backup and name it as the backup's folder. You can also copy back the files that its log names",
+            Kind::ArchiveDamaged { .. } => ". Until they are repaired, its new backups lack those answers too. It repairs them by itself from another machine that runs and has them, or once you connect a drive with an earlier backup and name it as the backup's folder. You can also import the exported logs of an exam server that still has those answers",
             Kind::UnseenIncidents { omitted: 0 } => ", mark them as seen",
             Kind::UnseenIncidents { .. } => ". Look at all of them, and mark them as seen",
             Kind::NearLimit { .. } if is_node => ". When nobody sits there, remove the exam server and join it anew",

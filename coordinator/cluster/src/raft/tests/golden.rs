@@ -321,6 +321,7 @@ fn answers_on_storage() -> [(&'static str, PeerResponse); 4] {
         }),
         missing_evidence: Some("y".into()),
         damaged_archive: Some(vec![3]),
+        repaired_at: Some(Instant(7)),
     };
     [
         (
@@ -329,7 +330,7 @@ fn answers_on_storage() -> [(&'static str, PeerResponse); 4] {
         ),
         ("16 0178", PeerResponse::Evidence("x".into())),
         (
-            "17 01 0178 010e 00 00 0101 010104 010179 010103",
+            "17 01 0178 010e 00 00 0101 010104 010179 010103 010e",
             PeerResponse::StorageReport(report),
         ),
         ("18 0178", PeerResponse::Loss("x".into())),

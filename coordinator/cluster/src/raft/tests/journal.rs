@@ -314,6 +314,10 @@ async fn a_peer_makes_up_for_damage_while_a_coordinator_runs_and_at_its_start() 
     }
     assert!(!exam.has_all(2));
     eventually("both files are repaired", || exam.has_all(2)).await;
+    eventually("every coordinator reports the repair", || {
+        (1..=3).all(|id| says(exam.cluster.centre(id), "machine 2 has repaired"))
+    })
+    .await;
     exam.deliver(1).await;
     exam.cluster.caught_up(&[1, 2, 3]).await;
     exam.seal(2);

@@ -45,6 +45,15 @@ impl Handler for FinishLogImport {
         for (node, sections) in by_node {
             confirm(&service, &caller, (node, &sections), &mut finished).await?;
         }
+        let centre = service.centre.clone();
+        if blocking::run(move || centre.require_archive(|_| true))
+            .await?
+            .is_err()
+        {
+            finished.warnings.push(
+                "the archive still lacks answers; import the whole export of each exam server that held the sittings which the status names".to_owned(),
+            );
+        }
         Ok(finished)
     }
 }

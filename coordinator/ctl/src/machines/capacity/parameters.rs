@@ -64,7 +64,7 @@ parameters! {
     SPARE_NODES = 1.0, "nodes", Assumed, "nodes that may fail in a district" as "exam servers that may fail in a district",
         "no acknowledged answer is lost with any one exam server";
     HTTPS_ANSWERS = 25_100.0, "1/s a core", Measured, "durable answers over HTTPS",
-        "docs/developing/measurements.md: 64 connections, one answer a request";
+        "tests/bench/run http, version 0.7.0, on a Xeon at 2 GHz: 64 connections, one answer a request";
     HANDSHAKES = 5_900.0, "1/s a core", Assumed, "full TLS handshakes",
         "the TLS library alone";
     NODE_CORES = 2.0, "cores", Assumed, "cores of a node" as "cores of an exam server",
@@ -106,7 +106,7 @@ parameters! {
     COORDINATORS = 3.0, "coordinators", Assumed, "coordinators of one cluster" as "machines of the main server",
         "one may fail";
     CENTRE_ANSWERS = 80_900.0, "1/s", Measured, "answers merged and replicated by one cluster" as "answers merged and replicated by one main server",
-        "docs/developing/measurements.md: the backlog of the state's test, all of the system on two cores";
+        "tests/run state-test, version 0.7.0: the backlog, with all of the system on two cores of a Xeon at 2 GHz";
     CENTRE_ANSWER_BYTES = 35.0, "B", Assumed, "memory of one merged answer",
         "at the main server: 26 B for a choice, and the allocator's slack";
     CENTRE_ATTEMPT_BYTES = 1_000.0, "B", Measured, "memory of an attempt at a coordinator" as "memory of an attempt at the main server",
@@ -121,8 +121,8 @@ parameters! {
         "a common size";
     MEMORY_SHARE = 0.6, "of it", Assumed, "memory that merged attempts may take" as "memory that the main server may take",
         "the rest is for the operating system, its page cache and growth";
-    CENTRE_DISK_BYTES = 206.0, "B", Measured, "disk of one answer at one coordinator" as "disk of one answer at one machine",
-        "docs/developing/measurements.md: covers the largest folder in the state's test, with Raft's log and sled's slack";
+    CENTRE_DISK_BYTES = 61.0, "B", Measured, "disk of one answer at one coordinator" as "disk of one answer at one machine",
+        "docs/developing/measurements.md: the largest folder in the state's test, with Raft's log and sled's slack";
     CENTRE_BASE_DISK_GB = 20.0, "GB", Assumed, "disk of a machine of the main server besides",
         "operating system, papers, and the free space below which an alarm comes";
     // Money.

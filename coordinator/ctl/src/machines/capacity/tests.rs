@@ -64,7 +64,7 @@ fn the_largest_district_and_the_other_sittings_are_planned_as_given() {
         (4, 2)
     );
     let disk = [given, assumed].map(|plan| whole(plan.centre.disk_gb_per_coordinator));
-    assert_eq!(disk, ["403", "239"]);
+    assert_eq!(disk, ["134", "85"]);
 }
 
 #[test]

@@ -304,6 +304,12 @@ fn texts() -> Vec<Hostile> {
         bytes("blank.csv", vec![b'\n'; 20 * MIB], "", "the file is empty"),
         bytes("nul.csv", vec![0; 20 * MIB], "", ""),
         bytes("braces.gift", "{".repeat(6 * MIB), "", ""),
+        bytes(
+            "tildes.gift",
+            format!("Which? {{{}}}", "~".repeat(6 * MIB)),
+            "",
+            "",
+        ),
         bytes("colons.gift", "::".repeat(3 * MIB), "", ""),
         bytes("empty.csv", "", "", "the file is empty"),
     ]

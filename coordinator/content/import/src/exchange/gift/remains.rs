@@ -6,7 +6,7 @@ use rust_decimal::Decimal;
 
 use super::{GAP, blocks::Block, rich};
 use crate::{
-    draft::Markup,
+    draft::{ANSWERS_MAX, Markup},
     exchange::remains::text,
     question::{
         remains::{Remains, letters, listed_key},
@@ -24,8 +24,8 @@ pub(super) fn of_question(block: &Block, range: Range<usize>, language: &str) ->
     };
     let whole = block.text.get(range).unwrap_or_default();
     let body = &whole[rich::title(whole).map_or(0, |(_, from)| from)..];
-    let opening: Vec<(usize, char)> = rich::unescaped(body).filter(|(_, sign)| *sign == '{').collect();
-    let [(open, _)] = opening[..] else {
+    let mut opening = rich::unescaped(body).filter(|(_, sign)| *sign == '{');
+    let (Some((open, _)), None) = (opening.next(), opening.next()) else {
         parts.stem = text(language, Markup::Plain, &rich::written(body, Markup::Plain));
         return parts;
     };
@@ -58,8 +58,9 @@ fn add_answers(answers: &str, (language, markup): (&str, Markup), parts: &mut Re
     let starts: Vec<usize> = rich::unescaped(answers)
         .filter(begins_answer)
         .map(|(place, _)| place)
+        .take(ANSWERS_MAX + 1)
         .collect();
-    if starts.first() != Some(&0) {
+    if starts.first() != Some(&0) || starts.len() > ANSWERS_MAX {
         parts.key = rich::written(answers, Markup::Plain);
         return;
     }

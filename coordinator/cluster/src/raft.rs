@@ -78,6 +78,7 @@ pub use peer_heartbeat::disk_nearly_full;
 pub use progress::Progress;
 pub use proposer::ProposeError;
 pub use recover::{Recovered, make_alone, place_others, stored_cluster};
+pub use repair::ImportRepair;
 pub use restored::{Restored, take_back};
 pub(crate) use restored::{discard_state, take_back_with_changes};
 pub use salvage::FrameSource;

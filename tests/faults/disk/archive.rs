@@ -269,7 +269,7 @@ async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
 
 /// Loses a past exam's files while there is no backup. `recover` cannot bring them back, and says what can.
 async fn the_nodes_export_repairs(cluster: &Cluster, drive: &Drive) -> Result<()> {
-    let (data, export) = (cluster.path(COORDINATOR), cluster.path("pune.export"));
+    let data = cluster.path(COORDINATOR);
     backup::coordinator(&format!("backup --stop --data {}", data.display())).await?;
     drive.disk.pull(Keep::Nothing, &mut rand::rng());
     cluster.kill(COORDINATOR).await?;
@@ -282,18 +282,43 @@ async fn the_nodes_export_repairs(cluster: &Cluster, drive: &Drive) -> Result<()
     cluster.takes_commands().await?;
     backup::until_alarm(cluster, "files in its archive").await?;
 
-    let mut exporting = Cluster::at_node(&cluster.nodes_of("pune")[0], ["log", "export"]);
-    let exported = exporting.arg("--out").arg(&export).output().await?;
-    ensure!(exported.status.success(), "{exported:?}");
-    let imported = cluster
-        .ctl_output(&["log", "import", &export.to_string_lossy()])
-        .await?;
-    let said = String::from_utf8(imported.stderr)?;
+    let whole = export(cluster, "whole.export", &[]).await?;
+    let log = whole["logs"][0]["log"]
+        .as_str()
+        .context("the export has no log")?;
+    export(cluster, "end.export", &["--log", log, "--from", "50"]).await?;
+    let (_, warned) = import(cluster, "end.export").await?;
+    ensure!(warned.contains("still lacks"), "{warned}");
+    let (said, warned) = import(cluster, "whole.export").await?;
     ensure!(
-        imported.status.success() && !said.contains("still lacks"),
-        "{said}"
+        said.contains("has repaired") && !warned.contains("still lacks"),
+        "{said}{warned}"
     );
+    let (said, _) = import(cluster, "whole.export").await?;
+    ensure!(said.contains("nothing new"), "{said}");
     ctl(cluster, "sitting export 1 --out @again").await.map(drop)
+}
+
+/// Exports the node's logs to the file `name`, and returns the summary.
+async fn export(cluster: &Cluster, name: &str, flags: &[&str]) -> Result<serde_json::Value> {
+    let mut command = Cluster::at_node(&cluster.nodes_of("pune")[0], ["log", "export", "--json"]);
+    command.args(flags).arg("--out").arg(cluster.path(name));
+    let output = command.output().await?;
+    ensure!(output.status.success(), "{output:?}");
+    Ok(serde_json::from_slice(&output.stdout)?)
+}
+
+/// Imports the file `name`, and returns the standard output and the warnings.
+async fn import(cluster: &Cluster, name: &str) -> Result<(String, String)> {
+    let file = cluster.path(name);
+    let output = cluster
+        .local(&["ctl", "log", "import", &file.to_string_lossy()])
+        .await?;
+    ensure!(output.status.success(), "{output:?}");
+    Ok((
+        String::from_utf8(output.stdout)?,
+        String::from_utf8(output.stderr)?,
+    ))
 }
 
 /// Stops the coordinator, and deletes its archive and Raft's log, which might still have the frames.

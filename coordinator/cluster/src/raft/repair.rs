@@ -16,6 +16,14 @@ use super::{
 /// The copied files that were last searched, and the members that they did not repair.
 pub(super) type SearchedCopies = (Vec<(PathBuf, u64)>, BTreeSet<FileKey>);
 
+/// The result of [`Centre::repair_from_import`].
+pub struct ImportRepair {
+    /// Whether the frames have completed a lost file.
+    pub has_repaired: bool,
+    /// The frames that may be proposed. Those of files that are still lost are left out, because they would be refused.
+    pub deliverable: Vec<Frame>,
+}
+
 impl Centre {
     pub(super) fn archive(&self) -> &Archive {
         &self.inner.machine.state_disk().archive
@@ -31,9 +39,8 @@ impl Centre {
         self.inner.machine.state_disk().repair()
     }
 
-    /// Repairs lost files from imported `frames`. A file's frames may come in several calls. Returns `frames` without
-    /// those of files that are still lost, because a proposal with them would be refused. Blocks.
-    pub fn repair_from_import(&self, mut frames: Vec<Frame>) -> Result<Vec<Frame>> {
+    /// Repairs lost files from imported `frames`. A file's frames may come in several calls. Blocks.
+    pub fn repair_from_import(&self, mut frames: Vec<Frame>) -> Result<ImportRepair> {
         let slot = self.inner.import_repair.lock();
         let (mut slot, fresh) = (
             slot.unwrap_or_else(PoisonError::into_inner),
@@ -41,15 +48,17 @@ impl Centre {
         );
         let begun = slot.take().filter(|begun| begun.wanted() == fresh.wanted());
         let mut repair = begun.unwrap_or(fresh);
-        if repair.is_done() {
-            return Ok(frames);
-        }
+        let lost = repair.wanted().len();
         for frame in &frames {
             repair.offer(frame.bytes().clone())?;
         }
         frames.retain(|frame| !repair.wants(frame.log(), frame.first(), frame.last()));
+        let has_repaired = repair.wanted().len() < lost;
         *slot = Some(repair);
-        Ok(frames)
+        Ok(ImportRepair {
+            has_repaired,
+            deliverable: frames,
+        })
     }
 
     /// Frees what an unfinished import has brought for files that are repaired by now.

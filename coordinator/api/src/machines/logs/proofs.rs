@@ -39,6 +39,9 @@ pub struct ImportedPart {
     pub before: u64,
     /// The last sequence number that the centre has now.
     pub after: u64,
+    /// Whether the part has repaired a damaged or missing file of the archive.
+    #[serde(default)]
+    pub has_repaired: bool,
 }
 
 /// A receipt to be checked.

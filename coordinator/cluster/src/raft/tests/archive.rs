@@ -260,7 +260,8 @@ async fn an_import_in_many_parts_repairs_lost_files_and_a_fork_does_not() {
             panic!("these are no frames");
         };
         let frames = frames.iter().map(|bytes| Frame::parse(bytes.clone()).unwrap());
-        exam.centre().repair_from_import(frames.collect()).unwrap().len()
+        let repair = exam.centre().repair_from_import(frames.collect());
+        repair.unwrap().deliverable.len()
     };
     assert_eq!(import(&exam.delivered[0]), 100);
     exam.files()

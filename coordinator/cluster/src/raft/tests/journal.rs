@@ -6,11 +6,16 @@ use std::{
 };
 
 use protocol::{
+    exam::ExamId,
     frame::Frame,
-    ids::{CoordinatorId, Sequence},
+    ids::{CoordinatorId, Sequence, SittingId},
     time::Instant,
 };
-use state::Command;
+use state::{
+    Act, Command, SubjectCommand,
+    closings::ClosingCommand,
+    exam::{ExamCommand, ExamSettings},
+};
 
 use super::{
     cluster::{Cluster, copy, eventually, settings},
@@ -73,6 +78,31 @@ impl OpenExam {
         let centre = self.cluster.centre(id);
         centre.inner.machine.state_disk().rotate();
         centre.seal_full_journals().unwrap();
+    }
+
+    /// Adds a past sitting's answers to both logs, and begins the closing of its exam.
+    async fn close_another_exam(&mut self) {
+        let (exam, past) = (ExamId::of("past"), SittingId(2));
+        let mut plan = samples::sitting("Past", Instant(0), Instant(10_000));
+        if let Command::CreateSitting(new) = &mut plan {
+            new.batch = protocol::exam::batch_of("past");
+        }
+        let settings = ExamSettings {
+            title: "Past".into(),
+            board: "Board".into(),
+            report_before_minutes: 60,
+        };
+        let create = SubjectCommand::Exam(ExamCommand::Create("past".into(), settings));
+        for command in [Command::Subject(create), plan] {
+            self.cluster.give(1, command).await;
+        }
+        self.nodes.iter_mut().for_each(|node| node.sitting = past);
+        self.deliver(1).await;
+        let act = Act::Subject(SubjectCommand::Closing(ClosingCommand::Close(
+            exam,
+            [past].into(),
+        )));
+        self.cluster.give(1, Command::Decide { act, officer: None }).await;
     }
 
     /// Makes sure that Raft's log no longer has the delivered frames.
@@ -298,6 +328,22 @@ async fn a_start_repairs_an_open_exam_from_rafts_log_or_a_copy_and_otherwise_has
     assert!(exam.has_all(1));
     exam.restart(1, |_| {}).await;
     assert!(exam.has_all(1));
+    exam.cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn recover_rewinds_nothing_that_a_closing_has_counted_and_a_copy_helps() {
+    let mut exam = OpenExam::new(1).await;
+    exam.close_another_exam().await;
+    exam.purge_log().await;
+    exam.cluster.stop(1).await;
+    let (image, data) = (exam.cluster.image(1), exam.cluster.data(1));
+    fs::remove_dir_all(data.join("archive")).unwrap();
+    let refusal = make_alone(CoordinatorId(1), &data, &settings(), "127.0.0.1:0");
+    assert!(matches!(refusal, Err(StartError::CannotRewind(_))));
+
+    copy(&image.path().join("archive"), &data.join("archive/copy"));
+    assert!(!exam.start_or_recover().await && exam.has_all(1));
     exam.cluster.stop_all().await;
 }
 

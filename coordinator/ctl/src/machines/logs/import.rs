@@ -25,6 +25,7 @@ struct ImportedLog {
     frames: u64,
     before: u64,
     after: u64,
+    has_repaired: bool,
 }
 
 /// One upload: a log's header and consecutive frames.
@@ -44,6 +45,11 @@ pub(crate) async fn run(path: &Path, client: &Client, output: &Output) -> Result
     let (logs, ends) = send(path, client, output).await?;
     output.show(&logs, |logs| {
         let line = |log: &ImportedLog| match log.after.saturating_sub(log.before) {
+            0 if log.has_repaired => format!(
+                "log {}: {}; the main server has repaired its archive with them",
+                log.log,
+                counted(log.frames, "frame", "frames")
+            ),
             0 => format!(
                 "log {}: nothing new in {}; the main server held it up to sequence {} already",
                 log.log,
@@ -126,6 +132,7 @@ async fn send(
                     frames: 0,
                     before: 0,
                     after: 0,
+                    has_repaired: false,
                 });
                 header_bytes = bytes;
             }
@@ -169,6 +176,7 @@ async fn deliver(part: Option<Part>, client: &Client, logs: &mut [ImportedLog]) 
     }
     log.frames += answer.frames;
     log.after = answer.after;
+    log.has_repaired |= answer.has_repaired;
     Ok(())
 }
 

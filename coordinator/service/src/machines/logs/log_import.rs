@@ -55,14 +55,16 @@ impl Handler for ImportLog {
         let before = service.centre.read(|state| state.watermark(&log)).sequence;
         let count = part.frames.len() as u64;
         let centre = service.centre.clone();
-        let frames = blocking::run(move || centre.repair_from_import(part.frames)).await?;
-        let frames = frames.map_err(ServiceError::fault)?;
+        let repair = blocking::run(move || centre.repair_from_import(part.frames)).await?;
+        let repair = repair.map_err(ServiceError::fault)?;
+        let frames = repair.deliverable;
         let after = deliver(&service, &caller, Part { log, frames }, before).await?;
         Ok(ImportedPart {
             log: log.to_string(),
             frames: count,
             before: before.0,
             after: after.0,
+            has_repaired: repair.has_repaired,
         })
     }
 }

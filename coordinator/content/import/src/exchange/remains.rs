@@ -1,6 +1,8 @@
 //! Collects what can be read of a refused question in an XML format, for the workbook of corrections. Nothing is
 //! validated here, because a person reads the result.
 
+use std::collections::HashMap;
+
 use qti::xml::{self, Element, Node};
 
 use crate::{
@@ -71,11 +73,11 @@ pub(crate) fn of_qti_item(bytes: &[u8], language: &str) -> Remains {
     let choices = named("simplechoice");
     let right = named("correctresponse").into_iter().flat_map(Element::elements);
     let right: Vec<String> = right.map(|value| value.text().trim().to_owned()).collect();
-    let place = |name: &String| {
-        choices
-            .iter()
-            .position(|one| one.attribute("identifier") == Some(name))
-    };
+    let mut by_name = HashMap::new();
+    for (place, choice) in choices.iter().enumerate() {
+        by_name.entry(choice.attribute("identifier")).or_insert(place);
+    }
+    let place = |name: &String| by_name.get(&Some(name.as_str())).copied();
     let places: Option<Vec<usize>> = right.iter().map(place).collect();
     Remains {
         stem: named("itembody").into_iter().next().map(html).unwrap_or_default(),

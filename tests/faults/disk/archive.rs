@@ -301,8 +301,11 @@ async fn the_nodes_export_repairs(cluster: &Cluster, drive: &Drive) -> Result<()
 
 /// Exports the node's logs to the file `name`, and returns the summary.
 async fn export(cluster: &Cluster, name: &str, flags: &[&str]) -> Result<serde_json::Value> {
-    let mut command = Cluster::at_node(&cluster.nodes_of("pune")[0], ["log", "export", "--json"]);
-    command.args(flags).arg("--out").arg(cluster.path(name));
+    let mut command = Cluster::at_node(&cluster.nodes_of("pune")[0], ["log", "export"]);
+    command
+        .args(flags)
+        .args(["--json", "--out"])
+        .arg(cluster.path(name));
     let output = command.output().await?;
     ensure!(output.status.success(), "{output:?}");
     Ok(serde_json::from_slice(&output.stdout)?)

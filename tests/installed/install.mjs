@@ -151,6 +151,17 @@ export async function capacity() {
   assert.match(await desk().do(fromGuide("parikshactl capacity")), /candidates\D+7361\D+25000/u);
 }
 
+export async function theTimeZone() {
+  const typed = (words, answers) => desk().follow(words, { parikshactl: "sudo parikshactl" }, answers);
+  const zone = async () => (await typed("parikshactl zone show")).trim();
+  assert.match(await typed("parikshactl zone set Europe/Berlin --dry-run"), /from Asia\/Kolkata to Europe\/Berlin/u);
+  assert.equal(await zone(), "Asia/Kolkata");
+  await typed("parikshactl zone set Europe/Berlin", "y\n");
+  assert.equal(await zone(), "Europe/Berlin");
+  await board.ctl("zone set Asia/Kolkata");
+  assert.equal(await zone(), "Asia/Kolkata");
+}
+
 export async function monitoring() {
   // What Debian's package of Prometheus would bring.
   await desk().do("sudo useradd prometheus && sudo mkdir /etc/prometheus");

@@ -26,7 +26,7 @@ const college = [
   onePc.onePcIsUpgradedFromFormat5, onePc.onePcIsUpgradedFromTheNewest, onePc.aNodeBesideACoordinator, theMountsOfOnePc,
 ];
 const life = [
-  install.unitsAreHardened, install.capacity, install.drills,
+  install.unitsAreHardened, install.capacity, install.theTimeZone, install.drills,
   https.byAcme, https.inTheBrowser, https.byOtherWays,
   recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.anExamWithoutALine,
   recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre, theAutomaticBackup, theMountsOfACoordinator,

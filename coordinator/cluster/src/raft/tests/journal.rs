@@ -8,7 +8,7 @@ use std::{
 use protocol::{
     exam::ExamId,
     frame::Frame,
-    ids::{CoordinatorId, Sequence, SittingId},
+    ids::{CoordinatorId, PaperId, PaperRef, Sequence, SittingId},
     time::Instant,
 };
 use state::{
@@ -83,9 +83,17 @@ impl OpenExam {
     /// Adds a past sitting's answers to both logs, and begins the closing of its exam.
     async fn close_another_exam(&mut self) {
         let (exam, past) = (ExamId::of("past"), SittingId(2));
+        let paper = PaperRef {
+            paper: PaperId(2),
+            ..samples::PAPER
+        };
+        let [_, mut publish] = samples::paper(1);
+        if let Command::PublishPaper { outline, .. } = &mut publish {
+            outline.paper = paper;
+        }
         let mut plan = samples::sitting("Past", Instant(0), Instant(10_000));
         if let Command::CreateSitting(new) = &mut plan {
-            new.batch = protocol::exam::batch_of("past");
+            (new.paper, new.batch) = (paper, protocol::exam::batch_of("past"));
         }
         let settings = ExamSettings {
             title: "Past".into(),
@@ -93,7 +101,7 @@ impl OpenExam {
             report_before_minutes: 60,
         };
         let create = SubjectCommand::Exam(ExamCommand::Create("past".into(), settings));
-        for command in [Command::Subject(create), plan] {
+        for command in [Command::Subject(create), publish, plan] {
             self.cluster.give(1, command).await;
         }
         self.nodes.iter_mut().for_each(|node| node.sitting = past);

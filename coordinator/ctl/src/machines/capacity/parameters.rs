@@ -70,7 +70,7 @@ parameters! {
     NODE_CORES = 2.0, "cores", Assumed, "cores of a node" as "cores of an exam server",
         "as many as the measurements have";
     CONNECTION_BYTES = 26_400.0, "B", Measured, "memory of a signed-in connection",
-        "docs/developing/measurements.md: 25.8 KiB for an idle one, over TLS";
+        "docs/developing/measurements.md: an idle one over TLS, rounded up";
     NODE_ANSWER_BYTES = 65.0, "B", Measured, "memory of an answer at a node" as "memory of an answer at an exam server",
         "tests/bench/start_up/plan_test.rs: with the next figure, a bound for a sitting that was read from the disk; a text takes its length more";
     NODE_ATTEMPT_BYTES = 5_000.0, "B", Measured, "memory of an attempt at a node" as "memory of an attempt at an exam server",

@@ -61,6 +61,10 @@ impl Run<'_> {
                 Ok((began.elapsed(), drive.disk.counts().bytes - written))
             };
             self.step(name, sit, async |(took, written)| {
+                ensure!(
+                    name == WITHOUT || *written > 0,
+                    "the backup wrote nothing in a turn of {took:.1?}, so its cost was not measured; give a larger --scale"
+                );
                 wait_for_hand_ins(centre, (border(turn + 1) - all.start).into()).await?;
                 Ok(figures([
                     ("answers_per_second", (answers as f64 / took.as_secs_f64()) as u64),

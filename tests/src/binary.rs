@@ -84,6 +84,8 @@ pub enum Release {
     Format4,
     /// Stores format 5, and has neither an archive nor a continuous backup.
     Format5,
+    /// Stores format 6, and knows no examiners.
+    Format6,
     /// The version that users upgrade from.
     Newest,
 }
@@ -97,6 +99,7 @@ impl Release {
             Self::Format3 => "format_3",
             Self::Format4 => "format_4",
             Self::Format5 => "format_5",
+            Self::Format6 => "format_6",
             Self::Newest => "newest",
         }])
     }

@@ -8,6 +8,7 @@ use rustls_pki_types::CertificateDer;
 /// The supported versions of the protocol between members, newest first. `docs/reference/protocol.md` lists what each
 /// version adds.
 pub const MEMBER_PROTOCOLS: &[&str] = &[
+    "pariksha/17",
     "pariksha/16",
     "pariksha/15",
     "pariksha/14",

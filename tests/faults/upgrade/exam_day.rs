@@ -63,6 +63,12 @@ async fn rolling_upgrade_from_the_newest_release() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: tests/run full"]
+async fn rolling_upgrade_from_format_6() -> Result<()> {
+    Box::pin(upgrade_from(Release::Format6)).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: tests/run full"]
 async fn rolling_upgrade_from_format_5() -> Result<()> {
     Box::pin(upgrade_from(Release::Format5)).await
 }

@@ -37,8 +37,8 @@ pub(super) const LEVELS_SINCE: u16 = 5;
 
 /// The first protocol version whose coordinators support all commands of [`state::LEVEL`]. A new feature level needs a
 /// new protocol version.
-pub(super) const LEVEL_KNOWN_SINCE: u16 = 16;
-const _: () = assert!(state::LEVEL == 12, "say since which version this level is known");
+pub(super) const LEVEL_KNOWN_SINCE: u16 = 17;
+const _: () = assert!(state::LEVEL == 13, "say since which version this level is known");
 
 /// The first protocol version in which coordinators exchange storage reports and evidence.
 pub(super) const STORAGE_SINCE: u16 = 15;

@@ -8,8 +8,8 @@ use crate::{model::command::Command, state::State};
 
 /// The highest level that this build supports. A cluster that never finished an upgrade may be at level 0.
 ///
-/// Level 11 was released with 0.7.0, and takes no more commands. Level 12 is not released yet.
-pub const LEVEL: u16 = 12;
+/// Level 12 was released with 0.8.0, and takes no more commands. Level 13 is not released yet.
+pub const LEVEL: u16 = 13;
 
 impl State {
     /// Returns the cluster's level, which all its coordinators support.

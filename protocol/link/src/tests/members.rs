@@ -13,8 +13,8 @@ async fn two_members_talk_and_know_each_other_by_certificate() {
     let (dialled, answered) = two.linked().await;
     assert_eq!(dialled.peer(), COORDINATOR);
     assert_eq!(answered.peer(), NODE);
-    assert_eq!(dialled.protocol_version(), 16);
-    assert!(MEMBER_PROTOCOLS[0].ends_with("/16"));
+    assert_eq!(dialled.protocol_version(), 17);
+    assert!(MEMBER_PROTOCOLS[0].ends_with("/17"));
     assert_eq!(answered.remote_address(), two.node.local_addr().unwrap());
 
     let mut asking = dialled.open().await.unwrap();

@@ -10,6 +10,7 @@ mod difference;
 mod differing_keys;
 mod explain;
 mod explanations;
+pub(crate) mod follow;
 pub(crate) mod handler;
 pub(crate) mod inputs;
 mod lists;

@@ -39,6 +39,7 @@ pub(super) struct LastShown {
     pub(super) at: Instant,
     /// Whether it has the present marks.
     pub(super) is_current: bool,
+    pub(super) has_answers: bool,
 }
 
 impl Handler for GetShownMarks {
@@ -244,12 +245,14 @@ pub(super) fn last_shown(service: &Service, view: &View) -> Result<Option<LastSh
         return Ok(Some(LastShown {
             at: marks.at,
             is_current: marks_only::is_current(service, view, &marks)?,
+            has_answers: false,
         }));
     }
     let published = published_as(service, view)?;
     Ok(live.map(|(number, at)| LastShown {
         at,
         is_current: published == Some(number),
+        has_answers: true,
     }))
 }
 

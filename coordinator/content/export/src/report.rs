@@ -34,7 +34,7 @@ pub fn workbook(found: &ExamsReport, zone: &Zone) -> Result<Vec<u8>, Error> {
             before.percent = figure.before.unwrap_or_default();
             (before.percent, shaded(&before))
         })?;
-        let gain = |figure: &Figure| (figure.gain().unwrap_or_default(), number(figure, "+0;-0;0"));
+        let gain = |figure: &Figure| (figure.gain(0).unwrap_or_default(), number(figure, "+0;-0;0"));
         table(workbook.add_worksheet().set_name("Gain in points")?, report, gain)?;
     }
     figures(workbook.add_worksheet().set_name("All figures")?, report)?;
@@ -177,7 +177,7 @@ fn figures(sheet: &mut Worksheet, report: &Report) -> Result<(), XlsxError> {
                 if figure.is_too_few { "yes" } else { "no" },
                 &centred(),
             )?;
-            let values = [Some(figure.percent), figure.before, figure.gain()];
+            let values = [Some(figure.percent), figure.before, figure.gain(1)];
             for (column, value) in (6..).zip(values.into_iter().flatten()) {
                 sheet.write_number_with_format(line, column, value, &tenths)?;
             }

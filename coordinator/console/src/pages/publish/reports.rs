@@ -149,12 +149,11 @@ fn percent(figure: &Figure) -> i64 {
     figure.percent.round() as i64
 }
 
-/// Subtracts the rounded percentages, so that the three numbers on the page agree.
 fn gain(figure: &Figure) -> Option<Text> {
     let before = figure.before?.round() as i64;
     Some(
         t("report.gain_from")
-            .with("gain", format!("{:+}", percent(figure) - before))
+            .with("gain", format!("{:+}", figure.gain(0)? as i64))
             .with("before", before),
     )
 }

@@ -31,7 +31,7 @@ struct Row<'a> {
     /// Their results, by the test's index.
     results: BTreeMap<usize, &'a ExamResult>,
     is_joined_by_name: bool,
-    has_other_name: bool,
+    shares_id: bool,
 }
 
 /// Returns a workbook with the sheets `Marks` and `Weights`. The tests come in the order in which they opened.
@@ -101,7 +101,7 @@ fn matched<'a>(tests: &[&'a MarkList], matching: Matching) -> Vec<Row<'a>> {
                     person: one,
                     results: BTreeMap::new(),
                     is_joined_by_name: false,
-                    has_other_name: false,
+                    shares_id: false,
                 });
             }
             let row = &mut rows[person];
@@ -110,8 +110,10 @@ fn matched<'a>(tests: &[&'a MarkList], matching: Matching) -> Vec<Row<'a>> {
             }
             row.results.insert(index, &one.result);
             row.is_joined_by_name = people.is_joined_by_name(person);
-            row.has_other_name = people.has_other_name(person);
         }
+    }
+    for (person, row) in rows.iter_mut().enumerate() {
+        row.shares_id = people.shares_id(person);
     }
     rows.sort_by_cached_key(|row| roll_order(&row.person.result.roll));
     rows
@@ -157,8 +159,8 @@ fn remark(row: &Row<'_>, tests: &[&MarkList], maxima: &[Option<Points>]) -> Stri
     if row.is_joined_by_name {
         all.push("joined by name and roll number".to_owned());
     }
-    if row.has_other_name {
-        all.push("joined by ID, with different names".to_owned());
+    if row.shares_id {
+        all.push("somebody with another name has the same ID".to_owned());
     }
     if row.results.len() < tests.len() {
         all.push(format!(

@@ -40,7 +40,7 @@ pub struct Report {
     pub counted_again: u32,
     /// The number of people whose entries were joined only by name and roll number.
     pub joined_by_name: u32,
-    /// The number of people whose entries were joined by an ID although their names differ.
+    /// The number of people whose ID somebody with another name has too. They are not joined.
     pub with_other_name: u32,
 }
 
@@ -117,9 +117,13 @@ impl Grouping {
 }
 
 impl Figure {
-    /// Returns the gain in percentage points.
-    pub fn gain(&self) -> Option<f64> {
-        self.before.map(|before| self.percent - before)
+    /// Returns the gain in percentage points, to this many decimal places. It subtracts the rounded percentages, so that the
+    /// three numbers agree wherever they are shown together. Halves are rounded away from zero, as in a spreadsheet.
+    pub fn gain(&self, places: i32) -> Option<f64> {
+        let scale = 10_f64.powi(places);
+        let rounded = |percent: f64| (percent * scale).round();
+        self.before
+            .map(|before| (rounded(self.percent) - rounded(before)) / scale)
     }
 
     /// Orders the weakest first. Figures with too few answers come last, and are equal among themselves.
@@ -169,5 +173,22 @@ impl Report {
             row.weakest = weakest.filter(is_below).map(|(index, _)| index);
         }
         self.groups.sort_by(|one, other| one.total.rank(&other.total));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_gain_is_the_difference_of_the_percentages_as_they_are_shown() {
+        let figure = Figure {
+            percent: 66.6667,
+            before: Some(33.3333),
+            people: 1,
+            questions: 3,
+            is_too_few: false,
+        };
+        assert_eq!([figure.gain(0), figure.gain(1)], [Some(34.0), Some(33.4)]);
     }
 }

@@ -40,8 +40,8 @@ impl Report {
             ),
             (
                 self.with_other_name,
-                "The ID matches but the name differs",
-                "so check that each is one person",
+                "Somebody with another name has the same ID",
+                "so they count as different people",
             ),
         ];
         for (count, what, advice) in doubts.into_iter().filter(|(count, ..)| *count > 0) {

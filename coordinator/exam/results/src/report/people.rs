@@ -8,7 +8,8 @@ use protocol::ids::CandidateId;
 /// What makes two entries the same person.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Matching {
-    /// They have the same candidate number, or the same ID in the same district.
+    /// They have the same candidate number, or the same ID and name in the same district. One owner's tests give an ID one
+    /// number, so the ID matters only across owners, and there it is not enough: two examiners may both count from 1.
     ByNumberOrId,
     /// The same name and roll number in the same district are enough too, unless the IDs differ. Two people can share both.
     AlsoByName,
@@ -30,17 +31,19 @@ pub struct People {
     matching: Matching,
     all: Vec<Person>,
     by_number: HashMap<CandidateId, usize>,
-    by_id: HashMap<[String; 2], usize>,
+    /// The keys are a district, an ID and a name.
+    by_id: HashMap<[String; 3], usize>,
+    /// The first person with each ID in each district, and that entry's name.
+    first_with_id: HashMap<[String; 2], (usize, String)>,
     by_name: HashMap<[String; 3], usize>,
 }
 
 #[derive(Debug, Default)]
 struct Person {
     last_exam: usize,
-    /// The folded name of the latest entry that had an ID.
-    name_with_id: Option<String>,
+    has_id: bool,
     is_joined_by_name: bool,
-    has_other_name: bool,
+    shares_id: bool,
 }
 
 impl People {
@@ -50,6 +53,7 @@ impl People {
             all: Vec::new(),
             by_number: HashMap::new(),
             by_id: HashMap::new(),
+            first_with_id: HashMap::new(),
             by_name: HashMap::new(),
         }
     }
@@ -57,14 +61,14 @@ impl People {
     /// Returns the index of the person whom `listing` names. Add the exams one after the other. Two entries of one exam are
     /// never the same person.
     pub fn find_or_add(&mut self, exam: usize, listing: &Listing<'_>) -> usize {
-        let id = (!listing.id.is_empty()).then(|| [listing.district, listing.id].map(fold));
+        let id = (!listing.id.is_empty()).then(|| [listing.district, listing.id, listing.name].map(fold));
         let name = (self.matching == Matching::AlsoByName && !listing.roll.is_empty())
             .then(|| [listing.district, listing.name, listing.roll].map(fold));
         let free = |found: Option<&usize>| found.copied().filter(|index| self.all[*index].last_exam != exam);
         let by_number = free(self.by_number.get(&listing.candidate));
         let by_id = free(id.as_ref().and_then(|id| self.by_id.get(id)));
         let by_name = free(name.as_ref().and_then(|name| self.by_name.get(name)))
-            .filter(|index| id.is_none() || self.all[*index].name_with_id.is_none());
+            .filter(|index| id.is_none() || !self.all[*index].has_id);
         let index = by_number.or(by_id).or(by_name).unwrap_or(self.all.len());
         if index == self.all.len() {
             self.all.push(Person::default());
@@ -74,9 +78,17 @@ impl People {
         person.is_joined_by_name |= by_number.or(by_id).is_none() && by_name.is_some();
         self.by_number.insert(listing.candidate, index);
         if let Some(id) = id {
-            let earlier = person.name_with_id.replace(fold(listing.name));
-            person.has_other_name |= by_number.is_none() && by_id.is_some() && earlier != person.name_with_id;
-            self.by_id.insert(id, index);
+            person.has_id = true;
+            self.by_id.insert(id.clone(), index);
+            let [district, id, name] = id;
+            let first = self
+                .first_with_id
+                .entry([district, id])
+                .or_insert_with(|| (index, name.clone()));
+            if first.0 != index && first.1 != name {
+                self.all[first.0].shares_id = true;
+                self.all[index].shares_id = true;
+            }
         }
         self.by_name.extend(name.map(|name| (name, index)));
         index
@@ -87,9 +99,9 @@ impl People {
         self.all[person].is_joined_by_name
     }
 
-    /// Whether only an ID says that some of this person's entries belong together, and their names differ.
-    pub fn has_other_name(&self, person: usize) -> bool {
-        self.all[person].has_other_name
+    /// Whether somebody with another name has this person's ID. They may be one person whose name is spelt in two ways.
+    pub fn shares_id(&self, person: usize) -> bool {
+        self.all[person].shares_id
     }
 }
 
@@ -128,16 +140,18 @@ mod tests {
     }
 
     #[test]
-    fn an_id_joins_within_its_district_and_a_number_everywhere() {
+    fn an_id_joins_only_with_its_name_and_district_and_a_number_always() {
         let entries = [
             "0 1 Pune T1 Asha -",
             "1 2 Pune t1 Usha -",
             "2 3 Satara T1 Asha -",
             "3 3 Pune - Asha -",
+            "4 4 Pune t1 ASHA -",
+            "5 2 Pune T1 Ushatai -",
         ];
         let (found, people) = matched(Matching::ByNumberOrId, &entries);
-        assert_eq!(found, [0, 0, 1, 1]);
-        assert!(people.has_other_name(0) && !people.has_other_name(1));
+        assert_eq!(found, [0, 1, 2, 2, 0, 1]);
+        assert_eq!([0, 1, 2].map(|one| people.shares_id(one)), [true, true, false]);
     }
 
     #[test]

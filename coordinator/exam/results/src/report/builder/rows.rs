@@ -83,7 +83,7 @@ impl Builder {
             everybody: everybody.row(&self.columns),
             groups: rows.collect(),
             joined_by_name: people().filter(|one| self.people.is_joined_by_name(*one)).count() as u32,
-            with_other_name: people().filter(|one| self.people.has_other_name(*one)).count() as u32,
+            with_other_name: people().filter(|one| self.people.shares_id(*one)).count() as u32,
             ..Report::default()
         };
         report.rank();

@@ -282,6 +282,9 @@ pub struct MyMarks {
     /// The raw marks by topic. Only a test has them. Omitted if empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub topics: Vec<OwnTopic>,
+    /// Whether a test that shows marks only leaves out a section or a topic. Omitted if false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_hidden_parts: bool,
     /// The rank, where 1 is the best. Null, like the next two fields, in a test that shows no ranks.
     pub rank: Option<u32>,
     /// The number of ranked candidates. Null if the publication file was written by 0.5.0 and has withheld results.

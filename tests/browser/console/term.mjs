@@ -137,7 +137,11 @@ async function showsMarks(teacher, lab, [asha, ravi]) {
   const key = `api/v1/exams/unit-1/1/keys/${paper}`;
   await answersWith(lab, 404, key);
   await answersWith(lab, 401, "api/v1/me/unit-1/sheet", asha);
-  await counted("showing the marks", 2, () => teacher.follow("Show them their marks"));
+  assert.equal(await teacher.page.locator("[name=what]:checked").inputValue(), "marks");
+  await counted("showing the marks with the answers", 3, async () => {
+    await teacher.fill({ "With the answers": true });
+    await teacher.follow("Show them their marks");
+  });
   await teacher.sees("can see their marks");
   await answersWith(lab, 200, key, ravi);
   await answersWith(lab, 404, key);
@@ -170,6 +174,8 @@ async function correctsBothKeys(teacher, lab, [, ravi]) {
   await teacher.sees("Confirm");
   await teacher.look("class-shared-key");
   await teacher.follow("Confirm");
+  assert.equal(await teacher.page.locator("[name=what]:checked").inputValue(), "marks");
+  await teacher.fill({ "With the answers": true });
   await teacher.follow("Show them the new marks");
   await eventually(async () => assert.equal((await (await ask(lab, "api/v1/me", ravi)).json())[0].result.marks.counted.total, "2"));
 }

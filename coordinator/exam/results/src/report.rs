@@ -7,6 +7,7 @@ mod builder;
 mod figures;
 mod known_sums;
 mod marks;
+mod marks_only;
 mod notes;
 mod people;
 pub mod topics;
@@ -14,6 +15,7 @@ pub mod topics;
 pub use self::{
     builder::{Builder, Member},
     figures::{ANSWERS_MIN, Figure, GROUPS_MAX, Group, Grouping, LeftOut, QUESTIONS_MIN, Report, ReportRow},
-    marks::{OwnTopic, PaperFacts, Shown, own_topics},
+    marks::{OwnTopic, PaperFacts, own_topics},
+    marks_only::{ShownParts, shown_parts},
     people::{Listing, Matching, People},
 };

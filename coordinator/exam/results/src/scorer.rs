@@ -52,7 +52,7 @@ pub(crate) struct Form<'a> {
 /// A section, or the items that are in none.
 pub(crate) struct Part {
     /// The section's index in [`Scorer::sections`], or `None` for the items that are in no section.
-    section: Option<u16>,
+    pub(crate) section: Option<u16>,
     /// The items in ascending order, each with its index in the key.
     pub(crate) items: Vec<(ItemNo, u16)>,
     /// The items' total worth, including the marks of dropped items that are spread over them.
@@ -192,7 +192,7 @@ impl<'a> Scorer<'a> {
         attempt: &'a Attempt,
     ) -> Result<Vec<ScaledSection>, Error> {
         let form = self.form(entry, attempt)?;
-        let scaled = form.parts.iter().filter(|part| part.max != part.unspread_max);
+        let scaled = form.parts.iter().filter(|part| part.is_scaled());
         let describe = |part: &Part| ScaledSection {
             name: part
                 .section
@@ -268,10 +268,15 @@ impl Part {
         }
     }
 
+    /// Whether the marks of a dropped question are spread over the others.
+    pub(crate) fn is_scaled(&self) -> bool {
+        self.max != self.unspread_max
+    }
+
     /// Scales `sum`, in the units of [`fine`], from `unspread_max` up to `max`, and rounds halves away from zero.
     /// Scaling each question instead would add up their rounding errors.
     fn spread(&self, sum: i128) -> i128 {
-        if self.max == self.unspread_max {
+        if !self.is_scaled() {
             return sum;
         }
         let (to, from) = (i128::from(self.max.0), i128::from(self.unspread_max.0));

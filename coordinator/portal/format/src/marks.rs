@@ -65,6 +65,9 @@ pub struct OwnMarks {
     pub sections: Vec<SectionMarks>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub topics: Vec<OwnTopic>,
+    /// Whether a section or a topic is left out, because its marks could reveal a key.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_hidden_parts: bool,
     pub rank: Option<Rank>,
 }
 

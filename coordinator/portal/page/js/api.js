@@ -43,6 +43,7 @@
  * @typedef {{
  *   raw: OutOf, equated: OutOf | null, awarded: string | null, counted: OutOf, needed: string | null, sections: MySection[],
  *   rank: number | null, ranked: number | null, percentile: string | null, topics?: {name: string, marks: OutOf, questions: number}[],
+ *   has_hidden_parts?: boolean,
  * }} MyMarks
  * @typedef {"stands" | "suspended" | "cancelled"} CertificateStatus
  * @typedef {{

@@ -111,12 +111,13 @@ function totalOf(view, marks) {
  */
 function detailsOf(view, marks) {
   const { say, language } = view;
-  const { equated, sections } = marks;
-  const hasSections = sections.length > 1 || sections.some(({ missed }) => missed !== null);
+  const { equated, sections, has_hidden_parts: hasHidden } = marks;
+  const hasSections = sections.length > (hasHidden ? 0 : 1) || sections.some(({ missed }) => missed !== null);
   return [
     equated && h("p", {}, say("result.equatedWhy")),
     hasSections && [h("h3", {}, say("result.sections")), sectionMarks(view, sections, ({ name, titles }) => titles[language] ?? name)],
     topicsOf(view, marks),
+    hasHidden && h("p", { class: "hint", "data-hidden-parts": true }, say("result.hiddenParts")),
     marks.rank !== null && [facts(rankFacts(view, marks)), h("p", { class: "hint" }, say("result.percentileWhy"))],
   ];
 }

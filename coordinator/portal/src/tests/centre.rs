@@ -369,6 +369,7 @@ impl Centre {
             needed: None,
             sections: Vec::new(),
             topics: Vec::new(),
+            has_hidden_parts: false,
             rank: Some(marks::Rank {
                 place: 1,
                 among: 3,

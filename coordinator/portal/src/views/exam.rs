@@ -127,6 +127,7 @@ impl SignedIn<'_> {
             None => Vec::new(),
         };
         Ok(MyMarks {
+            has_hidden_parts: false,
             raw: declared.marks,
             equated: declared.equated,
             awarded: declared.awarded,

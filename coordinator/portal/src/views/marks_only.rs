@@ -83,6 +83,7 @@ fn result_of(own: &OwnMarks, publication: Heading) -> MyResult {
         needed: own.needed,
         sections: own.sections.iter().map(section).collect(),
         topics: own.topics.clone(),
+        has_hidden_parts: own.has_hidden_parts,
         rank: rank.map(|rank| rank.place),
         ranked: rank.map(|rank| rank.among),
         percentile: rank.map(|rank| rank.percentile.clone()),

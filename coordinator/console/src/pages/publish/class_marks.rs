@@ -61,13 +61,6 @@ impl Marks<'_> {
         self.shown.test.as_ref()?.answers_refusal.as_deref()
     }
 
-    /// Whether the form proposes marks only. It proposes what was shown before. The first time, one PC's officer gets
-    /// the answers, as in any class test, and an examiner gets marks only.
-    fn proposes_marks_only(&self) -> bool {
-        let is_wanted = self.shown.shown_at.is_some() || !self.takes_objections();
-        self.answers_refusal().is_some() || (self.has_choice() && is_wanted && !self.shown.are_answers_shown)
-    }
-
     fn outdated_explanations(&self) -> usize {
         self.explanations.iter().filter(|one| one.is_outdated).count()
     }
@@ -144,7 +137,7 @@ pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
 
 pub(crate) async fn show(cx: Context) -> PageResult {
     let (marks_only, days) = (
-        cx.form.text("what") == "marks",
+        cx.form.text("what") != "answers",
         cx.form.get::<Option<u16>>("days")?,
     );
     let body = Showing {

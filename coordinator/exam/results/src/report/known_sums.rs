@@ -25,20 +25,16 @@ impl KnownSums {
         }
     }
 
-    /// Adds a sum unless it would reveal one more question. Returns whether it was added.
+    /// Adds a sum unless a single question would then be revealed. Returns whether it was added.
     pub(super) fn add_if_harmless(&mut self, is_part: impl Iterator<Item = bool>) -> bool {
         let mut wider = self.clone();
         wider.add(is_part);
-        let is_harmless = wider.count_revealed() == self.count_revealed();
+        let is_single = |row: &[u64]| row.iter().filter(|factor| **factor != 0).count() == 1;
+        let is_harmless = !wider.0.iter().any(|(_, row)| is_single(row));
         if is_harmless {
             *self = wider;
         }
         is_harmless
-    }
-
-    fn count_revealed(&self) -> usize {
-        let is_single = |row: &[u64]| row.iter().filter(|factor| **factor != 0).count() == 1;
-        self.0.iter().filter(|(_, row)| is_single(row)).count()
     }
 }
 
@@ -83,8 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn topics_may_cross_sections_and_a_section_may_be_one_question() {
+    fn topics_may_cross_sections() {
         assert_eq!(shown(&["abc", "def"], &["ad", "be", "cf"]), ["ad", "be", "cf"]);
-        assert_eq!(shown(&["abcd", "e"], &["ab", "cd"]), ["ab", "cd"]);
     }
 }

@@ -1,7 +1,6 @@
 //! Sums one attempt's marks by topic. A dropped question counts nowhere, and a question with two topics counts in both.
 
 use std::{
-    cmp::Reverse,
     collections::{BTreeMap, BTreeSet, HashMap},
     rc::Rc,
 };
@@ -12,7 +11,7 @@ use protocol::ids::ItemNo;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{known_sums::KnownSums, topics};
+use super::topics;
 use crate::{Attempt, Entry, Error, Inputs, OutOf, Points, Results, Scorer, Table, scorer::Form};
 
 /// The index of the column that has all questions. The topics follow.
@@ -20,15 +19,6 @@ pub(super) const TOTAL: usize = 0;
 
 /// The maximum length of a topic's name. A longer name is cut, because each candidate's marks have a copy.
 const NAME_CHARS_MAX: usize = 100;
-
-/// What is shown with a candidate's topics.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Shown {
-    /// The reader may know the key.
-    WithKey,
-    /// Topics are left out if they would reveal a single question's marks, alone or with the marks of sections and other topics.
-    MarksOnly,
-}
 
 /// What a report needs to know about a paper's questions besides their key.
 #[derive(Debug, Clone, Default)]
@@ -65,9 +55,7 @@ pub(super) struct Layout {
     /// The first part is that of [`TOTAL`].
     pub(super) parts: Vec<Part>,
     /// For each of the form's questions, the indices of its parts.
-    parts_of: Vec<Vec<usize>>,
-    /// For each of the form's questions, the index of its section. It is `None` if its marks do not depend on the answer.
-    sections: Vec<Option<usize>>,
+    pub(super) parts_of: Vec<Vec<usize>>,
 }
 
 /// A form's questions in one column.
@@ -88,7 +76,7 @@ pub(super) struct Marks {
 
 /// Sums the attempts of one exam.
 pub(super) struct Summer<'a> {
-    scorer: Scorer<'a>,
+    pub(super) scorer: Scorer<'a>,
     inputs: &'a Inputs,
     papers: &'a BTreeMap<String, PaperFacts>,
     /// The index of each form's layout. The scorer keeps its forms, so their addresses are stable.
@@ -133,12 +121,28 @@ impl Columns {
             || !own[TOTAL].fingerprints.is_disjoint(&others[TOTAL].fingerprints)
     }
 
+    /// Returns an attempt's marks on each named topic, with the index of its part.
+    pub(super) fn topics(&self, marks: &Marks) -> impl Iterator<Item = (usize, OwnTopic)> {
+        let parts = self.layouts[marks.layout].parts.iter().enumerate();
+        let named = parts.filter(|(_, part)| !self.names[part.column].is_empty());
+        named.map(|(index, part)| {
+            let topic = OwnTopic {
+                name: self.names[part.column].clone(),
+                marks: OutOf {
+                    total: marks.earned[index],
+                    max: part.max,
+                },
+                questions: part.questions,
+            };
+            (index, topic)
+        })
+    }
+
     fn add_layout(&mut self, form: &Form<'_>, paper: Option<&PaperFacts>) -> usize {
-        let (mut parts, mut parts_of, mut sections) = (vec![Part::default()], Vec::new(), Vec::new());
-        for (section, no) in form.items_with_sections() {
+        let (mut parts, mut parts_of) = (vec![Part::default()], Vec::new());
+        for (no, _) in form.items() {
             let key = &form.rules.key.items[&no];
             let (max, mut own) = (Points::of(key.marks.decimal()), Vec::new());
-            sections.push((key.standing == ItemStatus::Counts && max > Points(0)).then_some(section));
             if key.standing != ItemStatus::Dropped && max > Points(0) {
                 let fingerprint = paper.and_then(|paper| paper.fingerprints.get(&no).copied());
                 for column in self.of_question(paper.and_then(|paper| paper.tags.get(&no))) {
@@ -160,34 +164,8 @@ impl Columns {
             }
             parts_of.push(own);
         }
-        self.layouts.push(Layout {
-            parts,
-            parts_of,
-            sections,
-        });
+        self.layouts.push(Layout { parts, parts_of });
         self.layouts.len() - 1
-    }
-}
-
-impl Layout {
-    /// Returns the indices of the parts that may be shown. Larger topics are preferred.
-    fn shown_parts(&self, names: &[String], shown: Shown) -> Vec<usize> {
-        let is_named = |index: &usize| !names[self.parts[*index].column].is_empty();
-        let mut all: Vec<_> = (0..self.parts.len()).filter(is_named).collect();
-        if shown == Shown::MarksOnly {
-            let mut known = KnownSums::default();
-            for section in self.sections.iter().flatten().collect::<BTreeSet<_>>() {
-                known.add(self.sections.iter().map(|own| own.as_ref() == Some(section)));
-            }
-            all.sort_by_key(|index| Reverse(self.parts[*index].questions));
-            all.retain(|index| {
-                let questions = self.sections.iter().zip(&self.parts_of);
-                known
-                    .add_if_harmless(questions.map(|(section, own)| section.is_some() && own.contains(index)))
-            });
-            all.sort_unstable();
-        }
-        all
     }
 }
 
@@ -231,28 +209,14 @@ pub fn own_topics(
     (table, inputs, results): (&Table, &Inputs, &Results),
     papers: &BTreeMap<String, PaperFacts>,
     kind: &str,
-    shown: Shown,
 ) -> Result<Vec<Vec<OwnTopic>>, Error> {
-    let mut by_layout = HashMap::new();
     let (mut columns, mut summer) = (Columns::new(kind), Summer::new(inputs, papers));
     let each = table.entries().iter().zip(&results.rows).map(|(entry, row)| {
         let Some(attempt) = inputs.decisions.counting(entry).filter(|_| row.is_declared()) else {
             return Ok(Vec::new());
         };
         let marks = summer.sum(&mut columns, entry, attempt)?;
-        let layout = &columns.layouts[marks.layout];
-        let indices = by_layout
-            .entry(marks.layout)
-            .or_insert_with(|| layout.shown_parts(&columns.names, shown));
-        let topics = indices.iter().map(|index| {
-            let (part, total) = (&layout.parts[*index], marks.earned[*index]);
-            OwnTopic {
-                name: columns.names[part.column].clone(),
-                marks: OutOf { total, max: part.max },
-                questions: part.questions,
-            }
-        });
-        Ok(topics.collect())
+        Ok(columns.topics(&marks).map(|(_, topic)| topic).collect())
     });
     each.collect()
 }

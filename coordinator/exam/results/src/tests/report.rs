@@ -13,7 +13,7 @@ use super::{
     samples::{absentee, attempt, item, plain_key, sheet, with},
 };
 use crate::report::{
-    Builder, Figure, Group, LeftOut, Listing, Matching, Member, PaperFacts, Report, Shown, own_topics,
+    Builder, Figure, Group, LeftOut, Listing, Matching, Member, PaperFacts, Report, own_topics,
 };
 
 const BANK: usize = 24;
@@ -347,7 +347,7 @@ proptest! {
     #[test]
     fn a_candidates_topics_agree_with_a_second_implementation(bank in any_bank(), test in any_test()) {
         let exam = exam_of(&bank, &test);
-        let all = own_topics((&exam.table(), &exam.inputs, &exam.results()), &facts_of(&bank, &test), "topic", Shown::WithKey).unwrap();
+        let all = own_topics((&exam.table(), &exam.inputs, &exam.results()), &facts_of(&bank, &test), "topic").unwrap();
         for (person, own) in all.iter().enumerate() {
             let found: BTreeSet<_> = own.iter().map(|one| format!("{} {} {}", one.name, one.marks, one.questions)).collect();
             let topics = ["A", "B", "C", "D"].map(|name| (name, answers(&bank, &test, person, Some(name))));

@@ -15,7 +15,7 @@ use protocol::{
     paper::{Item, Paper},
     zone::Zone,
 };
-use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys, report::Shown};
+use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys};
 
 use super::{handler::on_exam, topics, view::View};
 use crate::{Caller, Handler, Service, ServiceError, lookup, prepare::papers::publish};
@@ -32,7 +32,7 @@ impl Handler for ExplainResult {
             let has_slips = service.centre.read(|state| state.slips_since(exam).is_some());
             let mut own = Vec::new();
             if has_slips && view.results.rows.len() <= MARKED_SHEETS_MAX {
-                own = topics::of_each_candidate(service, &view, Shown::WithKey)?.swap_remove(place);
+                own = topics::of_each_candidate(service, &view)?.swap_remove(place);
             }
             explain(service, &view, (place, own), &mut Papers::new())
         })
@@ -46,9 +46,7 @@ impl Handler for ListMarkedSheets {
         on_exam(&service, &self.exam, move |service, exam| {
             let (view, mut papers) = (View::of(service, exam, self.publication)?, Papers::new());
             require_class_size(&view)?;
-            let each = topics::of_each_candidate(service, &view, Shown::WithKey)?
-                .into_iter()
-                .enumerate();
+            let each = topics::of_each_candidate(service, &view)?.into_iter().enumerate();
             let all = each.map(|(place, topics)| explain(service, &view, (place, topics), &mut papers));
             let mut all = all.collect::<Result<Vec<_>, _>>()?;
             all.sort_by_cached_key(|one| roll_order(&one.result.roll));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ops_api::publish::class_marks::{GetMarkList, ListedMarks, MarkList, roll_order};
 use protocol::exam::ExamId;
-use results::{Entry, Points, Scorer, report::Shown};
+use results::{Entry, Points, Scorer};
 use state::State;
 
 use super::{class_marks::last_shown, explain::require_class_size, handler::on_exam, topics, view::View};
@@ -34,7 +34,7 @@ impl Handler for GetMarkList {
 
 fn people(service: &Service, view: &View) -> Result<Vec<ListedMarks>, ServiceError> {
     let (exam, entries) = (view.sheets.exam, view.sheets.table.entries());
-    let own_topics = topics::of_each_candidate(service, view, Shown::WithKey)?;
+    let own_topics = topics::of_each_candidate(service, view)?;
     let (mut scorer, mut all) = (Scorer::new(&view.inputs), Vec::new());
     for (place, (entry, topics)) in entries.iter().zip(own_topics).enumerate() {
         let (result, mut questions) = (view.line(place), BTreeMap::new());

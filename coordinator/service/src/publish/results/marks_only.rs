@@ -7,7 +7,6 @@ use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use ops_api::publish::results::{ExamResult, SectionResult};
 use portal_format::marks::{self, Head, OwnMarks, Published, Rank, SectionMarks};
 use protocol::{exam::ExamId, time::Instant};
-use results::report::Shown;
 use state::shown_marks::{MARKS_BYTES_MAX, MarksOnly};
 
 use super::{explanations, stored, topics, view::View};
@@ -16,31 +15,41 @@ use crate::{Service, ServiceError};
 /// How far the clock of the coordinator that schedules a publication for "now" may be ahead of the leader's.
 const CLOCK_SKEW_MS: i64 = 10_000;
 
-/// Returns the present marks in the form in which they are stored. If they are too large, they have no topics.
+/// Returns the present marks in the form in which they are stored. If they are too large, they have only the totals.
 pub(super) fn packed(service: &Service, view: &View) -> Result<Vec<u8>, ServiceError> {
-    let packed = pack(&with_topics(service, view)?)?;
+    let all = with_parts(service, view)?;
+    let packed = pack(&all)?;
     if packed.len() <= MARKS_BYTES_MAX {
         return Ok(packed);
     }
-    pack(&marks_in(view))
+    pack(&only_totals(all))
 }
 
 /// Returns whether `shown` has the present marks.
 pub(super) fn is_current(service: &Service, view: &View, shown: &MarksOnly) -> Result<bool, ServiceError> {
-    let shown = unpack(shown)?;
-    if shown.iter().all(|own| own.topics.is_empty()) {
-        return Ok(shown == marks_in(view));
-    }
-    Ok(shown == with_topics(service, view)?)
+    let (shown, present) = (unpack(shown)?, with_parts(service, view)?);
+    Ok(shown == present || shown == only_totals(present))
 }
 
-fn with_topics(service: &Service, view: &View) -> Result<Vec<OwnMarks>, ServiceError> {
+/// Returns each candidate's marks with those sections and topics that reveal no key.
+fn with_parts(service: &Service, view: &View) -> Result<Vec<OwnMarks>, ServiceError> {
     let mut all = marks_in(view);
-    let each = topics::of_each_candidate(service, view, Shown::MarksOnly)?;
-    for (own, topics) in all.iter_mut().zip(each) {
-        own.topics = topics;
+    for (own, parts) in all.iter_mut().zip(topics::without_key(service, view)?) {
+        let mut are_shown = parts.sections.into_iter();
+        own.sections.retain(|_| are_shown.next() == Some(true));
+        if own.marks.is_some() {
+            (own.topics, own.has_hidden_parts) = (parts.topics, parts.has_hidden);
+        }
     }
     Ok(all)
+}
+
+fn only_totals(mut all: Vec<OwnMarks>) -> Vec<OwnMarks> {
+    for own in &mut all {
+        own.has_hidden_parts |= own.sections.len() > 1 || !own.topics.is_empty();
+        (own.sections, own.topics) = (Vec::new(), Vec::new());
+    }
+    all
 }
 
 /// Returns each candidate's marks in `view`, with their ranks and without topics.
@@ -65,6 +74,7 @@ fn marks_in(view: &View) -> Vec<OwnMarks> {
         needed: line.needed,
         sections: line.sections.into_iter().map(section).collect(),
         topics: Vec::new(),
+        has_hidden_parts: false,
         rank: line.rank.zip(line.percentile).map(|(place, percentile)| Rank {
             place,
             among,
@@ -139,7 +149,7 @@ fn published(service: &Service, exam: ExamId, revision: Instant) -> Result<Publi
             continue;
         }
         let view = View::published(service, exam, &publication)?;
-        let each = topics::of_each_candidate(service, &view, Shown::WithKey)?;
+        let each = topics::of_each_candidate(service, &view)?;
         for (entry, own) in view.sheets.table.entries().iter().zip(each) {
             if !own.is_empty() {
                 all.topics.entry(entry.candidate).or_default().insert(number, own);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use exams::blueprint::Tags;
 use protocol::ids::{ItemNo, PaperRef};
-use results::report::{OwnTopic, PaperFacts, Shown, own_topics, topics::Kinds};
+use results::report::{OwnTopic, PaperFacts, ShownParts, own_topics, shown_parts, topics::Kinds};
 
 use super::view::View;
 use crate::{
@@ -45,24 +45,25 @@ pub(super) fn papers_of(
     each.collect()
 }
 
-/// Returns each candidate's marks by topic, in the order of the table's entries. The topics are those that a report has by default.
-pub(super) fn of_each_candidate(
-    service: &Service,
-    view: &View,
-    shown: Shown,
-) -> Result<Vec<Vec<OwnTopic>>, ServiceError> {
-    let (papers, mut kinds) = (papers_of(service, view)?, Kinds::default());
+/// Returns each candidate's marks by topic, in the order of the table's entries.
+pub(super) fn of_each_candidate(service: &Service, view: &View) -> Result<Vec<Vec<OwnTopic>>, ServiceError> {
+    let papers = papers_of(service, view)?;
+    let exam = (&view.sheets.table, &view.inputs, &view.results);
+    own_topics(exam, &papers, usual_kind(&papers)).map_err(ServiceError::fault)
+}
+
+/// Returns the sections and topics that each candidate may see without the key, in the same order.
+pub(super) fn without_key(service: &Service, view: &View) -> Result<Vec<ShownParts>, ServiceError> {
+    let papers = papers_of(service, view)?;
+    let exam = (&view.sheets.table, &view.inputs, &view.results);
+    shown_parts(exam, &papers, usual_kind(&papers)).map_err(ServiceError::fault)
+}
+
+/// Returns the kind of tag that a report has by default. It is empty if the questions have no tags.
+fn usual_kind(papers: &BTreeMap<String, PaperFacts>) -> &'static str {
+    let mut kinds = Kinds::default();
     for tags in papers.values().flat_map(|paper| paper.tags.values()) {
         kinds.add(tags);
     }
-    match kinds.usable().first() {
-        Some(kind) => own_topics(
-            (&view.sheets.table, &view.inputs, &view.results),
-            &papers,
-            kind,
-            shown,
-        )
-        .map_err(ServiceError::fault),
-        None => Ok(vec![Vec::new(); view.results.rows.len()]),
-    }
+    kinds.usable().first().copied().unwrap_or_default()
 }

@@ -259,3 +259,30 @@ async fn a_drawn_paper_takes_the_topics_and_explanations_of_its_bank() {
     site.stop().await;
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn marks_only_hides_a_part_that_tells_a_single_question_and_says_so() {
+    let board = Board::with_examiners().await;
+    let site = Site::invited_by(&board).await;
+    // The first is a section of one question. In the second, the penalty tells which question of a topic was wrong.
+    for (header, cells) in [
+        ("Section,Topic", ["One,Sums", "One,Sums", "Two,Halves"]),
+        ("Penalty,Topic", ["0,Sums", "0.25,Sums", "0,Halves"]),
+    ] {
+        let lines = QUIZ.lines().zip([header].into_iter().chain(cells));
+        let paper: Vec<_> = lines.map(|(line, more)| format!("{line},{more}")).collect();
+        let test = board.hold(ESHA, header, &paper.join("\n")).await;
+        let slip = sit_and_close(&board, &test).await;
+        show_marks_only(&board, &test).await;
+        let mine = site
+            .until(&slip, |reply| marks(reply)["counted"]["total"] == "3")
+            .await;
+        assert_eq!(marks(&mine)["has_hidden_parts"], true);
+        assert_eq!(
+            [&marks(&mine)["sections"], &marks(&mine)["topics"]],
+            [&json!([]), &Value::Null]
+        );
+    }
+    site.stop().await;
+    board.stop().await;
+}

@@ -67,9 +67,11 @@ impl Output {
     /// Asks a yes-or-no question. Returns `true` without asking if there is no terminal or `--json` was given, as
     /// scripts expect.
     pub(super) fn agreed(&self, question: &str) -> bool {
-        if !self.can_ask() {
-            return true;
-        }
+        !self.can_ask() || self.said_yes(question)
+    }
+
+    /// Like [`Self::agreed`], but returns false if nobody can be asked.
+    pub(super) fn said_yes(&self, question: &str) -> bool {
         let answer = self.ask(&format!("{question} [y/N] ")).unwrap_or_default();
         matches!(answer.to_lowercase().as_str(), "y" | "yes")
     }

@@ -35,6 +35,15 @@ pub(super) enum Moment {
 }
 
 impl Moment {
+    /// Returns how long after the reference time this is. Returns `None` for a time that the clock shows.
+    pub(super) fn seconds_ahead(self) -> Option<u32> {
+        match self {
+            Self::After(wait) => u32::try_from(wait.as_secs()).ok(),
+            Self::Now => Some(0),
+            Self::OfDay(_) | Self::Local(_) | Self::At(_) => None,
+        }
+    }
+
     /// Returns the time in milliseconds since the epoch, with `from_ms` as the reference time.
     pub(super) fn resolve_ms(self, zone: &Zone, from_ms: i64) -> Result<i64, Failure> {
         let local = match self {

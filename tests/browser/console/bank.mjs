@@ -94,8 +94,11 @@ async function readsAndMendsBank(teacher) {
   for (const words of ["2 changed", "1 new", "1 gone", "Question 2 was corrected in a test", "2 of its 4 were used before"]) await teacher.sees(words);
   await teacher.press("Replace the file");
   await teacher.sees("Say first which key is right");
-  await teacher.look("bank-replace");
   await teacher.fill({ "The corrected key": true });
+  await teacher.press("Replace the file");
+  await teacher.sees("the bank would lose questions");
+  await teacher.look("bank-replace");
+  await teacher.fill({ "Remove from the bank": true });
   await teacher.follow("Replace the file");
   assert.match(await rowOf(teacher, "resolves"), /the correct one \(1 mark\) .* Not yet/u);
   assert.match(await rowOf(teacher, "IP packets"), /In 1 test/u);
@@ -108,8 +111,14 @@ async function readsAndMendsBank(teacher) {
 /** The file is mended once more, and comes with a new test. */
 async function givesMendedFile(teacher, rows) {
   await teacher.go("Exams", "New exam…");
+  await teacher.fill({ Title: "Networks 2", "Or type": "Lata More", "File of": file("part.csv", [HEADER, ...rows.toSpliced(1, 1)]), Start: inIndia(Date.now() + 7_200_000) });
+  await teacher.press("Check names and paper");
+  await teacher.fill({ "Names, worth 1": 2 });
+  await teacher.press(CREATE);
+  await teacher.sees("the bank would lose questions");
+  await teacher.look("bank-would-lose");
   const mended = file("final.csv", [HEADER, ...rows.with(1, rows[1].replace(/A$/u, "B"))]);
-  await teacher.fill({ Title: "Networks 2", "Or type": "Lata More", "File of": mended, Start: inIndia(Date.now() + 7_200_000) });
+  await teacher.fill({ "File of": mended });
   await teacher.press("Check names and paper");
   await teacher.sees("Compared with the bank “Networks”");
   assert.equal(await teacher.page.getByLabel("Routing, worth 1").count(), 0);

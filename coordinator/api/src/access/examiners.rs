@@ -37,6 +37,7 @@ pub const OPERATIONS: &[&str] = &[
     sittings::ListSittings::SPEC.name,
     class_tests::CheckClassTest::SPEC.name,
     class_tests::CreateClassTest::SPEC.name,
+    class_tests::CreateTestFromFile::SPEC.name,
     class_tests::AddLatecomers::SPEC.name,
     class_tests::HideExam::SPEC.name,
     // Papers and banks.

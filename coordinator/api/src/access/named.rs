@@ -68,6 +68,7 @@ const HARMLESS: &[&str] = &[
     "confirmed",
     "corrected_keys",
     "file_keys",
+    "gone",
     "recognise",
     "share",
     // Filters and switches.

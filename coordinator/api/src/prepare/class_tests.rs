@@ -3,6 +3,7 @@
 //! the second officer.
 
 mod attendance;
+mod from_file;
 mod new_test;
 mod short_names;
 
@@ -19,7 +20,7 @@ pub use self::{
     },
     short_names::{post_test_title, short_names},
 };
-use crate::{Decided, operation::operations};
+use crate::{Decided, Upload, operation::operations};
 
 operations! {
     /// Checks a new class test, and returns its short name, its batches and the doubts about its list. Changes nothing.
@@ -28,9 +29,31 @@ operations! {
 
     /// Creates a class test with its papers, batches and slips, and releases each paper at its start. An examiner or
     /// one PC's sole officer gets a test of her own, and anybody else an exam that officers run. Repeating the request
-    /// with the same short name does only what is still missing.
+    /// with the same short name does only what is still missing. Any other request with that name is refused, and a refused
+    /// request leaves nothing behind.
     Post "/api/v1/class-tests", Officers [Quotes],
     CreateClassTest {} with NewClassTest => CreatedClassTest;
+
+    /// Creates a class test like `CreateClassTest`, with its questions from a file. The body is that operation's JSON without
+    /// `questions` on one line, and then the file. A file that a test draws from becomes its examiner's bank. The
+    /// parameters from `recognise` on mean the same as in `SaveBank`.
+    Post "/api/v1/class-tests/from-file", Officers [Quotes],
+    CreateTestFromFile {
+        /// Creates the test. Otherwise it is only checked.
+        confirmed: bool,
+        recognise: bool,
+        title: Option<String>,
+        gone: Option<u32>,
+        file_keys: Option<String>,
+        corrected_keys: Option<String>,
+        partial: bool,
+        format: Option<String>,
+        language: Option<String>,
+        keep_order: Option<String>,
+        penalty: Option<String>,
+        columns: Option<String>,
+        key_from_emphasis: Option<bool>,
+    } with Upload => CreatedClassTest;
 
     /// Adds latecomers to a class test, and returns their candidate numbers. Somebody whose ID an earlier test of the
     /// same examiner has keeps their slip.

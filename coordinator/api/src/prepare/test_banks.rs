@@ -45,6 +45,8 @@ operations! {
         share: bool,
         /// The title of a new bank. With `bank`, it renames that.
         title: Option<String>,
+        /// Agrees that this many questions leave the bank. A file that lacks some is refused unless this is their number.
+        gone: Option<u32>,
         /// Settles the doubts where the file's key is right: the questions' numbers, separated by commas.
         file_keys: Option<String>,
         /// Settles the doubts where the corrected key is right, likewise.
@@ -148,6 +150,7 @@ impl From<ImportPaper> for SaveBank {
             recognise: false,
             share: false,
             title: file.title,
+            gone: None,
             file_keys: None,
             corrected_keys: None,
             reuse: false,

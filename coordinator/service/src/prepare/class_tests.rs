@@ -4,10 +4,12 @@
 mod attendance;
 mod batches;
 mod create;
+mod file;
 mod make_up;
 mod naming;
 mod plan;
 mod questions;
+mod repeat;
 
 use std::collections::BTreeSet;
 

@@ -4,7 +4,7 @@
 //! requirement of locked computers.
 
 mod allotment;
-mod checker;
+pub(super) mod checker;
 pub(super) mod class_list;
 mod correction;
 pub(super) mod listed_people;

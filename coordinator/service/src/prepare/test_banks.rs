@@ -19,7 +19,7 @@ use state::{
     test_banks::{TestBank, TestBankCommand, without_part},
 };
 
-pub(crate) use self::content::corrected_keys;
+pub(crate) use self::{content::corrected_keys, save::is_sealed_as};
 use super::papers::unsealed;
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
 

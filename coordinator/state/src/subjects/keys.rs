@@ -167,7 +167,7 @@ impl State {
     }
 
     /// Checks that a paper may be sat in `exam`, or outside any exam if `exam` is `None`.
-    pub(crate) fn check_paper_for(&self, exam: Option<ExamId>, paper: PaperRef) -> Result<(), Rejection> {
+    pub fn check_paper_for(&self, exam: Option<ExamId>, paper: PaperRef) -> Result<(), Rejection> {
         let refused = |why: String| Err(Rejection::NotPossible(format!("paper {paper} {why}")));
         if let Some(other) = self.open_sittings_of(paper).find(|one| one.exam() != exam) {
             let name = other.exam_name().unwrap_or_default();

@@ -1,9 +1,10 @@
 //! The request that creates a class test, and what its check reports.
 
 use exams::{Patch, blueprint::BlueprintRow};
+use protocol::choices::Electives;
 use serde::{Deserialize, Serialize};
 
-use crate::Decided;
+use crate::{Decided, InputError, prepare::test_banks::BankSaved};
 
 /// The minutes of an attempt, unless the request or an earlier test gives others.
 pub const USUAL_MINUTES: u16 = 60;
@@ -20,6 +21,9 @@ pub struct NewClassTest {
     /// The short name. Without it, a free one is derived from the title. Send the name that the check returned, and a
     /// repeated request completes the first instead of being refused.
     pub name: Option<String>,
+    /// Whether `name` is only what a check proposed. An examiner then gets a free one if another test has taken it since.
+    #[serde(default)]
+    pub may_rename: bool,
     /// The title. If it is empty, it is the bank's, or the earlier test's with `, post-test`.
     #[serde(default)]
     pub title: String,
@@ -56,6 +60,9 @@ pub struct NewClassTest {
 pub struct BatchStart {
     /// From when the batch's attempts may start.
     pub opens: i64,
+    /// Replaces `opens` by so many seconds after the test's creation. A repeated request then means the same time.
+    #[serde(default)]
+    pub after_seconds: Option<u32>,
 }
 
 /// Who sits a class test.
@@ -139,6 +146,12 @@ pub struct ClassTestPlan {
     pub is_test: bool,
     /// Whether an earlier request with this name got as far as the paper, so that no file need be uploaded again.
     pub has_paper: bool,
+    /// Whether an earlier request with this name has registered the people too, so that nothing is left to create.
+    #[serde(default)]
+    pub exists: bool,
+    /// The electives that the questions offer.
+    #[serde(default)]
+    pub electives: Electives,
     /// Each person's name and roll number, in the order of the list.
     pub people: Vec<(String, String)>,
     /// How many of the people keep a slip that they have.
@@ -191,6 +204,12 @@ pub struct CreatedClassTest {
     pub plan: ClassTestPlan,
     /// The releases of its papers that this request asked for. Where two officers decide, each waits for the second.
     pub releases: Vec<Decided>,
+    /// What a file that is drawn from does to its examiner's banks. Only a check of a file has it.
+    #[serde(default)]
+    pub bank: Option<BankSaved>,
+    /// The lines of a file that were accepted but look like mistakes.
+    #[serde(default)]
+    pub warnings: Vec<InputError>,
 }
 
 impl Default for ClassPeople {

@@ -32,6 +32,15 @@ pub struct BankSaved {
     pub warnings: Vec<InputError>,
 }
 
+impl BankSaved {
+    /// Returns how many of the bank's questions the file lacks.
+    pub fn gone(&self) -> u32 {
+        self.changes
+            .as_ref()
+            .map_or(0, |changes| changes.gone.len() as u32)
+    }
+}
+
 /// How a file differs from a bank's present one.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

@@ -19,6 +19,7 @@ pub(crate) enum TestCommand {
     /// Give the people with --names, and the questions with --file or --bank. --again takes both from an earlier test.
     ///
     /// A file that is drawn from becomes your bank. If it has most questions of one of your banks, it replaces that bank's file.
+    /// If the bank would lose questions, you are asked. Without a terminal, that takes --yes.
     Create(Box<CreateOptions>),
     /// Lists the tests, the newest first, 50 at a time
     List {
@@ -154,7 +155,10 @@ pub(crate) struct CreateOptions {
     /// The key to keep if you corrected one in an earlier test and the file has another
     #[arg(long, value_name = "WHICH", requires_all = ["file", "blueprint"])]
     pub(super) keep_key: Option<KeptKey>,
-    /// Do not ask before a file that is drawn from replaces its bank's file
+    /// Keep a file that is drawn from as a bank of its own, although it resembles one
+    #[arg(long, requires_all = ["file", "blueprint"])]
+    pub(super) new_bank: bool,
+    /// Do not ask before a file that is drawn from replaces its bank's file, even if questions go
     #[arg(long)]
     pub(super) yes: bool,
     /// When each batch opens: now, +30m, 14:00; a batch without a time follows the one before
@@ -178,7 +182,7 @@ pub(crate) struct CreateOptions {
     /// Show candidates their rank and percentile
     #[arg(long)]
     pub(super) rank: bool,
-    /// The short name, which for an examiner begins with test-; giving it again completes an interrupted command [default: from the title]
+    /// The short name, which for an examiner begins with test-; the same command again completes an interrupted one, and any other is refused [default: from the title]
     #[arg(long)]
     pub(super) name: Option<String>,
     /// Only check the list and the times, and show the batches

@@ -4,10 +4,9 @@ use std::path::Path;
 
 use lists::{application_file::Options, class_file::ClassFile};
 use ops_api::prepare::{
-    banks::{Blueprint, CountBank},
     class_tests::{
-        BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan, CreateClassTest,
-        KeptName, NewClassTest,
+        BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, CreateClassTest,
+        CreateTestFromFile, CreatedClassTest, KeptName, NewClassTest,
     },
     paper_file,
     papers::ImportPaper,
@@ -30,59 +29,57 @@ use crate::{
 };
 
 pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (listed, file) = people(&options, &Electives::new())?;
-    warn_of_list(output, &file);
+    let (listed, mut list) = people(&options, &Electives::new())?;
+    warn_of_list(output, &list);
     let mut body = request(&options, listed, &client.zone().await?)?;
-    let plan = client.call(CheckClassTest { body: body.clone() }).await?;
-    warn_of(output, "not read", &file.not_read(&plan));
-    plan.warnings.iter().for_each(|warning| output.warn(warning));
-    for doubt in &plan.doubts {
-        output.warn(&format!(
-            "the ID {} is {} here, and {} in an earlier test",
-            doubt.id, doubt.listed, doubt.known
-        ));
+    let mut file = question_file(&options)?;
+    let mut checked = check(client, &body, file.as_ref(), output).await?;
+    // A list's column of subjects is read only if the paper has electives, which only the check tells.
+    if !checked.plan.electives.is_empty() && options.names.is_some() {
+        (body.people, list) = people(&options, &checked.plan.electives)?;
+        checked = check(client, &body, file.as_ref(), output).await?;
     }
-    let mut bank = None;
-    if let Some(request) = bank_request(&options, &plan, body.draw.as_ref())? {
-        bank = Some((test_banks::preview(client, &request, output).await?, request));
-    }
+    report(&checked, &list, output);
     if options.dry_run {
         output.note("this was a dry run: nothing was created");
-        return output.show(&plan, view::plan);
+        return output.show(&checked.plan, view::plan);
     }
-    if plan.doubts.iter().any(|doubt| doubt.keeps.is_none()) {
+    if checked.plan.doubts.iter().any(|doubt| doubt.keeps.is_none()) {
         return Err(Failure::conflict(
             "nothing was created; mend the list, or say which name is right with --keep-name".into(),
         ));
     }
-    if let Some((found, mut request)) = bank {
-        test_banks::settle(&mut request, &found, options.keep_key)?;
-        if found.changes.as_ref().is_some_and(|changes| !changes.is_same) {
+    if let Some((file, found)) = file.as_mut().zip(checked.bank.as_ref()) {
+        test_banks::settle(file, found, options.keep_key)?;
+        if found.gone() > 0 {
+            let otherwise = "keep the file as a bank of its own with --new-bank";
+            test_banks::agree_to_gone(file, found, (options.yes, otherwise), output)?;
+        } else if found.changes.as_ref().is_some_and(|changes| !changes.is_same) {
             let approver = Approver::new(client, output).yes(options.yes);
             approver.confirm("Replace the bank's file with this one?")?;
         }
-        request.confirmed = true;
-        let saved = output.spin("sealing the bank", client.call(request)).await?;
-        body.questions = Some(ClassQuestions::Papers(saved.papers));
-    } else if !options.file.is_empty() && !plan.has_paper {
-        body.questions = Some(ClassQuestions::Papers(
-            upload(&options, &plan.title, client, output).await?,
-        ));
     }
-    // A list's column of subjects is read only if the paper has electives, which the centre knows only now.
-    if let Some(ClassQuestions::Papers(papers)) = &body.questions {
-        let sources = Some(papers.join(","));
-        let counted = client.call(CountBank { sources, reuse: true }).await;
-        if let Some(bank) = counted.ok().filter(|bank| !bank.electives.is_empty()) {
-            body.people = people(&options, &bank.electives)?.0;
-        }
-    }
-    (body.name, body.title) = (Some(plan.name), plan.title);
-    let created = output
-        .spin("creating the test", client.call(CreateClassTest { body }))
-        .await?;
+    body.may_rename = body.name.replace(checked.plan.name).is_none();
+    let created = if let Some(file) = &file {
+        let request = CreateTestFromFile {
+            confirmed: true,
+            ..with_file(&body, file)?
+        };
+        output.spin("creating the test", client.call(request)).await?
+    } else {
+        output
+            .spin("creating the test", client.call(CreateClassTest { body }))
+            .await?
+    };
+    output.list(
+        "look at these:",
+        created.warnings.get(checked.warnings.len()..).unwrap_or_default(),
+    );
     for waiting in created.releases.iter().filter(|one| !one.done) {
         output.note(&summary(waiting));
+    }
+    if created.plan.exists {
+        output.note("the test exists already, just as this command describes it");
     }
     output.show(&created.plan, view::plan)?;
     output.note(&format!(
@@ -90,6 +87,50 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
         created.plan.name
     ));
     Ok(())
+}
+
+async fn check(
+    client: &Client,
+    body: &NewClassTest,
+    file: Option<&SaveBank>,
+    output: &Output,
+) -> Result<CreatedClassTest, Failure> {
+    if let Some(file) = file {
+        return output
+            .spin("checking the test", client.call(with_file(body, file)?))
+            .await;
+    }
+    Ok(CreatedClassTest {
+        plan: client.call(CheckClassTest { body: body.clone() }).await?,
+        releases: Vec::new(),
+        bank: None,
+        warnings: Vec::new(),
+    })
+}
+
+fn with_file(body: &NewClassTest, file: &SaveBank) -> Result<CreateTestFromFile, Failure> {
+    CreateTestFromFile::new(body, file).map_err(|why| Failure::Other(why.0))
+}
+
+fn report(
+    CreatedClassTest {
+        plan, bank, warnings, ..
+    }: &CreatedClassTest,
+    list: &ClassFile,
+    output: &Output,
+) {
+    warn_of(output, "not read", &list.not_read(plan));
+    plan.warnings.iter().for_each(|warning| output.warn(warning));
+    for doubt in &plan.doubts {
+        output.warn(&format!(
+            "the ID {} is {} here, and {} in an earlier test",
+            doubt.id, doubt.listed, doubt.known
+        ));
+    }
+    match bank {
+        Some(found) => test_banks::report(found, output),
+        None => output.list("look at these:", warnings),
+    }
 }
 
 fn warn_of_list(output: &Output, ClassFile { remarks, .. }: &ClassFile) {
@@ -130,10 +171,16 @@ fn request(
         })
     });
     let now = times::now_ms();
-    let start = |at: &times::Moment| at.resolve_ms(zone, now).map(|opens| BatchStart { opens });
+    let start = |at: &times::Moment| {
+        at.resolve_ms(zone, now).map(|opens| BatchStart {
+            opens,
+            after_seconds: at.seconds_ahead(),
+        })
+    };
     let starts: Vec<_> = options.opens.iter().map(start).collect::<Result<_, _>>()?;
     Ok(NewClassTest {
         name: options.name.clone(),
+        may_rename: false,
         title: options.title.clone().unwrap_or_default(),
         district: options.district.clone(),
         people,
@@ -184,13 +231,17 @@ pub(super) fn read_list(path: &Path, options: &Options, offered: &Electives) -> 
     })
 }
 
-fn import_request(options: &CreateOptions, title: &str) -> Result<ImportPaper, Failure> {
+/// Reads the file of questions, if the command names one.
+fn question_file(options: &CreateOptions) -> Result<Option<SaveBank>, Failure> {
+    if options.file.is_empty() {
+        return Ok(None);
+    }
     let (input, flags) = (input::read_all(&options.file, None)?, &options.flags);
     let language = input.language(flags).to_owned();
     let (format, body) = paper_file::joined(input.format.id(), input.bytes.into(), &flags.decisions());
-    Ok(ImportPaper {
-        for_test: Some(true),
-        title: Some(title.to_owned()),
+    let file = ImportPaper {
+        for_test: None,
+        title: None,
         partial: false,
         version_of: None,
         format,
@@ -200,44 +251,9 @@ fn import_request(options: &CreateOptions, title: &str) -> Result<ImportPaper, F
         keep_order: None,
         penalty: None,
         body,
-    })
-}
-
-/// Returns the request that previews the file as the test's bank. It is `None` unless a test is yet to draw from a file.
-fn bank_request(
-    options: &CreateOptions,
-    plan: &ClassTestPlan,
-    draw: Option<&ClassDraw>,
-) -> Result<Option<SaveBank>, Failure> {
-    let Some(draw) = draw.filter(|_| plan.is_test && !plan.has_paper && !options.file.is_empty()) else {
-        return Ok(None);
     };
-    let blueprint = Blueprint {
-        title: plan.title.clone(),
-        papers: plan.batches.len() as u16,
-        rows: draw.rows.clone(),
-        penalty: draw.penalty.clone(),
-        reuse: draw.reuse,
-    };
-    let json = serde_json::to_string(&blueprint).map_err(|error| Failure::Other(error.to_string()))?;
     Ok(Some(SaveBank {
-        recognise: true,
-        reuse: draw.reuse,
-        blueprint: Some(json),
-        ..import_request(options, &plan.title)?.into()
+        recognise: !options.new_bank,
+        ..file.into()
     }))
-}
-
-/// Seals the file of questions, and returns its papers. A long file has several.
-async fn upload(
-    options: &CreateOptions,
-    title: &str,
-    client: &Client,
-    output: &Output,
-) -> Result<Vec<String>, Failure> {
-    let work = client.call(import_request(options, title)?);
-    let imported = output.spin("importing and sealing the paper", work).await?;
-    output.list("look at these:", &imported.warnings);
-    let rows = std::iter::once(imported.row).chain(imported.further);
-    Ok(rows.map(|row| row.paper).collect())
 }

@@ -57,7 +57,16 @@ pub(super) async fn show(
     output: &Output,
 ) -> Result<(), Failure> {
     warn_of_keys(&exam, client, output).await;
-    let waiting = client.call(ShowMarks { exam, body }).await?;
+    let asks_marks_only = body.marks_only;
+    let waiting = client
+        .call(ShowMarks {
+            exam: exam.clone(),
+            body,
+        })
+        .await?;
+    if asks_marks_only && client.call(GetShownMarks { exam }).await?.are_answers_shown {
+        output.warn("the answers were shown before, and that cannot be taken back");
+    }
     output.show(&waiting, |waiting| {
         waiting
             .as_ref()

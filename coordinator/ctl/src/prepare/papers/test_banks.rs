@@ -17,7 +17,7 @@ use crate::{
     access::approver::Approver,
     client::Client,
     failure::Failure,
-    output::Output,
+    output::{Output, printable},
     prepare::{
         import_flags::PaperFlags,
         release::{OfficerToken, summary},
@@ -97,7 +97,7 @@ pub(crate) struct FileOptions {
     /// Only show what would change
     #[arg(long)]
     dry_run: bool,
-    /// Do not ask
+    /// Do not ask, even if the bank loses questions; without a terminal, that is otherwise refused
     #[arg(long)]
     yes: bool,
 }
@@ -159,7 +159,10 @@ async fn save(
     (mut request, kept): (SaveBank, Option<KeptKey>),
     output: &Output,
 ) -> Result<(), Failure> {
-    let found = preview(client, &request, output).await?;
+    let found = output
+        .spin("reading the bank", client.call(request.clone()))
+        .await?;
+    report(&found, output);
     if options.partial {
         let input = input::read_all(&options.files, options.format)?;
         if let Some(taken) = input.taken_in_part(&options.flags, &|_| None) {
@@ -175,9 +178,10 @@ async fn save(
         Approver::new(client, output).yes(options.yes),
         counted(found.questions, "question", "questions"),
     );
+    agree_to_gone(&mut request, &found, (options.yes, "give the whole file"), output)?;
     if request.share {
         approver.confirm(&format!("Let every examiner read {count} with the key?"))?;
-    } else if found.changes.is_some() {
+    } else if found.changes.is_some() && found.gone() == 0 {
         approver.confirm(&format!("Replace the bank's file with these {count}?"))?;
     }
     request.confirmed = true;
@@ -187,26 +191,43 @@ async fn save(
     )
 }
 
-/// Asks what `request` would change, and prints that.
-pub(crate) async fn preview(
-    client: &Client,
-    request: &SaveBank,
-    output: &Output,
-) -> Result<BankSaved, Failure> {
-    let found = output
-        .spin("reading the bank", client.call(request.clone()))
-        .await?;
+/// Prints what a file would change.
+pub(crate) fn report(found: &BankSaved, output: &Output) {
     let heading = format!(
         "{} left out:",
         counted(found.skipped.len(), "line was", "lines were")
     );
     output.left_out(&heading, &found.skipped);
     output.list("look at these:", &found.warnings);
-    for line in view::changes(&found) {
+    for line in view::changes(found) {
         output.note(&line);
     }
-    view::doubts(&found).for_each(|line| output.warn(&line));
-    Ok(found)
+    view::doubts(found).for_each(|line| output.warn(&line));
+}
+
+/// Asks whether the questions that the file lacks may leave the bank. Unlike other questions, this one is not answered by
+/// having no terminal. `otherwise` is the advice for keeping them.
+pub(crate) fn agree_to_gone(
+    request: &mut SaveBank,
+    found: &BankSaved,
+    (is_confirmed, otherwise): (bool, &str),
+    output: &Output,
+) -> Result<(), Failure> {
+    let loss = format!(
+        "the bank {} would lose {}",
+        printable(&found.title),
+        counted(found.gone(), "question", "questions")
+    );
+    if found.gone() > 0
+        && !is_confirmed
+        && !output.said_yes(&format!("With this file, {loss}. Replace its file?"))
+    {
+        return Err(Failure::conflict(format!(
+            "nothing was changed, because {loss}; {otherwise}, or agree with --yes"
+        )));
+    }
+    request.gone = Some(found.gone());
+    Ok(())
 }
 
 /// Answers all doubts of the preview `found` with `kept`. Fails if there is a doubt and no answer.

@@ -1,10 +1,10 @@
 //! Divides a class into batches, each with its own sitting. By default, each begins when the one before has ended.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, ops::Range};
 
 use exams::Stay;
 use ops_api::{
-    prepare::class_tests::{NewClassTest, PlannedBatch},
+    prepare::class_tests::{BatchStart, NewClassTest, PlannedBatch},
     publish::class_marks::roll_order,
 };
 use protocol::{exam::ExamId, time::Instant};
@@ -30,53 +30,96 @@ const DAY_PARTS: [&[&str]; 3] = [
 /// A batch's name, and the indices of its people.
 type Group = (String, Vec<usize>);
 
-/// Divides the class as the request says. Each batch is open for `window_ms`.
-pub(super) fn divide(
-    asked: &NewClassTest,
-    people: &[Person],
+/// When a request's batches are open.
+pub(super) struct Timing {
+    starts: Vec<BatchStart>,
     window_ms: i64,
-    now: Instant,
-) -> Result<Vec<PlannedBatch>, ServiceError> {
-    let mut next = start(asked.opens, now)?;
+}
+
+/// Divides the class as the request says. [`Timing::set`] gives the batches their times.
+pub(super) fn divide(asked: &NewClassTest, people: &[Person]) -> Result<Vec<PlannedBatch>, ServiceError> {
     let groups = match asked.batches {
         Some(count) => split(people.len(), count.into()),
         None => as_listed(people.iter().map(|one| (one.name(), one.batch.as_str())))?,
     };
     let is_divided = groups.len() > 1;
-    let batches = groups.into_iter().enumerate().map(|(place, (name, people))| {
-        let opens = asked
-            .starts
-            .get(place)
-            .map_or(Ok(next), |own| start(own.opens, now))?;
-        next = opens + window_ms;
-        let title = match name {
+    let batches = groups.into_iter().map(|(name, people)| PlannedBatch {
+        title: match name {
             _ if !is_divided => "Test".into(),
             name if name.to_lowercase().starts_with("batch") || day_part(&name).is_some() => name,
             name => format!("Batch {name}"),
-        };
-        Ok(PlannedBatch {
-            title,
-            opens,
-            closes: next,
-            people,
-        })
+        },
+        people,
+        ..PlannedBatch::default()
     });
-    batches.collect()
+    Ok(batches.collect())
 }
 
-fn start(opens: i64, now: Instant) -> Result<i64, ServiceError> {
-    if opens < now.0 - JUST_PASSED_MS {
-        return Err(ServiceError::bad_request(format!(
-            "the start has passed: it is now {}; give a later start",
-            time_in_india(now)
-        )));
+impl Timing {
+    /// Each batch is open for `window_ms`.
+    pub(super) fn new(asked: &NewClassTest, window_ms: i64) -> Self {
+        let mut starts = asked.starts.clone();
+        if starts.is_empty() {
+            starts.push(BatchStart {
+                opens: asked.opens,
+                after_seconds: None,
+            });
+        }
+        Self { starts, window_ms }
     }
-    if opens > now.0 + YEAR_MS {
-        return Err(ServiceError::bad_request(
-            "the start is more than a year away; check its year",
-        ));
+
+    /// Refuses a start of these batches, given by their indices, that has passed or is far away.
+    pub(super) fn check(&self, batches: Range<usize>, now: Instant) -> Result<(), ServiceError> {
+        for start in self.starts.iter().take(batches.end).skip(batches.start) {
+            let opens = counted_from(*start, now);
+            if opens < now.0 - JUST_PASSED_MS {
+                return Err(ServiceError::bad_request(format!(
+                    "the start has passed: it is now {}; give a later start",
+                    time_in_india(now)
+                )));
+            }
+            if opens > now.0 + YEAR_MS {
+                return Err(ServiceError::bad_request(
+                    "the start is more than a year away; check its year",
+                ));
+            }
+        }
+        Ok(())
     }
-    Ok(opens.max(now.0))
+
+    /// Sets the times. They count from when the test was `created`, so a repeated request gets the same. The first `planned`
+    /// batches exist. Any other counts from `now` if its time has passed.
+    pub(super) fn set(
+        &self,
+        batches: &mut [PlannedBatch],
+        (created, planned): (Instant, usize),
+        now: Instant,
+    ) {
+        let mut next = 0;
+        for (place, batch) in batches.iter_mut().enumerate() {
+            let from = |origin: Instant| {
+                let opens = self
+                    .starts
+                    .get(place)
+                    .map_or(next, |own| counted_from(*own, origin));
+                // Sealing the papers takes time, so the start may have passed a little longer than the check saw.
+                let has_just_passed = (origin.0 - 2 * JUST_PASSED_MS..origin.0).contains(&opens);
+                if has_just_passed { origin.0 } else { opens }
+            };
+            batch.opens = from(created);
+            if place >= planned && batch.opens < now.0 - JUST_PASSED_MS {
+                batch.opens = from(now).max(now.0);
+            }
+            batch.closes = batch.opens + self.window_ms;
+            next = batch.closes;
+        }
+    }
+}
+
+fn counted_from(start: BatchStart, origin: Instant) -> i64 {
+    start
+        .after_seconds
+        .map_or(start.opens, |seconds| origin.0 + 1000 * i64::from(seconds))
 }
 
 /// Splits the indices `0..people` into at most `count` consecutive batches, named A, B and so on, whose sizes differ by
@@ -168,6 +211,25 @@ mod tests {
         as_listed(batches.iter().map(|batch| ("Ravi", *batch)))
             .map(|groups| format!("{groups:?}"))
             .map_err(|error| error.message)
+    }
+
+    #[test]
+    fn a_relative_start_means_the_same_time_later_unless_its_batch_was_never_planned() {
+        let timing = Timing {
+            starts: vec![BatchStart {
+                opens: 0,
+                after_seconds: Some(60),
+            }],
+            window_ms: 1000,
+        };
+        let opens = |planned, now| {
+            let mut batches = vec![PlannedBatch::default(); 2];
+            timing.set(&mut batches, (Instant(0), planned), Instant(now));
+            [batches[0].opens, batches[1].opens]
+        };
+        assert_eq!([opens(0, 0), opens(2, YEAR_MS)], [[60_000, 61_000]; 2]);
+        assert_eq!(opens(1, YEAR_MS), [60_000, YEAR_MS]);
+        assert_eq!(opens(0, YEAR_MS), [YEAR_MS + 60_000, YEAR_MS + 61_000]);
     }
 
     #[test]

@@ -6,61 +6,115 @@ use std::collections::BTreeMap;
 use ops_api::{
     CreateSitting, Decided,
     prepare::{
-        class_tests::{ClassTestPlan, CreateClassTest, CreatedClassTest},
+        class_tests::{ClassTestPlan, CreateClassTest, CreateTestFromFile, CreatedClassTest, NewClassTest},
         sittings::PlanSitting,
+        test_banks::SaveBank,
     },
 };
 use protocol::{exam::ExamId, ids::PaperRef, sitting::Sitting, time::Instant};
 use state::{Act, State};
 
-use super::{check_decides, plan::Plan, release_at};
+use super::{check_decides, plan::Plan, questions::Questions, release_at};
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, prepare::exams::class_list};
 
 impl Handler for CreateClassTest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        service.centre.read(|state| check_decides(state, &caller))?;
-        let _turn = service.caches.creating_test.lock().await;
-        let Plan {
-            reply: plan,
-            owner,
-            mut people,
-            questions,
-            create,
-            ..
-        } = Plan::new(&service, &caller, self.body).await?;
-        check_settled(&plan)?;
-        let id = ExamId::of(&plan.name);
-        let planned = service.centre.read(|state| batches_of(state, id));
-        // The papers come first, so that no exam is left behind if a bank has too few questions.
-        let papers = if planned.len() < plan.batches.len() {
-            let first = planned.first().map(|one| one.paper);
-            Box::pin(questions.seal(&service, &caller, (owner, &plan), first)).await?
-        } else {
-            Vec::new()
-        };
-        if let Some(command) = create {
-            service.propose(&caller, command).await?;
-        }
-        let exam = service
-            .wait_until_applied(|state| state.exam(id).cloned())
-            .await?;
-        for request in sittings(&plan, &papers).into_iter().skip(planned.len()) {
-            Box::pin(request.run(service.clone(), caller.clone())).await?;
-        }
-        let planned = service.centre.read(|state| batches_of(state, id));
-        // The names come before the release. Otherwise a test that starts at once would list them as changes during the
-        // exam.
-        if service.centre.read(|state| state.registration_count(id)) == 0 {
-            for (batch, sitting) in plan.batches.iter().zip(&planned) {
-                for place in &batch.people {
-                    people[*place].patch.sitting = (plan.batches.len() > 1).then_some(sitting.id);
-                }
-            }
-            Box::pin(class_list::register(&service, &caller, &exam, people)).await?;
-        }
-        let releases = Box::pin(release(&service, &caller, &planned)).await?;
-        Ok(CreatedClassTest { plan, releases })
+        Box::pin(create(&service, &caller, self.body, None)).await
     }
+}
+
+impl Handler for CreateTestFromFile {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (asked, file) = self.split().map_err(|why| ServiceError::bad_request(why.0))?;
+        if self.confirmed {
+            return Box::pin(create(&service, &caller, asked, Some(file))).await;
+        }
+        let plan = Plan::new(&service, &caller, asked, Some(file)).await?;
+        let (mut bank, mut warnings) = (None, Vec::new());
+        if let (Questions::File(file, _), None) = (&plan.questions, plan.first) {
+            warnings = file.warnings();
+            if let Some(blueprint) = plan.owner.and(plan.questions.blueprint(&plan.reply)) {
+                bank = Some(Box::pin(file.as_bank(&blueprint)?.run(service, caller)).await?);
+            }
+        }
+        Ok(CreatedClassTest {
+            plan: plan.reply,
+            releases: Vec::new(),
+            bank,
+            warnings,
+        })
+    }
+}
+
+async fn create(
+    service: &Service,
+    caller: &Caller,
+    asked: NewClassTest,
+    file: Option<SaveBank>,
+) -> Result<CreatedClassTest, ServiceError> {
+    service.centre.read(|state| check_decides(state, caller))?;
+    let _turn = service.caches.creating_test.lock().await;
+    let names_questions = asked.questions.is_some();
+    let Plan {
+        reply: mut plan,
+        owner,
+        mut people,
+        mut questions,
+        timing,
+        create,
+        held,
+        first,
+        ..
+    } = Plan::new(service, caller, asked, file).await?;
+    check_settled(&plan)?;
+    if let (Questions::Missing(why), true) = (&questions, names_questions) {
+        return Err(ServiceError::bad_request(*why));
+    }
+    // The papers come first, so that no exam is left behind if a bank has too few questions.
+    let (id, mut papers, mut warnings) = (ExamId::of(&plan.name), Vec::new(), Vec::new());
+    if held.len() < plan.batches.len() {
+        if let (Questions::File(file, draw), None) = (&questions, first) {
+            let blueprint = questions.blueprint(&plan);
+            (papers, warnings) = file
+                .seal(service, caller, &plan.title, blueprint.as_ref())
+                .await?;
+            questions = match draw.clone() {
+                Some(draw) => Questions::Drawn(papers, draw),
+                None => Questions::Whole(papers),
+            };
+        }
+        papers = Box::pin(questions.seal(service, caller, (owner, &plan), first)).await?;
+    }
+    if let Some(command) = create {
+        service.propose(caller, command).await?;
+    }
+    let exam = service
+        .wait_until_applied(|state| state.exam(id).cloned())
+        .await?;
+    if held.is_empty() {
+        let created = class_list::use_slips(service, caller, &exam, people.len()).await?;
+        timing.set(&mut plan.batches, (created, 0), service.now());
+    }
+    for request in sittings(&plan, &papers).into_iter().skip(held.len()) {
+        Box::pin(request.run(service.clone(), caller.clone())).await?;
+    }
+    let planned = service.centre.read(|state| batches_of(state, id));
+    // The names come before the release. Otherwise a test that starts at once would list them as changes during the exam.
+    if !plan.exists {
+        for (batch, sitting) in plan.batches.iter().zip(&planned) {
+            for place in &batch.people {
+                people[*place].patch.sitting = (plan.batches.len() > 1).then_some(sitting.id);
+            }
+        }
+        Box::pin(class_list::register(service, caller, &exam, people)).await?;
+    }
+    let releases = Box::pin(release(service, caller, &planned)).await?;
+    Ok(CreatedClassTest {
+        plan,
+        releases,
+        bank: None,
+        warnings,
+    })
 }
 
 fn check_settled(plan: &ClassTestPlan) -> Result<(), ServiceError> {

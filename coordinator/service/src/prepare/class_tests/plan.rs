@@ -1,6 +1,8 @@
 //! Checks a request for a class test, and fills in its defaults. Whatever can be refused is refused here, so that a
 //! mistake leaves no test half created.
 
+use std::sync::Arc;
+
 use ops_api::{
     Permission,
     prepare::{
@@ -9,22 +11,38 @@ use ops_api::{
             USUAL_GRACE_MINUTES, USUAL_MINUTES, post_test_title,
         },
         slips::SLIPS_MAX,
+        test_banks::SaveBank,
     },
 };
-use protocol::{exam::ExamId, ids::DistrictId, sitting::Sitting, time::Instant};
+use protocol::{
+    choices::Electives,
+    exam::ExamId,
+    ids::{DistrictId, PaperRef},
+    sitting::Sitting,
+    time::Instant,
+};
 use state::{
     Command, Stamped, State, SubjectCommand,
     exam::{Exam, ExamCommand, ExamSettings},
     examiners::{ExaminerCommand, ExaminerId, NewTest, TestOptions},
 };
 
-use super::{batches, naming, questions::Questions};
+use super::{
+    batches::{self, Timing},
+    file::QuestionFile,
+    naming,
+    questions::Questions,
+    repeat::{self, Difference, HeldBatch},
+};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     exam_day::board_days,
     lookup,
     machines::districts,
-    prepare::exams::listed_people::{ListReader, Person},
+    prepare::exams::{
+        checker,
+        listed_people::{ListReader, Person},
+    },
     query,
 };
 
@@ -38,9 +56,15 @@ pub(super) struct Plan {
     pub(super) owner: Option<ExaminerId>,
     pub(super) people: Vec<Person>,
     pub(super) questions: Questions,
+    pub(super) timing: Timing,
+    pub(super) district: DistrictId,
+    pub(super) options: TestOptions,
     /// The command that creates the exam. `None` if an earlier request has done that.
     pub(super) create: Option<Command>,
-    district: DistrictId,
+    /// The batches that an earlier request has planned.
+    pub(super) held: Vec<HeldBatch>,
+    /// The first batch's paper, if an earlier request has sealed it.
+    pub(super) first: Option<PaperRef>,
 }
 
 /// Checks one request against one view of the state.
@@ -48,13 +72,14 @@ struct Planner<'a> {
     state: &'a State,
     caller: &'a Caller,
     asked: &'a NewClassTest,
+    file: Option<Arc<QuestionFile>>,
     owner: Option<ExaminerId>,
     now: Instant,
 }
 
 impl Handler for CheckClassTest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(Plan::new(&service, &caller, self.body).await?.reply)
+        Ok(Plan::new(&service, &caller, self.body, None).await?.reply)
     }
 }
 
@@ -63,6 +88,7 @@ impl Plan {
         service: &Service,
         caller: &Caller,
         asked: NewClassTest,
+        file: Option<SaveBank>,
     ) -> Result<Self, ServiceError> {
         let named = asked
             .district
@@ -70,16 +96,22 @@ impl Plan {
             .map(|name| districts::find(service, name));
         let (named, worker, own) = (named.transpose()?, service.clone(), caller.clone());
         let check = move || {
-            worker.centre.read(|state| {
+            let file = file.map(QuestionFile::read).transpose()?.map(Arc::new);
+            let (plan, differences) = worker.centre.read(|state| {
                 let planner = Planner {
                     state,
                     caller: &own,
                     asked: &asked,
+                    file,
                     owner: lookup::test_owner(state, &own),
                     now: worker.now(),
                 };
-                planner.plan(named)
-            })
+                let plan = planner.plan(named)?;
+                let exam = state.exam(ExamId::of(&plan.reply.name));
+                let differences = exam.map(|exam| repeat::compare(state, exam, &plan));
+                Ok::<_, ServiceError>((plan, differences.unwrap_or_default()))
+            })?;
+            plan.with_papers_checked(&worker, &own, differences)
         };
         let mut plan = blocking::run(check).await??;
         if caller.examiner().is_some() {
@@ -92,6 +124,30 @@ impl Plan {
         }
         Ok(plan)
     }
+
+    /// Does the checks that open papers, and refuses a request that differs from its test. Blocks the thread.
+    fn with_papers_checked(
+        mut self,
+        service: &Service,
+        caller: &Caller,
+        mut differences: Vec<Difference>,
+    ) -> Result<Self, ServiceError> {
+        differences.extend(repeat::compare_questions(service, caller, &mut self)?);
+        repeat::check(&self.reply.name, &differences)?;
+        for (batch, held) in self.reply.batches.iter_mut().zip(&self.held) {
+            (batch.opens, batch.closes) = (held.opens.0, held.closes.0);
+        }
+        self.first = match self.held.first() {
+            Some(batch) => Some(batch.paper),
+            None => repeat::unused_draw(service, &self)?,
+        };
+        if let (Questions::File(file, _), None, None) = (&self.questions, self.owner, self.first)
+            && let Some(blueprint) = self.questions.blueprint(&self.reply)
+        {
+            file.check_enough(service, &blueprint)?;
+        }
+        Ok(self)
+    }
 }
 
 impl<'a> Planner<'a> {
@@ -99,22 +155,28 @@ impl<'a> Planner<'a> {
         let (state, asked) = (self.state, self.asked);
         let (of_people, of_questions) = self.earlier_tests()?;
         let (questions, title) = self.questions(of_questions)?;
-        let name = naming::choose(state, self.caller, (asked.name.as_deref(), &title), self.now)?;
+        let name = naming::choose(state, self.caller, (asked, &title), self.now)?;
         let first_of = |exam: &'a Exam| state.sittings_of(exam).next();
         let (duration_ms, window_ms) = self.lengths(of_questions.or(of_people).and_then(first_of))?;
         let before = of_people.or(of_questions).and_then(first_of);
         let district = self.district(named.or(before.and_then(|one| one.districts.first().copied())))?;
         let (mut people, doubts) = self.people(of_people, duration_ms)?;
         for person in &mut people {
-            person.patch.preferences = Some(vec![district]);
+            (person.patch.preferences, person.patch.sitting) = (Some(vec![district]), None);
         }
-        let (exam, batches) = (
-            ExamId::of(&name),
-            batches::divide(asked, &people, window_ms, self.now)?,
+        let (id, timing) = (ExamId::of(&name), Timing::new(asked, window_ms));
+        let held = state
+            .exam(id)
+            .map(|exam| repeat::held_batches(state, exam))
+            .unwrap_or_default();
+        let mut batches = batches::divide(asked, &people)?;
+        timing.set(
+            &mut batches,
+            (state.slips_since(id).unwrap_or(self.now), held.len()),
+            self.now,
         );
-        batches::check_free(state, self.caller, (exam, duration_ms), &people, &batches)?;
         let create = state
-            .exam(exam)
+            .exam(id)
             .is_none()
             .then(|| self.command(&name, &title, district));
         let shown = |one: &Person| (one.name().to_owned(), one.patch.roll.clone().unwrap_or_default());
@@ -125,25 +187,67 @@ impl<'a> Planner<'a> {
             title,
             district: place,
             is_test: self.owner.is_some(),
-            has_paper: state.sittings_in(Some(exam)).next().is_some(),
+            has_paper: !held.is_empty(),
+            exists: state.registration_count(id) > 0,
+            electives: questions.electives(state),
             people: people.iter().map(shown).collect(),
             known: people.iter().filter(|one| one.number.is_some()).count(),
             doubts,
             batches,
             duration_ms,
-            warnings: (!is_served(state, district))
-                .then_some(unserved)
-                .into_iter()
-                .collect(),
+            warnings: Vec::from_iter((!is_served(state, district)).then_some(unserved)),
         };
-        Ok(Plan {
+        let plan = Plan {
             reply,
             owner: self.owner,
             people,
             questions,
-            create: create.transpose()?,
+            timing,
             district,
-        })
+            options: self.options(),
+            create: create.transpose()?,
+            held,
+            first: None,
+        };
+        if !plan.reply.exists {
+            self.check_steps(&plan)?;
+        }
+        Ok(plan)
+    }
+
+    /// Refuses what planning the batches or registering the people would refuse.
+    fn check_steps(&self, plan: &Plan) -> Result<(), ServiceError> {
+        let (state, reply, exam) = (self.state, &plan.reply, ExamId::of(&plan.reply.name));
+        plan.timing
+            .check(plan.held.len()..reply.batches.len(), self.now)?;
+        if plan.held.is_empty() {
+            plan.questions.check_usable(state, self.owner, exam)?;
+        }
+        let (timetable, any) = (state.timetable_for(exam), Electives::new());
+        for person in &plan.people {
+            // A known person's electives are reduced to those that are offered.
+            let offered = person.number.map_or(&reply.electives, |_| &any);
+            checker::check_newcomer(state, (exam, &timetable), &person.patch, offered).map_err(|why| {
+                ServiceError::bad_request(format!("mend “{}” in the list: {why}", person.name()))
+            })?;
+        }
+        batches::check_free(
+            state,
+            self.caller,
+            (exam, reply.duration_ms),
+            &plan.people,
+            &reply.batches,
+        )
+    }
+
+    fn options(&self) -> TestOptions {
+        TestOptions {
+            closes_itself: self
+                .asked
+                .closes_itself
+                .unwrap_or(self.caller.examiner().is_some()),
+            shows_rank: self.asked.shows_rank,
+        }
     }
 
     /// Returns the earlier tests that the people and the questions come from.
@@ -187,7 +291,13 @@ impl<'a> Planner<'a> {
             (None, Some(ClassQuestions::Papers(names))) => {
                 Questions::from_papers(state, self.caller, names, asked.draw.clone())?
             }
-            (None, _) => (Questions::Missing("name the test's paper or bank"), String::new()),
+            (None, _) => match self.file.clone() {
+                Some(file) => (
+                    Questions::from_file(state, self.caller, file, asked.draw.clone())?,
+                    String::new(),
+                ),
+                None => (Questions::Missing("name the test's paper or bank"), String::new()),
+            },
         };
         match asked.title.trim() {
             "" if usual_title.is_empty() => Err(ServiceError::bad_request("give the test a title")),
@@ -279,14 +389,7 @@ impl<'a> Planner<'a> {
             board: self.state.default_board_name(),
             report_before_minutes: 0,
         };
-        let options = TestOptions {
-            closes_itself: self
-                .asked
-                .closes_itself
-                .unwrap_or(self.caller.examiner().is_some()),
-            shows_rank: self.asked.shows_rank,
-        };
-        let name = name.to_owned();
+        let (name, options) = (name.to_owned(), self.options());
         let command = match self.owner {
             Some(owner) => SubjectCommand::Examiners(ExaminerCommand::Create(NewTest {
                 name,

@@ -1,26 +1,33 @@
 //! Gets a new class test its papers: one that was uploaded for it, a copy of a bank or of an earlier test's papers, or a
-//! draw for each batch.
+//! draw for each batch. A file is sealed first, and is then one of these.
 
-use std::collections::{BTreeMap, btree_map::Entry};
+use std::{
+    collections::{BTreeMap, btree_map::Entry},
+    sync::Arc,
+};
 
 use exams::blueprint::Blueprint;
 use ops_api::prepare::class_tests::{ClassDraw, ClassTestPlan};
-use protocol::ids::PaperRef;
+use protocol::{choices::Electives, exam::ExamId, ids::PaperRef};
 use state::{
-    State,
+    Rejection, State,
     exam::Exam,
     examiners::{ExaminerId, Side},
 };
 
+use super::file::QuestionFile;
 use crate::{
     Caller, Service, ServiceError, lookup,
     prepare::{banks, papers::publish, pools, test_banks},
 };
 
+const NEEDS_DRAW: &str = "say how many questions each paper takes from the bank";
+
 pub(super) enum Questions {
     /// The batches take these papers in turn. A paper that is not fresh is copied.
     Whole(Vec<PaperRef>),
     Drawn(Vec<PaperRef>, ClassDraw),
+    File(Arc<QuestionFile>, Option<ClassDraw>),
     /// The request does not say enough yet. A check accepts that, and creating fails with this message.
     Missing(&'static str),
 }
@@ -48,9 +55,63 @@ impl Questions {
         let questions = match draw {
             Some(draw) => check_draws(state, caller).map(|()| Self::Drawn(papers, draw))?,
             None if papers.len() == 1 && !is_bank(papers[0]) => Self::Whole(papers),
-            None => Self::Missing("say how many questions each paper takes from the bank"),
+            None => Self::Missing(NEEDS_DRAW),
         };
         Ok((questions, title))
+    }
+
+    pub(super) fn from_file(
+        state: &State,
+        caller: &Caller,
+        file: Arc<QuestionFile>,
+        draw: Option<ClassDraw>,
+    ) -> Result<Self, ServiceError> {
+        if draw.is_some() {
+            check_draws(state, caller)?;
+        } else if !file.is_one_paper() {
+            return Err(ServiceError::bad_request(NEEDS_DRAW));
+        }
+        Ok(Self::File(file, draw))
+    }
+
+    pub(super) fn electives(&self, state: &State) -> Electives {
+        match self {
+            Self::Whole(papers) | Self::Drawn(papers, _) => {
+                let offered = papers.iter().filter_map(|paper| state.electives(*paper));
+                offered.flat_map(|offered| offered.0.keys().cloned()).collect()
+            }
+            Self::File(file, _) => file.electives(),
+            Self::Missing(_) => Electives::new(),
+        }
+    }
+
+    pub(super) fn blueprint(&self, plan: &ClassTestPlan) -> Option<Blueprint> {
+        match self {
+            Self::Drawn(_, draw) | Self::File(_, Some(draw)) => Some(blueprint(draw.clone(), plan)),
+            Self::Whole(_) | Self::File(_, None) | Self::Missing(_) => None,
+        }
+    }
+
+    /// Refuses a paper that would be taken as it is, and that cannot be sat in `exam`.
+    pub(super) fn check_usable(
+        &self,
+        state: &State,
+        owner: Option<ExaminerId>,
+        exam: ExamId,
+    ) -> Result<(), Rejection> {
+        let Self::Whole(papers) = self else {
+            return Ok(());
+        };
+        for &paper in papers
+            .iter()
+            .filter(|paper| owner.is_none() || is_fresh(state, **paper))
+        {
+            if state.withdrawal(paper).is_some() {
+                return Err(Rejection::Withdrawn(paper));
+            }
+            state.check_paper_for(Some(exam), paper)?;
+        }
+        Ok(())
     }
 
     /// Returns the papers that the batches of `earlier` have now, in the order of the batches.
@@ -70,7 +131,7 @@ impl Questions {
         })
     }
 
-    /// Returns the papers that the batches take in turn. `first` is the first batch's, if an earlier request planned it.
+    /// Returns the papers that the batches take in turn. `first` is the first batch's, if an earlier request sealed it.
     pub(super) async fn seal(
         self,
         service: &Service,
@@ -99,18 +160,31 @@ impl Questions {
                 Ok(papers)
             }
             (Self::Drawn(sources, draw), None) => {
-                let blueprint = Blueprint {
-                    title: plan.title.clone(),
-                    papers: plan.batches.len() as u16,
-                    rows: draw.rows,
-                    penalty: draw.penalty,
-                    reuse: draw.reuse,
-                };
+                let blueprint = blueprint(draw, plan);
                 banks::draw_for(service, caller, owner, sources.into_iter().collect(), blueprint).await
             }
+            (Self::File(..), None) => Err(ServiceError::fault("a test's file was not sealed")),
             (Self::Missing(why), None) => Err(ServiceError::bad_request(why)),
         }
     }
+}
+
+fn blueprint(draw: ClassDraw, plan: &ClassTestPlan) -> Blueprint {
+    Blueprint {
+        title: plan.title.clone(),
+        papers: plan.batches.len() as u16,
+        rows: draw.rows,
+        penalty: draw.penalty,
+        reuse: draw.reuse,
+    }
+}
+
+/// Whether a test can take a paper without copying it.
+fn is_fresh(state: &State, paper: PaperRef) -> bool {
+    state.side_of_paper(paper) != Side::Shared
+        && !state.is_in_bank(paper)
+        && state.withdrawal(paper).is_none()
+        && state.sittings_on(paper).next().is_none()
 }
 
 /// Refuses a draw that would wait for a second officer, because the rest of the request cannot wait with it.
@@ -131,12 +205,7 @@ async fn own_copy(
     (owner, plan): (Option<ExaminerId>, &ClassTestPlan),
     source: PaperRef,
 ) -> Result<PaperRef, ServiceError> {
-    let is_fresh = service.centre.read(|state| {
-        state.side_of_paper(source) != Side::Shared
-            && !state.is_in_bank(source)
-            && state.withdrawal(source).is_none()
-            && state.sittings_on(source).next().is_none()
-    });
+    let is_fresh = service.centre.read(|state| is_fresh(state, source));
     let Some(owner) = owner.filter(|_| !is_fresh) else {
         return Ok(source);
     };

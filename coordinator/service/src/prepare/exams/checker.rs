@@ -3,7 +3,7 @@
 
 mod concerned;
 
-use exams::Registration;
+use exams::{Patch, Registration};
 use import::spreadsheet;
 use ops_api::{
     Concerned,
@@ -134,7 +134,7 @@ impl<'a> Checker<'a> {
         let code_hash = access_code.map(|code| self.code_hash(id, &code)).transpose()?;
         self.check_open(held, &new)?;
         check_formulas(&new)?;
-        self.check_electives(held, &new)?;
+        check_electives(&self.offered, held, &new)?;
         let other_name = self.check_person(id, held, &new)?;
         let is_moved = held.is_none_or(|held| new.may_clash_unlike(held));
         let is_removed = row.is_some_and(|row| row.removed.is_some());
@@ -218,27 +218,6 @@ impl<'a> Checker<'a> {
         Ok(())
     }
 
-    /// Refuses a newly chosen elective that the exam's papers lack. Until the exam has a paper with electives, any name
-    /// is accepted.
-    fn check_electives(&self, held: Option<&Registration>, new: &Registration) -> Result<(), Fault> {
-        let is_new = |elective| held.is_none_or(|held| !held.choices.electives.contains(elective));
-        match new
-            .choices
-            .electives
-            .difference(&self.offered)
-            .find(|elective| is_new(*elective))
-        {
-            Some(unknown) if !self.offered.is_empty() => Err((
-                "electives",
-                format!(
-                    "the exam's paper has no elective `{unknown}`; it has: {}",
-                    listed(&self.offered)
-                ),
-            )),
-            Some(_) | None => Ok(()),
-        }
-    }
-
     /// Refuses to give somebody another person's number, and with it their access code and records. Returns a different
     /// spelling of the name, if another exam or the roster has one.
     fn check_person(
@@ -317,6 +296,46 @@ impl<'a> Checker<'a> {
                 new,
             })
             .collect()
+    }
+}
+
+/// Checks the details of somebody who is to be registered in an exam that may not exist yet. Its papers have the electives
+/// `offered`. Returns what is wrong.
+pub(crate) fn check_newcomer(
+    state: &State,
+    (exam, timetable): (ExamId, &Timetable),
+    patch: &Patch,
+    offered: &Electives,
+) -> Result<(), String> {
+    let new = state
+        .patched(timetable, (exam, NOBODY), patch)
+        .map_err(|why| why.to_string())?;
+    check_formulas(&new).map_err(|(column, why)| format!("{column}: {why}"))?;
+    check_electives(offered, None, &new).map_err(|(_, why)| why)
+}
+
+/// Refuses a newly chosen elective that the exam's papers lack. Until the exam has a paper with electives, any name
+/// is accepted.
+fn check_electives(
+    offered: &Electives,
+    held: Option<&Registration>,
+    new: &Registration,
+) -> Result<(), Fault> {
+    let is_new = |elective| held.is_none_or(|held| !held.choices.electives.contains(elective));
+    match new
+        .choices
+        .electives
+        .difference(offered)
+        .find(|elective| is_new(*elective))
+    {
+        Some(unknown) if !offered.is_empty() => Err((
+            "electives",
+            format!(
+                "the exam's paper has no elective `{unknown}`; it has: {}",
+                listed(offered)
+            ),
+        )),
+        Some(_) | None => Ok(()),
     }
 }
 

@@ -185,7 +185,7 @@ async fn reserve(
 
 /// Checks that the exam can take `count` more people with slips, switches it to slips if necessary, and returns the
 /// time of that switch.
-async fn use_slips(
+pub(crate) async fn use_slips(
     service: &Service,
     caller: &Caller,
     exam: &Exam,

@@ -24,7 +24,7 @@ pub(crate) struct Person {
     pub(crate) number: Option<CandidateId>,
     pub(crate) patch: Patch,
     pub(crate) batch: String,
-    pub(super) row: ListRow,
+    pub(crate) row: ListRow,
 }
 
 /// Reads lists for one exam.

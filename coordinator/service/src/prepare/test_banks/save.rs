@@ -6,6 +6,7 @@ mod target;
 use std::collections::BTreeSet;
 
 use ops_api::prepare::test_banks::{BankSaved, SaveBank};
+use papers::plural::counted;
 use protocol::ids::PaperRef;
 use state::{
     Act, Command, SubjectCommand,
@@ -14,6 +15,7 @@ use state::{
 };
 
 use self::plan::Plan;
+pub(crate) use self::plan::is_sealed_as;
 use super::doubts;
 use crate::{
     Caller, Handler, Service, ServiceError, access::approvals, blocking, lookup, prepare::papers::publish,
@@ -33,8 +35,21 @@ impl Handler for SaveBank {
             return Ok(plan.reply);
         }
         doubts::check_settled(&plan.reply.doubts)?;
+        check_gone(&plan.reply, self.gone)?;
         Box::pin(carry_out(&service, &caller, &self, plan)).await
     }
+}
+
+/// Refuses a file that lacks questions of its bank, unless the request has agreed to just that many.
+fn check_gone(found: &BankSaved, agreed: Option<u32>) -> Result<(), ServiceError> {
+    if found.gone() == 0 || agreed == Some(found.gone()) {
+        return Ok(());
+    }
+    Err(ServiceError::conflict(format!(
+        "the bank “{}” would lose {}; agree to that number as `gone`, give the whole file, or make it a bank of its own",
+        found.title,
+        counted(found.gone(), "question", "questions")
+    )))
 }
 
 async fn carry_out(

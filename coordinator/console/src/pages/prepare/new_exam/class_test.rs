@@ -5,27 +5,23 @@ use lists::class_file::ClassFile;
 use ops_api::{
     InputError,
     prepare::{
-        banks::Blueprint,
+        banks::BlueprintRow,
         class_tests::{
             BatchStart, CheckClassTest, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan,
-            CreateClassTest, KeptName, NameDoubt, NewClassTest,
+            CreateClassTest, CreateTestFromFile, KeptName, NameDoubt, NewClassTest,
         },
         test_banks::SaveBank,
     },
 };
-use tokio::sync::Mutex;
 
 use super::{
     class_list::{Class, Source},
-    questions::{self, Questions},
+    questions::Questions,
 };
 use crate::{
     pages::prepare::{draws::Units, papers::Findings, slips::extra_time, test_banks::file::FilePreview},
     prelude::*,
 };
-
-/// Locked from the upload of a test's file until the test exists, so that a repeated request seals no second paper.
-static UPLOADING: Mutex<()> = Mutex::const_new(());
 
 #[derive(Template)]
 #[template(path = "prepare/new_exam/checked.html")]
@@ -65,12 +61,17 @@ impl Checked {
 pub(super) async fn answer(mut cx: Context) -> PageResult {
     let source = Source::take(&mut cx.form)?;
     let questions = Questions::read(&cx.form).await?;
-    let paper = questions.check(&cx).await?;
+    let paper = questions.check(&cx, cx.form.has("reuse")).await?;
     let Class { people, file, errors } = source.read(&cx.form, paper.electives.clone()).await?;
     let mut body = request(&cx.form, people, questions.sealed())?;
+    let has_bank = matches!(body.questions, Some(ClassQuestions::Papers(_)));
+    if has_bank && cx.form.has("confirmed") {
+        // Used questions count here, because a repeated request must ask for what the first one drew.
+        body.draw = draw_of(&cx.form, questions.check(&cx, true).await?.units)?;
+    }
     let plan = cx.call(CheckClassTest { body: body.clone() }).await?;
     let bank = questions.as_bank(&cx.form, &plan)?.filter(|_| paper.is_whole);
-    let as_bank = match bank.clone() {
+    let as_bank = match bank.clone().filter(|_| plan.is_test) {
         Some(request) => Some(FilePreview::new(&cx, request).await?),
         None => None,
     };
@@ -78,9 +79,10 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
         .as_ref()
         .map_or(&paper.units, |one| &one.found.available.units);
     let units = Units::read(&cx.form, available.clone(), plan.batches.len() as u16)?;
-    let blueprint = units.blueprint(&cx.form)?;
-    let is_early = blueprint.is_some() && as_bank.as_ref().is_some_and(|one| one.was_early);
-    let has_bank = matches!(body.questions, Some(ClassQuestions::Papers(_)));
+    if !has_bank {
+        body.draw = draw_of(&cx.form, available.clone())?;
+    }
+    let is_early = body.draw.is_some() && as_bank.as_ref().is_some_and(|one| one.was_early);
     if !(errors.is_empty() && paper.is_whole && cx.form.has("confirmed")) || is_early {
         let is_earlier = matches!(body.questions, Some(ClassQuestions::SameAs(_)));
         let units = (super::decides_alone(&cx) && !is_earlier).then_some(units);
@@ -97,11 +99,6 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
             is_apart: cx.form.has("apart"),
         });
     }
-    body.draw = blueprint.clone().map(|typed| ClassDraw {
-        rows: typed.rows,
-        penalty: typed.penalty,
-        reuse: typed.reuse,
-    });
     if body.draw.is_none() && (paper.is_bank || (has_bank && cx.form.has("penalty"))) {
         return Err(ServiceError::bad_request(t("new_exam.say_how_many")));
     }
@@ -109,10 +106,6 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
         return Err(ServiceError::bad_request(t("new_exam.settle_names")));
     }
     body.name = Some(plan.name);
-    let bank = bank.zip(blueprint.map(|typed| Blueprint {
-        title: plan.title,
-        ..typed
-    }));
     let plan = create(&cx, body, questions, bank).await?;
     let done = if plan.known == plan.people.len() {
         t("new_exam.slips_stay")
@@ -123,6 +116,16 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
         format!("/exams/{}/slips", plan.name),
         done.with("title", plan.title),
     ))
+}
+
+/// Returns the draw that the form's numbers ask of these units.
+fn draw_of(form: &Form, units: Vec<BlueprintRow>) -> Result<Option<ClassDraw>, ServiceError> {
+    let typed = Units::read(form, units, 1)?.blueprint(form)?;
+    Ok(typed.map(|typed| ClassDraw {
+        rows: typed.rows,
+        penalty: typed.penalty,
+        reuse: typed.reuse,
+    }))
 }
 
 fn extra_times(people: &ClassPeople, duration_ms: u32) -> Vec<(String, Text)> {
@@ -146,10 +149,16 @@ fn request(
 ) -> Result<NewClassTest, ServiceError> {
     let fields = (0..u16::MAX).map(|place| format!("opens_{place}"));
     let starts = fields.take_while(|field| form.has(field));
-    let starts = starts.map(|field| form.time(&field).map(|opens| BatchStart { opens }));
+    let starts = starts.map(|field| {
+        form.time(&field).map(|opens| BatchStart {
+            opens,
+            after_seconds: None,
+        })
+    });
     Ok(NewClassTest {
         // Once a test has been checked, its form carries the short name, so that submitting it twice makes one test.
         name: form.get("name")?,
+        may_rename: true,
         title: form.text("title"),
         district: form.get("district")?,
         people,
@@ -165,24 +174,28 @@ fn request(
     })
 }
 
+/// `bank` is the form's file as a draw takes it.
 async fn create(
     cx: &Context,
-    mut body: NewClassTest,
+    body: NewClassTest,
     questions: Questions,
-    bank: Option<(SaveBank, Blueprint)>,
+    bank: Option<SaveBank>,
 ) -> Result<ClassTestPlan, ServiceError> {
     let Questions::File(upload) = questions else {
         return Ok(cx.call(CreateClassTest { body }).await?.plan);
     };
-    let _turn = UPLOADING.lock().await;
-    if !cx.call(CheckClassTest { body: body.clone() }).await?.has_paper {
-        body.questions = Some(match bank {
-            Some((previewed, blueprint)) => questions::save_bank(cx, previewed, &blueprint).await?,
-            None if body.draw.is_some() => questions::seal_bank(cx, *upload).await?,
-            None => questions::seal_paper(cx, *upload).await?,
-        });
-    }
-    Ok(cx.call(CreateClassTest { body }).await?.plan)
+    let file = match bank.filter(|_| body.draw.is_some()) {
+        Some(bank) => bank,
+        None => upload.request(&cx.form)?.into(),
+    };
+    let request = CreateTestFromFile::new(&body, &file).map_err(|why| ServiceError::bad_request(why.0))?;
+    Ok(cx
+        .call(CreateTestFromFile {
+            confirmed: true,
+            ..request
+        })
+        .await?
+        .plan)
 }
 
 /// Returns the answers to a doubt: each one's value in the form, its label, and whether it is chosen.

@@ -1,7 +1,7 @@
 //! Where the form says that a class test gets its questions: from a file, a bank or an earlier test.
 
 use ops_api::prepare::{
-    banks::{Blueprint, CountBank},
+    banks::CountBank,
     class_tests::{ClassQuestions, ClassTestPlan},
     test_banks::SaveBank,
 };
@@ -45,7 +45,8 @@ impl Questions {
         }
     }
 
-    pub(super) async fn check(&self, cx: &Context) -> Result<Findings, ServiceError> {
+    /// A sealed bank's counts include its used questions only with `reuse`.
+    pub(super) async fn check(&self, cx: &Context, reuse: bool) -> Result<Findings, ServiceError> {
         let mut found = Findings {
             is_whole: true,
             ..Findings::default()
@@ -59,7 +60,7 @@ impl Questions {
             Self::Sealed(ClassQuestions::Papers(parts)) => {
                 let count = CountBank {
                     sources: Some(parts.join(",")),
-                    reuse: cx.form.has("reuse"),
+                    reuse,
                 };
                 let bank = cx.call(count).await?;
                 (found.is_bank, found.units, found.electives) = (parts.len() > 1, bank.units, bank.electives);
@@ -68,13 +69,13 @@ impl Questions {
         Ok(found)
     }
 
-    /// Returns the request that previews the form's file as the bank of this test. Only a test with an owner has one.
+    /// Returns the form's file as the bank of this test. Returns `None` for questions that are sealed already.
     pub(super) fn as_bank(
         &self,
         form: &Form,
         plan: &ClassTestPlan,
     ) -> Result<Option<SaveBank>, ServiceError> {
-        let (Self::File(upload), true) = (self, plan.is_test) else {
+        let Self::File(upload) = self else {
             return Ok(None);
         };
         Ok(Some(SaveBank {
@@ -89,14 +90,6 @@ impl Questions {
     }
 }
 
-/// Seals the form's file as the test's paper.
-pub(super) async fn seal_paper(cx: &Context, upload: Upload) -> Result<ClassQuestions, ServiceError> {
-    let mut request = upload.request(&cx.form)?;
-    request.for_test = Some(true);
-    let imported = cx.call(request).await?;
-    Ok(ClassQuestions::Papers(vec![imported.row.paper]))
-}
-
 /// Returns the name of the form's file without its extension.
 fn bank_title(form: &Form) -> Result<String, ServiceError> {
     let name = form.file()?.0;
@@ -107,28 +100,4 @@ fn bank_title(form: &Form) -> Result<String, ServiceError> {
         .filter(|sign| !sign.is_control())
         .take(NAME_CHARS_MAX)
         .collect())
-}
-
-/// Saves the file that `previewed` names as a bank, unless it has too few questions for `blueprint`.
-pub(super) async fn save_bank(
-    cx: &Context,
-    previewed: SaveBank,
-    blueprint: &Blueprint,
-) -> Result<ClassQuestions, ServiceError> {
-    let request = SaveBank {
-        confirmed: true,
-        blueprint: Some(serde_json::to_string(blueprint).map_err(ServiceError::fault)?),
-        ..previewed
-    };
-    Ok(ClassQuestions::Papers(cx.call(request).await?.papers))
-}
-
-/// Seals the form's file as a bank of the board, for an exam that has no owner. It gets no penalty.
-pub(super) async fn seal_bank(cx: &Context, upload: Upload) -> Result<ClassQuestions, ServiceError> {
-    let mut request = upload.request(&cx.form)?;
-    request.title = Some(bank_title(&cx.form)?);
-    request.penalty = None;
-    let imported = cx.call(request).await?;
-    let parts = [imported.row].into_iter().chain(imported.further);
-    Ok(ClassQuestions::Papers(parts.map(|row| row.paper).collect()))
 }

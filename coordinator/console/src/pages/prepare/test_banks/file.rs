@@ -29,18 +29,27 @@ struct Checked {
 #[template(path = "prepare/test_banks/changes.html")]
 pub(crate) struct FilePreview {
     pub(crate) found: BankSaved,
-    /// Whether the form was confirmed while a doubt was not settled.
+    /// Whether the form was confirmed while a doubt was not settled, or a loss of questions not agreed to.
     pub(crate) was_early: bool,
+    /// Whether the form agrees that the questions which the file lacks leave the bank.
+    agrees_to_gone: bool,
 }
 
 impl FilePreview {
     pub(crate) async fn new(cx: &Context, request: SaveBank) -> Result<Self, ServiceError> {
+        let agreed = request.gone;
         let found = cx.call(request).await?;
-        let is_open = found.doubts.iter().any(|doubt| doubt.takes_file.is_none());
-        Ok(Self {
-            was_early: is_open && cx.form.has("confirmed"),
+        let mut preview = Self {
+            was_early: false,
+            agrees_to_gone: found.gone() == 0 || agreed == Some(found.gone()),
             found,
-        })
+        };
+        preview.was_early = cx.form.has("confirmed") && (preview.has_open_doubt() || !preview.agrees_to_gone);
+        Ok(preview)
+    }
+
+    fn has_open_doubt(&self) -> bool {
+        self.found.doubts.iter().any(|doubt| doubt.takes_file.is_none())
     }
 }
 
@@ -51,6 +60,7 @@ pub(crate) fn request(form: &Form, upload: Upload) -> Result<SaveBank, ServiceEr
         Some(own.map(|(number, _)| number).collect::<Vec<_>>().join(","))
     };
     Ok(SaveBank {
+        gone: form.get("gone")?,
         file_keys: answered("file"),
         corrected_keys: answered("corrected"),
         ..upload.request(form)?.into()

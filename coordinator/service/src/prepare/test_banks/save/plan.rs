@@ -134,7 +134,7 @@ fn former_wordings(
 }
 
 /// Whether sealing `parts` would give `papers` again, but for their numbers and titles.
-fn is_sealed_as(
+pub(crate) fn is_sealed_as(
     service: &Service,
     parts: &[Part],
     papers: &BTreeSet<PaperRef>,

@@ -145,6 +145,12 @@ async fn a_refused_request_leaves_nothing_behind() {
         ("people", json!({ "earlier": "tet" }), "there is no exam tet"),
         ("people", json!({ "list": [] }), "no name"),
         ("people", seated, "leave these out"),
+        ("people", json!({ "list": [line("", "=Gita", "")] }), "formula"),
+        (
+            "people",
+            json!({ "list": [line("", &"G".repeat(900), "")] }),
+            "mend",
+        ),
         ("minutes", json!(400), "12 hours"),
         ("opens", json!(Board::now() - HOUR_MS), "has passed"),
     ] {
@@ -153,5 +159,135 @@ async fn a_refused_request_leaves_nothing_behind() {
         refused(board.post(ESHA, "class-tests", wrong).await, words);
     }
     assert_eq!(counts(&board), before);
+    board.stop().await;
+}
+
+/// Returns a request for `test-pre` whose start is relative.
+fn named_request() -> Value {
+    json!({
+        "name": "test-pre",
+        "title": "Pre",
+        "people": { "list": [line("T1", "Gita Gore", "A"), line("", "Hari Hande", "B")] },
+        "opens": 0,
+        "starts": [{ "opens": 0, "after_seconds": 7200 }],
+    })
+}
+
+async fn from_file(board: &Board, query: &str, test: &Value, file: &str) -> Result<Value, String> {
+    let path = format!("class-tests/from-file?confirmed=true&recognise=true{query}");
+    board.send(ESHA, &path, &format!("{test}\n{file}")).await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_an_exact_repeat_succeeds_and_any_other_says_what_differs() {
+    let (board, test) = (Board::with_examiners().await, named_request());
+    let first = from_file(&board, "", &test, QUIZ).await.unwrap()["plan"].take();
+    let made = counts(&board);
+    let again = from_file(&board, "", &test, QUIZ).await.unwrap()["plan"].take();
+    assert_eq!([&first["exists"], &again["exists"]], [false, true]);
+    assert_eq!(again["batches"], first["batches"]);
+    for (pointer, value, words) in [
+        ("/title", json!("Other"), "its title is “Pre”"),
+        ("/starts/0/after_seconds", json!(7260), "Batch A opens on"),
+        (
+            "/people/list/1/person/name",
+            json!("Om"),
+            "it lacks Om; it also has Hari Hande",
+        ),
+        (
+            "/people/list/0/columns/0/1",
+            json!("ZP Wai"),
+            "other details for Gita Gore",
+        ),
+        ("/people/list/1/batch", json!("A"), "it has 2 batches"),
+        ("", json!({ "minutes": 30 }), "60 minutes to answer"),
+        ("", json!({ "shows_rank": true }), "shows no ranks"),
+        (
+            "",
+            json!({ "draw": { "rows": [{ "questions": 1 }] } }),
+            "its questions",
+        ),
+    ] {
+        let mut other = test.clone();
+        match value {
+            Value::Object(more) => other.as_object_mut().unwrap().extend(more),
+            value => *other.pointer_mut(pointer).unwrap() = value,
+        }
+        refused(from_file(&board, "", &other, QUIZ).await, words);
+    }
+    for file in [QUIZ.replace("C,QUIZ", "B,QUIZ"), QUIZ.replace("half", "third")] {
+        refused(from_file(&board, "", &test, &file).await, "replace its paper");
+    }
+    let mut others = test.clone();
+    others["district"] = json!("mumbai");
+    refused(
+        board.post(FARID, "class-tests", others.clone()).await,
+        "another short name",
+    );
+    others["may_rename"] = json!(true);
+    assert_eq!(
+        board.post(FARID, "class-tests/check", others).await.unwrap()["name"],
+        "test-pre-2"
+    );
+    assert_eq!(counts(&board), made);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_request_that_was_cut_off_after_its_draw_is_completed_with_that_draw() {
+    let (board, mut test) = (Board::with_examiners().await, named_request());
+    let bank = board
+        .send(ESHA, "banks?confirmed=true&title=Pre", QUIZ)
+        .await
+        .unwrap();
+    let rows = json!([{ "questions": 1 }]);
+    let blueprint = json!({ "title": "Pre", "papers": 2, "rows": rows });
+    let draw = json!({ "sources": bank["papers"], "blueprint": blueprint });
+    board.post(ESHA, "draws", draw).await.unwrap();
+    let is_sealed = |state: &state::State| (state.paper_draw(1)?.papers.len() == 2).then_some(());
+    board.cluster.until(is_sealed).await;
+    let papers = counts(&board)[1];
+    // The bank has one unused question left, which would be too few.
+    test["draw"] = json!({ "rows": rows });
+    for _ in 0..2 {
+        from_file(&board, "", &test, QUIZ).await.unwrap();
+        assert_eq!(counts(&board), [1, papers, 2]);
+    }
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_file_replaces_its_bank_only_with_its_test_and_if_the_loss_is_agreed() {
+    let (board, mut test) = (Board::with_examiners().await, named_request());
+    board
+        .send(ESHA, "banks?confirmed=true&title=Sums", QUIZ)
+        .await
+        .unwrap();
+    let (part, before) = (
+        QUIZ.lines().take(3).collect::<Vec<_>>().join("\n"),
+        counts(&board),
+    );
+    test["draw"] = json!({ "rows": [{ "questions": 1 }] });
+    for query in ["", "&gone=2"] {
+        refused(
+            from_file(&board, query, &test, &part).await,
+            "would lose 1 question",
+        );
+    }
+    refused(
+        board.send(ESHA, "banks?confirmed=true&bank=1", &part).await,
+        "would lose 1 question",
+    );
+    for (pointer, value, words) in [
+        ("/people/list/0/person/name", json!("=Gita"), "formula"),
+        ("/draw/rows/0/questions", json!(2), "lacks"),
+    ] {
+        let mut wrong = test.clone();
+        *wrong.pointer_mut(pointer).unwrap() = value;
+        refused(from_file(&board, "&gone=1", &wrong, &part).await, words);
+    }
+    assert_eq!(counts(&board), before);
+    from_file(&board, "&gone=1", &test, &part).await.unwrap();
+    assert_eq!(board.get(ESHA, "banks").await.unwrap()[0]["questions"], 2);
     board.stop().await;
 }

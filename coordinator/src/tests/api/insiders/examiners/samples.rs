@@ -63,7 +63,7 @@ fn stage(operation: &str) -> Stage {
         "GetBank" | "ListDraws" | "ReadBank" | "SaveBank" | "TracePaper" => Stage::Drawn,
         "EndEarly" | "GetTestAttendance" | "MakeTestSheets" | "ReplaceTestCode" => Stage::Open,
         "CloseExam" | "CloseTest" | "GetProgress" | "GetSitting" | "PreviewClosing" => Stage::Sat,
-        "AdmitException" | "AnalyseItems" | "CheckClassTest" | "CorrectKey" | "CreateClassTest" | "GetEnding"
+        "AdmitException" | "AnalyseItems" | "CheckClassTest" | "CorrectKey" | "CreateClassTest" | "CreateTestFromFile" | "GetEnding"
         | "GetResultProgress" | "ListArrivals" | "ListEditions" | "ListRules" | "PlanMakeUp" | "PreviewException"
         | "PreviewKey" | "PreviewRules" | "SetRules"
         | "ExplainResult" | "ExportExamResults" | "GetShownMarks" | "ListExamResults" | "ListMarkedSheets"
@@ -78,6 +78,7 @@ fn stage(operation: &str) -> Stage {
 fn queries(operation: &str) -> &'static [&'static str] {
     match operation {
         "CountBank" => &["?sources={spare}"],
+        "CreateTestFromFile" => &["?confirmed=true"],
         "FindTest" => &["?exam={exam}", "?sitting={sitting}", "?paper={paper}"],
         "GetReport" => &["", "?exams={exam}&groups=person"],
         "GetScript" => &["?marker=WHO", "?marker=WHO&candidate={candidate}"],
@@ -103,6 +104,11 @@ fn bodies(operation: &str, own: &Target, named: &Target) -> Vec<Value> {
         }
         "CorrectKey" | "PreviewKey" => json!("item,key\n1,B\n"),
         "CorrectRegistration" => json!({ "exam": named.test.name, "patch": { "name": "Other Name" } }),
+        "CreateTestFromFile" => {
+            let (people, opens) = (json!({ "earlier": named.test.name }), later() + 86_400_000);
+            let test = json!({ "title": operation, "district": "mumbai", "people": people, "opens": opens });
+            json!(format!("{test}\n{QUIZ}"))
+        }
         "DecideReview" => {
             json!({ "candidate": named.test.people[1], "item": 1, "answer": own.token, "reason": "Her own device" })
         }

@@ -272,6 +272,7 @@ fn serve(
         certificates,
         metrics,
         uploads_max: settings.ops.uploads_max,
+        tests: settings.tests,
         own_url,
     };
     let service = Service::start(deps, tasks);

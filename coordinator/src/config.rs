@@ -8,6 +8,7 @@ use console::ConsoleSettings;
 use daemon::{LogSettings, Settings, SettingsError};
 use ops_http::OpsSettings;
 use serde::{Deserialize, Serialize};
+use service::TestSettings;
 use store::disk::Reserve;
 
 pub const CONFIG_FILE: &str = "coordinator.toml";
@@ -33,6 +34,8 @@ pub struct CoordinatorSettings {
     pub disk: DiskSettings,
     /// How many full backups the continuous backup makes and keeps.
     pub backup: BackupSettings,
+    /// How long tests wait before they close by themselves.
+    pub tests: TestSettings,
     /// This process's logging. openraft is filtered out by default, because it logs an error twice a second while a
     /// peer is down. A fatal Raft error is logged by the task that supervises it.
     pub log: LogSettings,
@@ -49,6 +52,7 @@ impl Default for CoordinatorSettings {
             raft: RaftSettings::default(),
             disk: DiskSettings::default(),
             backup: BackupSettings::default(),
+            tests: TestSettings::default(),
             log: LogSettings {
                 filter: "info,openraft=off".to_owned(),
                 ..LogSettings::default()

@@ -15,7 +15,7 @@ use crate::{
         allotment, banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
         registrations, shares, shifts, sittings, slips, test_banks, venues,
     },
-    publish::{class_marks, objections, portal, publications, reports, results},
+    publish::{class_marks, held_marks, objections, portal, publications, reports, results},
 };
 
 /// Calls [`Visit::visit`] for each operation.
@@ -30,7 +30,7 @@ where
     V: sittings::Visitor + stored_scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
-    V: endings::Visitor + zone::Visitor,
+    V: endings::Visitor + zone::Visitor + held_marks::Visitor,
     V: examiners::Visitor + reports::Visitor,
     V: board::Visitor + roster::Visitor + banks::Visitor + test_banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
@@ -75,6 +75,7 @@ where
     marks::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);
     endings::Visitor::visit_all(visitor);
+    held_marks::Visitor::visit_all(visitor);
     results::Visitor::visit_all(visitor);
     screening::Visitor::visit_all(visitor);
     publications::Visitor::visit_all(visitor);

@@ -1,6 +1,7 @@
 //! An exam's result with its rules and orders, its publications, the portals, and candidates' objections.
 
 pub mod class_marks;
+pub mod held_marks;
 pub mod objections;
 pub mod portal;
 pub mod publications;

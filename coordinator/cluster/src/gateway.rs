@@ -105,6 +105,7 @@ struct Inner {
     centre: Centre,
     sessions: Sessions,
     delivered_until: log_ends::DeliveredUntil,
+    runs: log_ends::Runs,
     cluster_key: ClusterKey,
     /// The directory that stores the certificates issued for nodes' former addresses.
     identity_directory: PathBuf,
@@ -149,6 +150,7 @@ impl Gateway {
         let sessions = Sessions::default();
         let inner = Inner {
             delivered_until: log_ends::DeliveredUntil::default(),
+            runs: log_ends::Runs::default(),
             centre,
             sessions,
             cluster_key,

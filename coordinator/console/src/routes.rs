@@ -19,7 +19,7 @@ use crate::{
             applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
             new_exam, papers, sittings, slips, test_banks, venues,
         },
-        publish::{class_marks, objections, portal, publications, reports, results},
+        publish::{class_marks, held_marks, objections, portal, publications, reports, results},
     },
 };
 
@@ -137,6 +137,7 @@ fn for_a_class() -> Vec<Route> {
         Upload "/exams/{exam}/make-up", prepare::class_tests::PlanMakeUp => class_tests::plan_make_up;
         Post "/exams/{exam}/show", publish::class_marks::ShowMarks => class_marks::show;
         Post "/exams/{exam}/shared-key", publish::class_marks::ShareKey => class_marks::share_key;
+        Post "/exams/{exam}/held-marks", publish::held_marks::DecideHeldMarks => held_marks::decide;
         Get "/exams/{exam}/marked-sheets", publish::class_marks::ListMarkedSheets => class_marks::sheets;
         Get "/papers/{paper}/proof", prepare::papers::ExportPaper => class_marks::paper_with_key;
         Get "/term", publish::results::ListExamResults => class_marks::term;

@@ -245,6 +245,9 @@ pub struct MyResult {
     /// if false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_incomplete: bool,
+    /// Whether a test's marks are withheld until its examiner has decided on late or missing answers. Omitted if false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_being_checked: bool,
     /// The marks. Null unless the status is qualified, not qualified or scored.
     pub marks: Option<MyMarks>,
     /// The candidate's total in the previous live publication, if it had one; for a provisional key, the total that the

@@ -126,7 +126,11 @@ impl Portal {
             Some(exam) => snapshot.sign_in(exam, credentials.candidate, &credentials.code),
             None => Ok(None),
         };
-        then(&self.as_candidate(credentials, look)?)
+        let signed_in = self.as_candidate(credentials, look)?;
+        if signed_in.is_being_checked()? {
+            return Err(Refusal::NotFound.into());
+        }
+        then(&signed_in)
     }
 
     pub(crate) fn check_certificate(

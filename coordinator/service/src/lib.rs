@@ -53,6 +53,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 pub use self::{
     access::authentication::{BrowserSession, Credentials, host_token},
     caller::Caller,
+    close::endings::patience::TestSettings,
     error::{ErrorKind, Remedy, ServiceError},
     exam_day::status::alarms::RECOMMENDED_COORDINATORS,
 };
@@ -84,6 +85,7 @@ pub struct Deps {
     pub metrics: Metrics,
     /// The maximum number of large files that may be in memory at once.
     pub uploads_max: usize,
+    pub tests: TestSettings,
     /// The URL of this coordinator's ops API.
     pub own_url: String,
 }
@@ -102,6 +104,7 @@ pub struct Service {
     staleness: Staleness,
     uploads: Arc<Semaphore>,
     uploads_max: usize,
+    tests: TestSettings,
     caches: Arc<cache::Caches>,
     result_caches: Arc<ResultCaches>,
     people_caches: Arc<prepare::namesakes::PeopleCaches>,
@@ -142,6 +145,7 @@ impl Service {
             metrics: deps.metrics,
             uploads: Arc::new(Semaphore::new(deps.uploads_max)),
             uploads_max: deps.uploads_max,
+            tests: deps.tests,
             caches: Arc::default(),
             result_caches: Arc::default(),
             people_caches: Arc::default(),
@@ -169,6 +173,8 @@ impl Service {
         );
         let closer = close::endings::closer::run(service.clone(), tasks.child_token());
         tasks.spawn("test-closer", closer);
+        let keeper = publish::results::held_marks::keeper::run(service.clone(), tasks.child_token());
+        tasks.spawn("held-marks", keeper);
         tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
         service
     }

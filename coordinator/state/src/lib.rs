@@ -75,9 +75,9 @@ pub use storage::{
 };
 pub use subjects::{
     access, banks, cases, class_lists, closings, countersigned, debarments, deliveries, departures,
-    differences, exam, examiners, hall_codes, histories, incidents, irregularities, joint_draws, keys, lan,
-    languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, shares, shifts,
-    shown_marks, sites, slips, test_banks, venues, zone,
+    differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities, joint_draws,
+    keys, lan, languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, shares,
+    shifts, shown_marks, sites, slips, test_banks, venues, zone,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -165,6 +165,8 @@ pub enum SubjectCommand {
     ClassLists(class_lists::ClassListCommand) = 30,
     /// Sets the installation's time zone.
     Zone(zone::ZoneCommand) = 31,
+    /// Holds back a test's doubtful marks, or decides on them.
+    HeldMarks(held_marks::HeldMarksCommand) = 32,
 }
 
 impl SubjectCommand {
@@ -202,6 +204,7 @@ impl SubjectCommand {
             Self::ShownMarks(command) => command,
             Self::ClassLists(command) => command,
             Self::Zone(command) => command,
+            Self::HeldMarks(command) => command,
         }
     }
 }
@@ -239,6 +242,7 @@ storage::any_table::tables! {
         shown_marks: shown_marks::ShownMarks = shown_marks::ShownMarks::new(),
         class_lists: class_lists::ClassLists = class_lists::ClassLists::new(),
         zones: zone::Zones = zone::Zones::new(),
+        held_marks: held_marks::HeldMarks = held_marks::HeldMarks::new(),
     }
 }
 
@@ -276,6 +280,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     shown_marks::golden,
     class_lists::golden,
     zone::golden,
+    held_marks::golden,
 ];
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ pub mod differences;
 pub mod exam;
 pub mod examiners;
 pub mod hall_codes;
+pub mod held_marks;
 pub mod histories;
 pub mod incidents;
 pub mod irregularities;

@@ -101,6 +101,8 @@ pub const OPERATIONS: &[&str] = &[
     crate::publish::class_marks::ShowMarks::SPEC.name,
     crate::publish::class_marks::ListMarkedSheets::SPEC.name,
     crate::publish::class_marks::GetMarkList::SPEC.name,
+    crate::publish::held_marks::ListHeldMarks::SPEC.name,
+    crate::publish::held_marks::DecideHeldMarks::SPEC.name,
     crate::publish::results::ListExamResults::SPEC.name,
     crate::publish::results::ExplainResult::SPEC.name,
     crate::publish::results::ExportExamResults::SPEC.name,
@@ -184,6 +186,12 @@ pub struct TestRow {
     pub is_hidden: bool,
     /// Whether one of its batches cannot start, because an exam of the board sits in the district on that day.
     pub is_blocked: bool,
+    /// The number of people whose marks are held back until its examiner decides, or shows the new marks.
+    #[serde(default)]
+    pub held_marks: u64,
+    /// Whether it would close by itself, but waits for its examiner after an outage or a restore.
+    #[serde(default)]
+    pub waits_for_examiner: bool,
 }
 
 /// A test, in the forms of the ordinary lists.

@@ -46,8 +46,11 @@ pub struct Ending {
     pub waits_for: Vec<TestWait>,
     /// Whether nothing but absentees and exam servers stands in the way of `CloseTest`.
     pub may_close: bool,
-    /// Whether answers have arrived since the last closing or exception. They count only by an exception.
+    /// Whether answers have arrived that do not count until somebody decides on them.
     pub has_later_answers: bool,
+    /// The number of people whom `ListHeldMarks` lists.
+    #[serde(default)]
+    pub held_marks: u64,
 }
 
 /// A step on a test's way to the shown marks.
@@ -92,6 +95,10 @@ pub enum WaitKind {
     ExamServer,
     /// A connected exam server that is still delivering.
     Delivery,
+    /// The last answers of somebody who did not hand in.
+    LateAnswers,
+    /// An outage or a restore, after which only the examiner takes the next step.
+    Examiner,
     /// Essays to mark, or answers under review.
     Marking,
     /// The portal on which candidates see their marks.

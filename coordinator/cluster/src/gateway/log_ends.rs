@@ -27,6 +27,10 @@ const QUIET_REPORTS: u32 = 5;
 #[derive(Debug, Default)]
 pub(super) struct DeliveredUntil(Mutex<BTreeMap<NodeId, Instant>>);
 
+/// For each node that has reported to this coordinator, when its present process began and when it last reported.
+#[derive(Debug, Default)]
+pub(super) struct Runs(Mutex<BTreeMap<NodeId, (Instant, Instant)>>);
+
 /// Watches one upload stream's messages to advance [`DeliveredUntil`].
 #[derive(Debug)]
 pub(super) struct LogEndsWatch {
@@ -54,6 +58,25 @@ impl DeliveredUntil {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let until = all.entry(node).or_insert(at);
         *until = at.max(*until);
+    }
+}
+
+impl Runs {
+    pub(super) fn of(&self, node: NodeId) -> Option<(Instant, Instant)> {
+        self.0
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .get(&node)
+            .copied()
+    }
+
+    /// Records a report. A node's monotonic clock counts from the start of its process.
+    pub(super) fn reported(&self, node: NodeId, monotonic_ms: u64, now: Instant) {
+        let began = Instant(now.0.saturating_sub_unsigned(monotonic_ms));
+        self.0
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(node, (began, now));
     }
 }
 

@@ -71,6 +71,11 @@ impl Gateway {
         self.inner.delivered_until.all()
     }
 
+    /// Returns when a node's present process began, and when it last reported to this coordinator.
+    pub fn run_of(&self, node: NodeId) -> Option<(Instant, Instant)> {
+        self.inner.runs.of(node)
+    }
+
     pub(super) async fn ship(
         self,
         node: NodeId,
@@ -189,6 +194,7 @@ impl Gateway {
         let key = access::signing_key_of(&self.inner.centre, node)?;
         if said.log.node == node && heads.accept(self, &report.checkpoint, &key, now, notes) {
             self.inner.sessions.reported(node, report, now);
+            self.inner.runs.reported(node, report.asked_ms, now);
             let found = &self.inner.delivered_until;
             self.inner
                 .centre

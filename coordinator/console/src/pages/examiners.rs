@@ -25,6 +25,8 @@ struct List<'a> {
 fn progress(test: &TestRow) -> (&'static str, Text) {
     match test.step {
         _ if test.is_blocked => ("act", t("tests.board_has_the_day")),
+        _ if test.held_marks > 0 => ("act", t("held.in_list").count(test.held_marks)),
+        _ if test.waits_for_examiner => ("act", t("tests.waits_for_examiner")),
         ExamStep::Closed => ("ok", t("tests.is_closed")),
         ExamStep::Over | ExamStep::Closing => ("open", t("tests.is_over")),
         ExamStep::Running => ("open", t("tests.is_under_way")),

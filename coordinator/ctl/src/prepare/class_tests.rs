@@ -2,6 +2,7 @@
 
 mod arguments;
 mod create;
+mod held_marks;
 mod marks;
 mod view;
 
@@ -22,7 +23,10 @@ use ops_api::{
         },
         slips::{ListSlips, RenewSlip},
     },
-    publish::class_marks::{ListExplanations, Showing},
+    publish::{
+        class_marks::{ListExplanations, Showing},
+        held_marks::ListHeldMarks,
+    },
 };
 use protocol::choices::Electives;
 
@@ -84,6 +88,7 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
             };
             marks::show(test, body, client, output).await
         }
+        TestCommand::Decide(options) => held_marks::decide(options, client, output).await,
         TestCommand::MakeUp(options) => make_up(options, client, output).await,
         TestCommand::Set { test, settings } => set(test, settings, client, output).await,
         TestCommand::Give {
@@ -113,12 +118,14 @@ async fn show(exam: String, client: &Client, output: &Output) -> Result<(), Fail
             "{exam} has no examiner; see it with: parikshactl exam show {exam}"
         ))
     })?;
+    let held = client.call(ListHeldMarks { exam: exam.clone() }).await?;
     let attendance = client.call(GetTestAttendance { exam }).await?;
     output.show(
         &view::Shown {
             test,
             ending,
             attendance,
+            held,
         },
         view::one,
     )

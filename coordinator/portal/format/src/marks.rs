@@ -43,7 +43,8 @@ pub struct Head {
     pub title: String,
     /// Whether candidates see their rank and percentile, in this file and in the test's publications.
     pub shows_rank: bool,
-    /// When the marks were last shown without the answers. If they never were, the file has nobody's marks.
+    /// When the marks were last shown without the answers. If they never were, the file has nobody's marks,
+    /// and rows only for those whose marks are being checked.
     pub shown_at: Option<Instant>,
 }
 
@@ -69,6 +70,9 @@ pub struct OwnMarks {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_hidden_parts: bool,
     pub rank: Option<Rank>,
+    /// Whether the marks are held back until the examiner decides. The test's publications are then hidden too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_being_checked: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -126,6 +130,27 @@ pub fn write(
         writer.json(&explanations_section(*publication, paper), explanations)?;
     }
     writer.finish(FileName::Exam(exam.into(), ExamFile::Marks), revision, board)
+}
+
+impl OwnMarks {
+    /// Returns the row of somebody whose marks are held back.
+    pub fn being_checked(candidate: CandidateId, name: String, roll: String, medium: String) -> Self {
+        Self {
+            candidate,
+            name,
+            roll,
+            medium,
+            status: Status::Withheld,
+            reason: String::new(),
+            marks: None,
+            needed: None,
+            sections: Vec::new(),
+            topics: Vec::new(),
+            has_hidden_parts: false,
+            rank: None,
+            is_being_checked: true,
+        }
+    }
 }
 
 impl MarksFile {

@@ -49,6 +49,7 @@
  * @typedef {{
  *   publication: Heading, status: Status, reason: string, marks: MyMarks | null, before: {stage: Stage, marks: OutOf} | null,
  *   certificate: CertificateStatus | null, is_incomplete?: boolean, needs_reprint?: boolean, is_rescored?: boolean, revisions: Revision[],
+ *   is_being_checked?: boolean,
  * }} MyResult
  * @typedef {{blake3: string, kind: "pdf" | "jpeg" | "png", bytes: number}} PromisedFile
  * @typedef {{

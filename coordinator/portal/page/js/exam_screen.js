@@ -28,7 +28,7 @@ export async function showExams(view) {
     (isTest || CLASS_WORDS) && result?.marks && [outOf(result.marks.counted), " "],
     hold && badge(TONES[hold.status], say(`status.${hold.status}`)),
     result?.publication.number === publication.number && !(isTest && result.status === "scored")
-      && badge(TONES[result.status], say(`status.${result.status}`)),
+      && badge(TONES[result.status], say(result.is_being_checked ? "test.checked" : `status.${result.status}`)),
   ]);
   return view.show(
     h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), exams.map(line), districts(view), news(view));
@@ -52,7 +52,9 @@ export async function showExam(view, name) {
     objectionsOf(view, exam),
     roundNews(view, exam),
     !isProvisional && secondRoundOf(view, exam),
-    exam.is_marks_only ? h("p", { class: "hint" }, say("test.marksOnly")) : exam.result && way("statement", ["statement", name], say("statement.title")),
+    exam.is_marks_only
+      ? !exam.result?.is_being_checked && h("p", { class: "hint" }, say("test.marksOnly"))
+      : exam.result && way("statement", ["statement", name], say("statement.title")),
     h("div", { class: "more no-print" }, folded("person", say("exam.details"), personOf(view, exam)), !exam.is_marks_only && proofOf(view, exam)),
     districts(view), news(view),
   );

@@ -28,6 +28,9 @@ export const TONES = {
 export function resultOf(view, exam, result) {
   const { say } = view;
   const { status, marks, publication, certificate, revisions } = result;
+  if (result.is_being_checked) {
+    return h("section", { "data-status": status }, outcome("warn", h("h2", {}, say("test.checkedTitle")), h("p", {}, say("test.checkedWhy"))));
+  }
   const isInterim = publication.stage === "interim";
   const isNewest = publication.number === exam.publication.number;
   const isBadNews = status === "not-qualified" || result.is_incomplete || (revisions.length > 0 && isForTheWorse(revisions[0].changes));

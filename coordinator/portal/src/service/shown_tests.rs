@@ -37,6 +37,10 @@ impl Portal {
         let (snapshot, candidate) = (self.test_snapshot(name)?, credentials.candidate);
         let exam = snapshot.catalogue.exams.get(name).ok_or(Error::Content("file"))?;
         let marks_only = snapshot.marks_only(exam, candidate, &credentials.code)?;
+        let result = marks_only.as_ref().and_then(|one| one.result.as_ref());
+        if result.is_some_and(|result| result.is_being_checked) {
+            return Ok(marks_only);
+        }
         let signed_in = snapshot.sign_in(exam, candidate, &credentials.code)?;
         let published = signed_in.map(|one| self.my_exam(&one)).transpose()?;
         let both = marks_only.into_iter().chain(published);

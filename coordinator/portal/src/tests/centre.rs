@@ -370,6 +370,7 @@ impl Centre {
             sections: Vec::new(),
             topics: Vec::new(),
             has_hidden_parts: false,
+            is_being_checked: false,
             rank: Some(marks::Rank {
                 place: 1,
                 among: 3,

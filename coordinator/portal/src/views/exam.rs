@@ -74,6 +74,7 @@ impl SignedIn<'_> {
             status,
             reason: record.reason.clone(),
             is_incomplete: record.is_incomplete,
+            is_being_checked: false,
             before: self.before(result)?.filter(|_| marks.is_some()),
             marks: marks.transpose()?,
             revisions: self.revisions(result).unwrap_or_else(|error| {

@@ -15,7 +15,8 @@ use crate::{
 };
 
 impl Snapshot {
-    /// Returns `None` for a wrong number or code, and if the candidate's marks were never shown without the answers.
+    /// Returns `None` for a wrong number or code, and if the candidate's marks were never shown without the answers
+    /// and are not being checked.
     pub(crate) fn marks_only(
         &self,
         exam: &Exam,
@@ -27,7 +28,9 @@ impl Snapshot {
         };
         let key = codes.record_key(&self.invitation.keys, candidate, code)?;
         let own = key.map(|key| file.marks(&key, candidate)).transpose()?.flatten();
-        let Some((own, live_at)) = own.zip(file.head.shown_at) else {
+        let published_at = exam.live(self.now).next().map(|one| one.timing.live_at);
+        let held_at = published_at.filter(|_| own.as_ref().is_some_and(|own| own.is_being_checked));
+        let Some((own, live_at)) = own.zip(file.head.shown_at.max(held_at)) else {
             return Ok(None);
         };
         let heading = Heading {
@@ -93,6 +96,7 @@ fn result_of(own: &OwnMarks, publication: Heading) -> MyResult {
         status: own.status,
         reason: own.reason.clone(),
         is_incomplete: false,
+        is_being_checked: own.is_being_checked,
         marks,
         before: None,
         revisions: Vec::new(),

@@ -72,6 +72,16 @@ impl<'a> SignedIn<'a> {
         self.snapshot.catalogue.board.takes_sheet_objections
     }
 
+    /// Whether a test holds the candidate's marks back. Their sheet and their proof would show those marks.
+    pub(crate) fn is_being_checked(&self) -> Result<bool, Error> {
+        let own = self
+            .exam
+            .marks
+            .as_ref()
+            .map(|file| file.marks(&self.key, self.candidate));
+        Ok(own.transpose()?.flatten().is_some_and(|own| own.is_being_checked))
+    }
+
     pub(crate) fn objecting(&self) -> Objecting {
         let (Declaration { live, record }, snapshot) = (&self.newest, self.snapshot);
         let is_open = live

@@ -17,8 +17,8 @@ use protocol::{
 use state::{
     AccessChange, Act, Command, Profile, State, SubjectCommand, banks::BankCommand, cases::CaseCommand,
     closings::ClosingCommand, deliveries::DeliveryCommand, departures::DepartureCommand,
-    examiners::ExaminerCommand, locks::LockCommand, results::ResultCommand, shares::ShareCommand,
-    shifts::ShiftCommand, zone::ZoneCommand,
+    examiners::ExaminerCommand, held_marks::HeldMarksCommand, locks::LockCommand, results::ResultCommand,
+    shares::ShareCommand, shifts::ShiftCommand, zone::ZoneCommand,
 };
 
 use crate::{
@@ -138,6 +138,9 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
         SubjectCommand::ShownMarks(state::shown_marks::ShownMarksCommand::Show(exam, _)) => {
             about_exam(ActKind::Publication, state, *exam).needs_code()
         }
+        SubjectCommand::HeldMarks(
+            HeldMarksCommand::KeepSheets(exam, _) | HeldMarksCommand::Admit(exam, _),
+        ) => about_exam(ActKind::Exception, state, *exam),
         SubjectCommand::Zone(ZoneCommand::Change(to)) => of_zone(service, to),
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),

@@ -4,18 +4,23 @@
 mod automatic;
 mod by_hand;
 pub(crate) mod closer;
+pub(crate) mod patience;
 mod waits;
 
 use ops_api::{
     close::endings::{Ending, EndingStep, GetEnding, TestWait, WaitKind},
-    publish::{class_marks::GetShownMarks, results::GetResultProgress},
+    publish::{class_marks::GetShownMarks, held_marks::HoldReason, results::GetResultProgress},
 };
 use papers::plural;
 use protocol::exam::ExamId;
 use state::{State, irregularities::Kind};
 
 use self::waits::{Waits, wait};
-use crate::{Caller, Handler, Service, ServiceError, lookup};
+pub(crate) use self::{automatic::waits_for_examiner, by_hand::await_sheets};
+use crate::{
+    Caller, Handler, Service, ServiceError, lookup,
+    publish::results::{handler::on_exam, held_marks},
+};
 
 const NO_PORTAL: &str =
     "There is no portal on which candidates could see their marks. An officer or engineer can add one.";
@@ -27,10 +32,11 @@ impl Handler for GetEnding {
             (
                 state.editions(exam).any(|row| row.signature().is_none()),
                 state.is_closing_complete(exam),
-                has_later_answers(state, exam),
+                state.test(exam).is_none() && has_later_answers(state, exam),
             )
         });
-        let found = if is_signing {
+        let held = on_exam(&service, &self.exam, held_marks::listed).await?;
+        let mut found = if is_signing {
             let next = "The main server is writing the answer sheets.";
             ending(EndingStep::Sign, true, next, Vec::new())
         } else if is_closed {
@@ -38,8 +44,16 @@ impl Handler for GetEnding {
         } else {
             before_closing(&service, exam).await?
         };
+        if found.step == EndingStep::Done && !held.is_empty() {
+            found.next = format!(
+                "The marks of {} are held back until you decide. The others can see theirs.",
+                plural::counted(held.len(), "candidate", "candidates")
+            );
+        }
         Ok(Ending {
-            has_later_answers,
+            has_later_answers: has_later_answers
+                || held.iter().any(|one| one.reason != HoldReason::MissingAnswers),
+            held_marks: held.len() as u64,
             ..found
         })
     }
@@ -53,6 +67,7 @@ fn ending(step: EndingStep, is_automatic: bool, next: &str, waits_for: Vec<TestW
         waits_for,
         may_close: false,
         has_later_answers: false,
+        held_marks: 0,
     }
 }
 
@@ -60,7 +75,8 @@ async fn before_closing(service: &Service, exam: ExamId) -> Result<Ending, Servi
     let waits = Waits::of(service, exam).await?;
     let is_automatic = service
         .centre
-        .read(|state| automatic::owner(state, exam).is_some());
+        .read(|state| automatic::owner(state, exam).is_some())
+        && !waits.has(WaitKind::Examiner);
     let step = if waits.has(WaitKind::Batch) {
         EndingStep::Sit
     } else if waits.was_sat || waits.has(WaitKind::ExamServer) || waits.has(WaitKind::Delivery) {
@@ -70,6 +86,8 @@ async fn before_closing(service: &Service, exam: ExamId) -> Result<Ending, Servi
     };
     let next = if step == EndingStep::NotSat {
         "Nobody has sat this test, so it stays open. Close it to plan a make-up, or create a new test."
+    } else if waits.has(WaitKind::Examiner) {
+        "The test waits for you. Close it when all is in order."
     } else if is_automatic {
         "The test closes by itself once it is over and every answer has arrived. The marks come next, unless it has essays."
     } else {
@@ -102,16 +120,20 @@ async fn after_closing(
         let waits = vec![wait(WaitKind::Marking, &text)];
         return Ok(ending(EndingStep::Mark, false, next, waits));
     }
-    let waits = if progress.has_portal {
+    let mut waits: Vec<_> = if progress.has_portal {
         let blockers = shown.blockers.iter();
         blockers.map(|why| wait(WaitKind::Other, why)).collect()
     } else {
         vec![wait(WaitKind::Portal, NO_PORTAL)]
     };
     let now = service.now();
-    let is_automatic = service.centre.read(|state| {
-        automatic::owner(state, exam).is_some() && automatic::next_step(state, exam, now).is_some()
-    }) && !automatic::has_essays(service, exam);
+    let (would_show, doubts) = service.centre.read(|state| {
+        let has_step =
+            automatic::owner(state, exam).is_some() && automatic::next_step(state, exam, now).is_some();
+        (has_step, patience::for_examiner(state, exam))
+    });
+    let is_automatic = would_show && doubts.is_empty() && !automatic::has_essays(service, exam);
+    waits.extend(doubts.into_iter().filter(|_| would_show));
     let next = if is_automatic {
         "The marks are shown next, without the answers."
     } else {
@@ -120,7 +142,8 @@ async fn after_closing(
     Ok(ending(EndingStep::Show, is_automatic, next, waits))
 }
 
-/// Whether answers have arrived for a closed sitting since the test's last exception.
+/// Whether answers have arrived for a closed sitting since the last exception. It is for an exam of the board that
+/// has slips, which holds no marks back.
 fn has_later_answers(state: &State, exam: ExamId) -> bool {
     let last = state.editions(exam).rfind(|row| row.edition.exception.is_some());
     state.irregularities().any(|one| {

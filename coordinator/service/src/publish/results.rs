@@ -12,6 +12,7 @@ mod explain;
 mod explanations;
 pub(crate) mod follow;
 pub(crate) mod handler;
+pub(crate) mod held_marks;
 pub(crate) mod inputs;
 mod lists;
 mod mark_list;

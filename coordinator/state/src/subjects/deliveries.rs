@@ -143,6 +143,17 @@ impl State {
         all.iter().map(|one| self.signed_form(one)).collect()
     }
 
+    /// Returns the latest time up to which any node has confirmed a sitting.
+    pub fn confirmed_until(&self, original: SittingId) -> Option<Instant> {
+        let all = (original, NodeId(0))..(SittingId(original.0.saturating_add(1)), NodeId(0));
+        self.subjects
+            .deliveries
+            .confirmed
+            .range(all)
+            .map(|(_, until)| *until)
+            .max()
+    }
+
     /// Converts a shortfall to the form that is signed, which omits its nodes and candidates.
     pub fn signed_form(&self, shortfall: &Shortfall<'_>) -> UndeliveredSite {
         let Terms { original, site, .. } = shortfall.terms;

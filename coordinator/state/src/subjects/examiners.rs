@@ -28,6 +28,7 @@ pub use self::command::{ExaminerCommand, NewTest};
 pub(crate) use self::golden::{golden, prepare_golden};
 pub use self::limits::BATCH_MS_MAX;
 use crate::{
+    model::effects::Changes,
     state::State,
     storage::{any_table::tables, row::Offset, table::Table},
     tables::registry::Account,
@@ -161,6 +162,13 @@ impl State {
     pub fn test_of_number(&self, id: CandidateId) -> Option<ExamId> {
         let (first, (count, exam)) = self.subjects.examiners.numbers.range(..=id).next_back()?;
         (id.0 - first.0 < *count).then_some(*exam)
+    }
+
+    /// Reserves a candidate number for a test, unless it is reserved already.
+    pub(crate) fn claim_number(&mut self, exam: ExamId, id: CandidateId, changes: &mut Changes) {
+        if self.test_of_number(id).is_none() {
+            self.subjects.examiners.numbers.put(changes, id, (1, exam));
+        }
     }
 
     /// Whether `exam` is a test of which `examiner` is the owner or a colleague, in one of her districts.

@@ -62,6 +62,12 @@ impl State {
         self.registry.is_lost_node(id)
     }
 
+    /// Returns when [`Self::history`] began, or the time 0 for an installation's first.
+    pub fn history_began(&self) -> Instant {
+        let current = self.subjects.histories.current.get(&());
+        current.map(|history| history.began).unwrap_or_default()
+    }
+
     /// Returns the id of [`Self::history`].
     pub fn history_id(&self) -> HistoryId {
         let current = self.subjects.histories.current.get(&());

@@ -33,6 +33,8 @@ struct Marks<'a> {
     exam: &'a ExamRow,
     rows: Vec<ExamResult>,
     shown: ShownMarks,
+    /// HTML that names whose marks are held back.
+    held: String,
     explanations: Vec<QuestionExplanation>,
     /// The address that candidates type, if the installation runs on one PC.
     address: Option<String>,
@@ -120,6 +122,7 @@ pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
         cx,
         exam,
         rows: results_of(cx, &exam.name).await?,
+        held: super::held_marks::html(cx, &exam.name, true).await?,
         shown: cx
             .call(GetShownMarks {
                 exam: exam.name.clone(),

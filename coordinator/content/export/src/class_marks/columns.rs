@@ -155,7 +155,7 @@ pub(super) fn add_sheet<'a>(
 pub(super) fn count_incomplete(test: &MarkList) -> usize {
     let statuses = test.people.iter().map(|one| one.result.status);
     statuses
-        .filter(|status| matches!(status, Status::Pending | Status::NotReceived))
+        .filter(|status| matches!(status, Status::Pending | Status::NotReceived | Status::Withheld))
         .count()
 }
 

@@ -11,7 +11,7 @@ use rust_xlsxwriter::Workbook;
 
 use super::{
     columns::{Cell, Column, add_sheet, count_incomplete, number_of, person_columns},
-    totals::Totals,
+    totals::{Totals, is_unknown},
 };
 use crate::Error;
 
@@ -170,6 +170,12 @@ fn remark(row: &Row<'_>, tests: &[&MarkList], maxima: &[Option<Points>]) -> Stri
         ));
     }
     for (&index, result) in &row.results {
+        if is_unknown(&Cell::total(result)) {
+            all.push(format!(
+                "no total, because the marks of {} are not known",
+                tests[index].title
+            ));
+        }
         if let Some((own, _)) = to_scale(result, maxima[index]) {
             all.push(format!("{} is scaled from {own}", tests[index].title));
         }

@@ -169,6 +169,28 @@ fn a_total_counts_an_absence_as_nothing_and_scales_another_papers_marks() {
 }
 
 #[test]
+fn marks_that_are_not_known_leave_the_total_empty() {
+    let with = |status: &str| {
+        let mut one = person(1, "1", "Asha", None);
+        one["result"]["status"] = status.into();
+        [one, person(2, "2", "Bala", Some(["5", "10"]))]
+    };
+    let both = [
+        person(1, "1", "Asha", Some(["10", "10"])),
+        person(2, "2", "Bala", None),
+    ];
+    for status in ["not-received", "withheld"] {
+        let tests = [list("Quiz", 1, &both), list("Final", 2, &with(status))];
+        let bytes = term(&tests, Matching::ByNumberOrId).unwrap();
+        let marks = Cells::read(&bytes, 1);
+        let remark = "no total, because the marks of Final are not known";
+        assert_eq!(marks.row(2, 'F'), format!("1|Asha|10|{status}||{remark}"));
+        assert_eq!(marks.row(3, 'F'), "2|Bala|absent|5|25|");
+        assert!(part(&bytes, "worksheets/sheet1").contains(&format!(r#"($C2:$D2="{status}")"#)));
+    }
+}
+
+#[test]
 fn a_term_of_too_many_people_and_tests_is_refused() {
     let test = |index: u32| {
         let people: Vec<_> = (0..51)

@@ -3,7 +3,7 @@
 //! A person's formulas refer only to their own row and to the weights, so the lecturer can sort the rows. They use no
 //! array formula, and no function that Excel 2007 or LibreOffice lacks.
 
-use ops_api::publish::results::Points;
+use ops_api::publish::results::{Points, Status};
 use rust_xlsxwriter::{
     DataValidation, DataValidationRule, Format, FormatAlign, FormatBorder, Workbook, XlsxError,
     column_number_to_name,
@@ -21,12 +21,21 @@ const FIRST_NOTE: u32 = 9;
 
 const FIRST_SCALE: f64 = 100.0;
 
-const NOTES: [&str; 6] = [
+/// The statuses of somebody whose marks are not known, through no fault of theirs. Such a cell leaves the total empty.
+const UNKNOWN: [Status; 4] = [
+    Status::Withheld,
+    Status::NotReceived,
+    Status::Pending,
+    Status::Cancelled,
+];
+
+const NOTES: [&str; 7] = [
     "Change the yellow cells, and the totals follow.",
     "The total is the weighted mean of a person's shares of the marks. A test with the weight 0 is left out.",
     "With a best N, only a person's N highest shares count, besides the tests that always count.",
     "Of two equal shares, the one with the smaller weight counts, which never lowers the total.",
     "A word such as absent counts as 0. An empty cell is left out, so empty a cell to excuse somebody.",
+    "Somebody with withheld, not-received, pending or cancelled has no total, until you empty that cell or type marks.",
     "The columns after Remark show each share and the weight with which it counts. They are not printed.",
 ];
 
@@ -49,7 +58,7 @@ impl Totals<'_> {
             let max = max.map(number_of).filter(|max| *max > 0.0);
             let results = || {
                 (2..).zip(&column.cells).map(move |(row, cell)| {
-                    let own = max.filter(|_| !matches!(cell, Cell::Empty));
+                    let own = max.filter(|_| !matches!(cell, Cell::Empty) && !is_unknown(cell));
                     (row, own.map(|max| cell.number().unwrap_or_default() / max))
                 })
             };
@@ -65,7 +74,8 @@ impl Totals<'_> {
                 .iter()
                 .filter_map(|one| one.cells[index].number())
                 .collect();
-            let total = mean_of(&own).map(|mean| mean * FIRST_SCALE);
+            let is_known = !marks.iter().any(|column| is_unknown(&column.cells[index]));
+            let total = mean_of(&own).filter(|_| is_known).map(|mean| mean * FIRST_SCALE);
             Cell::Formula(self.total(index as u32 + 2), total)
         });
         let totals = Column::new("Total", totals);
@@ -131,7 +141,8 @@ impl Totals<'_> {
     fn share(&self, row: u32, test: u16) -> String {
         let marks = format!("{}{row}", column_number_to_name(self.first_marks + test));
         let (max, weight) = (setting(MAXIMA, test), setting(WEIGHTS, test));
-        format!(r#"IF(OR({marks}="",N({max})<=0,N({weight})<=0),"",ROUND(N({marks})/{max},12))"#)
+        let is_unknown = UNKNOWN.map(|status| format!(r#"{marks}="{status}""#)).join(",");
+        format!(r#"IF(OR({marks}="",{is_unknown},N({max})<=0,N({weight})<=0),"",ROUND(N({marks})/{max},12))"#)
     }
 
     /// The weight is 0 unless the test always counts, or fewer than N of the other tests come before it. They come by
@@ -150,12 +161,25 @@ impl Totals<'_> {
         format!(r#"IF({share}="",0,IF(OR({always}="yes",N({best})<1,{before}+1<=N({best})),{weight},0))"#)
     }
 
+    /// The total is empty while a test with a weight has one of the [`UNKNOWN`] statuses.
     fn total(&self, row: u32) -> String {
+        let (marks, last) = (
+            self.range(row, self.first_marks),
+            column_number_to_name(self.count()),
+        );
+        let is_unknown = UNKNOWN.map(|status| format!(r#"({marks}="{status}")"#)).join("+");
+        let unknown = format!("SUMPRODUCT(({is_unknown})*(Weights!$B${WEIGHTS}:${last}${WEIGHTS}>0))");
         let shares = self.range(row, self.first_working);
         let weights = self.range(row, self.first_working + self.count());
         let scale = setting(SCALE, 0);
-        format!(r#"IF(SUM({weights})>0,SUMPRODUCT({shares},{weights})/SUM({weights})*{scale},"")"#)
+        format!(
+            r#"IF(AND(SUM({weights})>0,{unknown}=0),SUMPRODUCT({shares},{weights})/SUM({weights})*{scale},"")"#
+        )
     }
+}
+
+pub(super) fn is_unknown(cell: &Cell) -> bool {
+    matches!(cell, Cell::Text(word) if UNKNOWN.iter().any(|status| status.to_string() == *word))
 }
 
 /// Returns the address of a test's cell in `row` of the sheet `Weights`.

@@ -98,6 +98,10 @@ pub(crate) enum TestCommand {
         #[arg(long)]
         with_answers: bool,
     },
+    /// Decides whether late answers count; marks that were shown follow
+    ///
+    /// Until then those candidates have no marks, and `test show` names them.
+    Decide(DecideOptions),
     /// Plans a make-up for some candidates of a closed test
     MakeUp(MakeUpOptions),
     /// Changes a test's options, or its further examiners
@@ -116,6 +120,24 @@ pub(crate) enum TestCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
+}
+
+#[derive(Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("decision").required(true))]
+pub(crate) struct DecideOptions {
+    /// Its short name, as `test list` shows it
+    pub(super) test: String,
+    /// The numbers on their slips [default: everybody with late answers]
+    pub(super) candidates: Vec<CandidateId>,
+    /// The answers count
+    #[arg(long, group = "decision")]
+    pub(super) count: bool,
+    /// Give the marks without the late or missing answers
+    #[arg(long, group = "decision")]
+    ignore: bool,
+    /// The name of somebody whom the list lacks, as after a restore
+    #[arg(long, conflicts_with = "ignore")]
+    pub(super) name: Option<String>,
 }
 
 #[derive(Debug, clap::Args)]

@@ -1,11 +1,12 @@
 //! `parikshactl test marks`: a test's marks as a list, or the same workbooks that the console makes. Also
-//! `test show-marks`. Both warn of doubtful keys.
+//! `test show-marks`. Both warn of doubtful keys and of marks that are held back.
 
 use std::collections::BTreeSet;
 
 use export::class_marks;
 use ops_api::publish::{
     class_marks::{GetMarkList, GetShownMarks, ShowMarks, Showing},
+    held_marks::ListHeldMarks,
     reports::Matching,
 };
 
@@ -29,6 +30,7 @@ pub(super) async fn run(options: MarksOptions, client: &Client, output: &Output)
     let mut tests = Vec::new();
     for exam in names {
         warn_of_keys(&exam, client, output).await;
+        warn_of_held_marks(&exam, client, output).await;
         let request = GetMarkList {
             exam,
             publication: None,
@@ -57,6 +59,7 @@ pub(super) async fn show(
     output: &Output,
 ) -> Result<(), Failure> {
     warn_of_keys(&exam, client, output).await;
+    warn_of_held_marks(&exam, client, output).await;
     let asks_marks_only = body.marks_only;
     let waiting = client
         .call(ShowMarks {
@@ -72,6 +75,18 @@ pub(super) async fn show(
             .as_ref()
             .map_or_else(|| "candidates see their marks on the portal".into(), summary)
     })
+}
+
+/// Names everybody whose marks are held back. A failure is ignored, as in [`warn_of_keys`].
+async fn warn_of_held_marks(exam: &str, client: &Client, output: &Output) {
+    let held = client
+        .call(ListHeldMarks {
+            exam: exam.to_owned(),
+        })
+        .await;
+    for one in held.unwrap_or_default() {
+        output.warn(&super::held_marks::line(exam, &one));
+    }
 }
 
 /// Warns of each key that may be wrong. A failure is ignored, because the command's own request reports it.

@@ -10,7 +10,7 @@ use ops_api::{
         exams::ExamStep,
         slips::Slip,
     },
-    publish::{class_marks::QuestionExplanation, results::ExamResult},
+    publish::{class_marks::QuestionExplanation, held_marks::HeldMarks, results::ExamResult},
 };
 use papers::plural::counted;
 use serde::Serialize;
@@ -27,12 +27,15 @@ pub(super) struct Shown {
     pub(super) test: TestRow,
     pub(super) ending: Ending,
     pub(super) attendance: Vec<BatchAttendance>,
+    pub(super) held: Vec<HeldMarks>,
 }
 
 pub(super) fn list(list: &TestList) -> String {
     let row = |one: &TestRow| {
         let state = match one.step {
             _ if one.is_blocked => "the board has that day",
+            _ if one.held_marks > 0 => "marks are being checked: see `test show`",
+            _ if one.waits_for_examiner => "waits for its examiner",
             ExamStep::Running => "running",
             ExamStep::Over | ExamStep::Closing => "over",
             ExamStep::Closed => "closed",
@@ -121,6 +124,9 @@ pub(super) fn one(shown: &Shown) -> String {
     for wait in &ending.waits_for {
         // Writing to a string cannot fail.
         let _ = write!(text, "\n  {}", printable(&wait.text));
+    }
+    for one in &shown.held {
+        let _ = write!(text, "\n  {}", super::held_marks::line(&test.name, one));
     }
     for batch in &shown.attendance {
         let _ = write!(text, "\n\n{}", attendance(batch));

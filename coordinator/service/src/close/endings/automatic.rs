@@ -1,6 +1,7 @@
 //! Decides what a test does by itself. Every rule reads only the replicated state, so a new leader goes on where the
 //! old one stopped.
 
+use exams::edition::{Exception, Scope};
 use papers::Key;
 use protocol::{
     exam::ExamId,
@@ -10,6 +11,7 @@ use protocol::{
 };
 use state::{State, examiners::ExaminerId};
 
+use super::patience::{self, TestSettings};
 use crate::{Caller, Service, mark::scoring::scorer};
 
 /// How long after a closing its marks may still be shown without a person. It spares the search for such tests from
@@ -48,14 +50,29 @@ pub(super) fn next_step(state: &State, exam: ExamId, now: Instant) -> Option<Ste
 }
 
 /// Whether `step` may be tried now. The operation that carries it out checks its own conditions too.
-pub(super) fn is_due(state: &State, exam: ExamId, step: Step, now: Instant) -> bool {
-    match step {
+pub(super) fn is_due(
+    state: &State,
+    (exam, step): (ExamId, Step),
+    settings: TestSettings,
+    now: Instant,
+) -> bool {
+    let is_ready = match step {
         Step::Close => {
             let sittings = state.unclosed_sittings(exam).map(|one| one.id).collect();
-            state.check_close(exam, &sittings, now).is_ok() && undelivered(state, exam, now).next().is_none()
+            state.check_close(exam, &sittings, now).is_ok()
+                && undelivered(state, exam, now).next().is_none()
+                && patience::for_late_answers(state, exam, settings, now).is_none()
         }
         Step::Show(_) => state.is_closing_complete(exam) && !state.portal_board().portals.is_empty(),
-    }
+    };
+    is_ready && patience::for_examiner(state, exam).is_empty()
+}
+
+/// Whether a test would take its next step by itself, if it did not wait for its examiner after an outage or a restore.
+pub(crate) fn waits_for_examiner(state: &State, exam: ExamId, now: Instant) -> bool {
+    owner(state, exam).is_some()
+        && !patience::for_examiner(state, exam).is_empty()
+        && next_step(state, exam, now).is_some()
 }
 
 /// Whether somebody has begun a batch that is not cancelled. It is also true after the first closing, because a
@@ -100,14 +117,18 @@ fn edition_to_show(state: &State, exam: ExamId, now: Instant) -> Option<u32> {
     (shown_at < Some(last.at) && !was_changed_since(state, exam, since)).then_some(last.number)
 }
 
-/// Whether a person has corrected a key, changed the rules, given an order or made an exception after `since`.
+/// Whether a person has corrected a key, changed the rules, given an order or made an exception after `since`. Whoever counts
+/// late answers wants the marks to follow, so that is no such change.
 fn was_changed_since(state: &State, exam: ExamId, since: Instant) -> bool {
     let corrected = |one: &Sitting| {
         let version = state.paper(one.paper)?.key_version;
         let key = state.answer_key(one.paper, version)?;
         (version > KeyVersion(1)).then_some(key.since)
     };
-    let exceptions = state.editions(exam).filter(|row| row.edition.exception.is_some());
+    let is_other = |one: &Exception| !matches!(one.scope, Scope::LateAnswers(_));
+    let exceptions = state
+        .editions(exam)
+        .filter(|row| row.edition.exception.as_ref().is_some_and(is_other));
     state
         .sittings_in(Some(exam))
         .filter_map(corrected)

@@ -48,15 +48,22 @@ impl Handler for CloseTest {
             body: Confirmation { code: self.body.code },
         };
         let decided = close.run(service.clone(), caller).await?;
-        let signed = async {
-            while !service.centre.read(|state| state.is_closing_complete(exam)) {
-                tokio::time::sleep(LOOK_EVERY).await;
-            }
-        };
-        // A timeout is no error: the closing is made, and the leader goes on writing its sheets.
-        let _ = tokio::time::timeout(SIGNED_WITHIN, signed).await;
+        await_sheets(&service, exam).await;
         Ok(decided)
     }
+}
+
+/// Waits until the test's last edition is signed. A timeout is no error, because the leader goes on writing the sheets.
+pub(crate) async fn await_sheets(service: &Service, exam: ExamId) {
+    let signed = async {
+        while service
+            .centre
+            .read(|state| state.editions(exam).any(|row| row.signature().is_none()))
+        {
+            tokio::time::sleep(LOOK_EVERY).await;
+        }
+    };
+    let _ = tokio::time::timeout(SIGNED_WITHIN, signed).await;
 }
 
 async fn require_ready(service: &Service, exam: ExamId, without_missing: bool) -> Result<(), ServiceError> {

@@ -85,7 +85,7 @@ impl Watch {
                 let step =
                     automatic::next_step(state, exam, now).filter(|step| Some(*step) != watched.shown)?;
                 let owner = automatic::owner(state, exam)?;
-                automatic::is_due(state, exam, step, now).then_some((exam, step, owner))
+                automatic::is_due(state, (exam, step), service.tests, now).then_some((exam, step, owner))
             });
             watched.running = found.as_ref().map(|(_, step, _)| *step);
             due.extend(found);

@@ -13,7 +13,7 @@ use protocol::{
 };
 use state::{State, Terms};
 
-use super::automatic;
+use super::{automatic, patience};
 use crate::{
     Service, ServiceError, blocking,
     close::closings::conditions::{self, Running},
@@ -47,6 +47,15 @@ impl Waits {
                 found.add_obstacle(WaitKind::Other, &state.zone().restate(&why.to_string()));
             }
             found.add_servers(state, exam, &sessions, now);
+            found.all.extend(patience::for_examiner(state, exam));
+            if automatic::owner(state, exam).is_some()
+                && !found.has(WaitKind::Batch)
+                && !found.has(WaitKind::Examiner)
+            {
+                found
+                    .all
+                    .extend(patience::for_late_answers(state, exam, service.tests, now));
+            }
         });
         if let Err(why) = conditions::require_nodes_after_restore(service).await {
             found.add_obstacle(WaitKind::Other, &why.message);
@@ -144,7 +153,7 @@ impl Waits {
 }
 
 /// Formats a time as the console's pages do, such as `4 Jan 2027, 13:20`.
-fn moment(zone: &Zone, at: Instant) -> String {
+pub(super) fn moment(zone: &Zone, at: Instant) -> String {
     zone.format(at, "%-d %b %Y, %H:%M")
 }
 

@@ -9,7 +9,6 @@ use std::{
 };
 
 use exams::{
-    Registration,
     difference::FirstStart,
     edition::{Basis, Edition, Scope},
     sheet::{Identity, Salts, Sheet, SheetAttempt, may_have_later_answer},
@@ -277,11 +276,26 @@ impl Sheets {
         if let Some(before) = before.as_mut().filter(|_| draft.has_places) {
             before.fix_places();
         }
-        let unknown = Registration::default();
-        let registration = row.as_ref().map_or(&unknown, |row| &row.registration);
-        let (mut sheet, identity) = Sheet::new(id, registration, self.salts(draft.exam, id));
-        (sheet.sitting, sheet.removed) = (sitting, row.as_ref().is_none_or(|row| row.removed.is_some()));
-        if let Some(before) = &before {
+        let (registration, is_test, was_admitted) = self.centre.read(|state| {
+            (
+                state.registration_for_sheet(draft.exam, id),
+                state.test(draft.exam).is_some(),
+                state.was_admitted(draft.exam, id),
+            )
+        });
+        // Somebody whom a test's list lacks would count as disqualified. They get a sheet once they are admitted.
+        if is_test && registration.is_none() && before.is_none() {
+            return Ok(None);
+        }
+        let (mut sheet, identity) =
+            Sheet::new(id, &registration.unwrap_or_default(), self.salts(draft.exam, id));
+        if let Some(row) = &row {
+            (sheet.sitting, sheet.removed) = (sitting, row.removed.is_some());
+        } else {
+            sheet.removed = !was_admitted;
+        }
+        // An admission replaces all of a sheet without a name, which a closing wrote up to 0.8.0.
+        if let Some(before) = before.as_ref().filter(|before| !(was_admitted && before.removed)) {
             (sheet.attempts, sheet.removed) = (before.attempts.clone(), before.removed);
             sheet.sitting = before.sitting;
             let has_sat = |attempts: &Attempts| attempts.get(&id).is_some_and(Option::is_some);

@@ -85,7 +85,7 @@ impl Sheets {
         let (stored, registered) = self.centre.read(|state| {
             (
                 state.sheet_in(exam, number, id),
-                state.registered(exam, id).cloned(),
+                state.registration_for_sheet(exam, id),
             )
         });
         let stored = stored.ok_or("is incomplete")?;
@@ -95,11 +95,7 @@ impl Sheets {
             sheet: sheet.salt,
             name: identity.salt,
         };
-        let (expected, named) = Sheet::new(
-            id,
-            &registered.map(|row| row.registration).unwrap_or_default(),
-            salts,
-        );
+        let (expected, named) = Sheet::new(id, &registered.unwrap_or_default(), salts);
         let facts = |one: &Sheet| {
             (
                 one.candidate,

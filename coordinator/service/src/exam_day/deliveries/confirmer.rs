@@ -5,9 +5,13 @@ use std::time::Duration;
 
 use daemon::{CancellationToken, Clock as _};
 use protocol::ids::SittingId;
-use state::{Command, State, SubjectCommand, deliveries::DeliveryCommand};
+use state::{
+    Command, State, SubjectCommand,
+    deliveries::DeliveryCommand,
+    held_marks::{HELD_MARKS_LEVEL, HeldMarksCommand},
+};
 
-use crate::{Service, ServiceError, query};
+use crate::{Service, ServiceError, close::endings::patience, query};
 
 const PAUSE_MS_MIN: u64 = 500;
 const PAUSE_MS_MAX: u64 = 3_000;
@@ -52,6 +56,13 @@ fn due_commands(service: &Service) -> Vec<DeliveryCommand> {
 
 async fn carry_out(service: &Service, commands: Vec<DeliveryCommand>) -> Result<(), ServiceError> {
     for command in commands {
+        // The outage goes first, because a test may close as soon as its batches are confirmed.
+        if let DeliveryCommand::Confirm(sitting, _) = command
+            && let Some(outage) = service.centre.read(|state| outage(service, state, sitting))
+        {
+            let outage = Command::Subject(SubjectCommand::HeldMarks(outage));
+            service.centre.propose("coordinator", outage).await?;
+        }
         let command = Command::Subject(SubjectCommand::Deliveries(command));
         service.centre.propose("coordinator", command).await?;
     }
@@ -60,6 +71,17 @@ async fn carry_out(service: &Service, commands: Vec<DeliveryCommand>) -> Result<
         service.centre.load(sitting).await?;
     }
     Ok(())
+}
+
+/// Returns the note that a test's batch ended while no exam server was running, if it did.
+fn outage(service: &Service, state: &State, sitting: SittingId) -> Option<HeldMarksCommand> {
+    let test = state
+        .test_of_sitting(sitting)
+        .filter(|_| state.level() >= HELD_MARKS_LEVEL)?;
+    let nodes = state.nodes_ever_at(test.district.into());
+    let runs: Vec<_> = nodes.filter_map(|node| service.gateway.run_of(node)).collect();
+    let cut_off = patience::newly_cut_off(state, state.sitting(sitting)?, &runs, service.now());
+    (!cut_off.is_empty()).then_some(HeldMarksCommand::NoteOutage(sitting, cut_off))
 }
 
 fn to_recount(service: &Service, state: &State) -> Vec<SittingId> {

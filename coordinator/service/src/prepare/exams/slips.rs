@@ -10,6 +10,8 @@ use ops_api::{
     },
 };
 use protocol::{
+    exam::ExamId,
+    hash::Hash,
     ids::CandidateId,
     roster::{access_code, access_code_hash, normal_access_code},
     time::Instant,
@@ -100,6 +102,21 @@ pub(super) fn derived_code(service: &Service, first: &Exam, since: Instant, id: 
         .cluster_key
         .slip_secret(&format!("{} {} {id}", first.name, since.0));
     access_code(std::array::from_fn(|place| secret.0[place]))
+}
+
+/// Returns the hash of the code that `id` got on their slip, if `exam` was their first.
+pub(crate) fn first_code_hash(
+    service: &Service,
+    state: &State,
+    exam: ExamId,
+    id: CandidateId,
+) -> Option<Hash> {
+    let code = derived_code(service, state.exam(exam)?, state.slips_since(exam)?, id);
+    Some(access_code_hash(
+        &state.cluster()?.code_key,
+        id,
+        &normal_access_code(&code)?,
+    ))
 }
 
 fn present_code(service: &Service, state: &State, id: CandidateId) -> Option<String> {

@@ -21,7 +21,10 @@ use state::{
     examiners::{ExaminerCommand, ExaminerId, Test, TestOptions},
 };
 
-use crate::{Caller, Handler, Service, ServiceError, access::approvals, exam_day::board_days, lookup, query};
+use crate::{
+    Caller, Handler, Service, ServiceError, access::approvals, close::endings, exam_day::board_days, lookup,
+    query,
+};
 
 impl Handler for ListTests {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -44,7 +47,7 @@ impl Handler for ListTests {
                 let test = state.test(exam.id())?;
                 let brief = brief_row(state, exam, test, now);
                 Some(if sees_all {
-                    whole_row(state, exam, test, brief)
+                    whole_row(state, (exam, test), brief, now)
                 } else {
                     brief
                 })
@@ -148,7 +151,7 @@ fn brief_row(state: &State, exam: &Exam, test: &Test, now: Instant) -> TestRow {
     }
 }
 
-fn whole_row(state: &State, exam: &Exam, test: &Test, brief: TestRow) -> TestRow {
+fn whole_row(state: &State, (exam, test): (&Exam, &Test), brief: TestRow, now: Instant) -> TestRow {
     let name = |id: &ExaminerId| state.examiner_name(*id).to_owned();
     // A colleague whose account was removed is left out, so that the list can be sent back with a name added.
     let colleagues = test.colleagues.iter().filter(|id| state.examiner(**id).is_some());
@@ -160,6 +163,10 @@ fn whole_row(state: &State, exam: &Exam, test: &Test, brief: TestRow) -> TestRow
             shows_rank: test.options.shows_rank,
         },
         registered: state.registration_count(exam.id()),
+        held_marks: state
+            .held_marks(exam.id())
+            .map_or(0, |held| held.all().len() as u64),
+        waits_for_examiner: endings::waits_for_examiner(state, exam.id(), now),
         ..brief
     }
 }

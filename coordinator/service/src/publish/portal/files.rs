@@ -200,7 +200,12 @@ fn write_codes(service: &Service, name: &str, out: impl Write) -> Result<(), Ser
         let revision = state
             .test_revision(exam)
             .unwrap_or_else(|| state.codes_revision(exam));
-        (revision, state.sheet_holders(exam))
+        // After a restore, the number of somebody whom a test's list lacks may be another person's.
+        let mut holders = state.sheet_holders(exam);
+        if state.test(exam).is_some() {
+            holders.retain(|id| state.registered(exam, *id).is_some());
+        }
+        (revision, holders)
     });
     let hashes = holders.chunks(READ_AT_ONCE).flat_map(|some| {
         service.centre.read(|state| {

@@ -214,6 +214,7 @@ async fn prepare(service: &Service, name: &str, showing: &Showing) -> Result<Exa
         .centre
         .read(|state| state.originals_in(exam).map(|one| one.id).collect());
     deliveries::await_confirmations(service, |id, _| own.contains(&id)).await;
+    super::held_marks::keeper::store(service, exam).await?;
     Ok(exam)
 }
 

@@ -26,7 +26,7 @@ type Papers = BTreeMap<String, Paper>;
 impl Handler for ExplainResult {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         on_exam(&service, &self.exam, move |service, exam| {
-            let view = View::of(service, exam, self.publication)?;
+            let view = View::listed(service, exam, self.publication)?;
             let place = view.sheets.place_of(self.candidate)?;
             // The topics are computed for everybody at once, which would take too long in a board's exam.
             let has_slips = service.centre.read(|state| state.slips_since(exam).is_some());
@@ -44,7 +44,7 @@ impl Handler for ListMarkedSheets {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         lookup::class_test(&service, &self.exam)?;
         on_exam(&service, &self.exam, move |service, exam| {
-            let (view, mut papers) = (View::of(service, exam, self.publication)?, Papers::new());
+            let (view, mut papers) = (View::listed(service, exam, self.publication)?, Papers::new());
             require_class_size(&view)?;
             let each = topics::of_each_candidate(service, &view)?.into_iter().enumerate();
             let all = each.map(|(place, topics)| explain(service, &view, (place, topics), &mut papers));

@@ -15,7 +15,7 @@ const ROWS_PER_CHUNK: usize = 2_000;
 impl Handler for SummariseExam {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         on_exam(&service, &self.exam, move |service, exam| {
-            View::of(service, exam, self.publication)?.summary(service)
+            View::listed(service, exam, self.publication)?.summary(service)
         })
         .await
     }
@@ -37,7 +37,7 @@ impl Handler for ListExamResults {
             });
         let status = status.transpose()?;
         on_exam(&service, &self.exam, move |service, exam| {
-            let view = View::of(service, exam, self.publication)?;
+            let view = View::listed(service, exam, self.publication)?;
             let rows = view.results.rows.iter().enumerate();
             let wanted = rows.filter(|(_, row)| status.is_none_or(|status| row.status == status));
             let rank = |row: &results::Row| row.rank.filter(|_| row.is_declared()).unwrap_or(u32::MAX);
@@ -56,7 +56,7 @@ impl Handler for ListExamResults {
 impl Handler for ExportExamResults {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let view = on_exam(&service, &self.exam, move |service, exam| {
-            View::of(service, exam, self.publication)
+            View::listed(service, exam, self.publication)
         })
         .await?;
         // The extra columns are opt-in, because `parikshactl` 0.5 counts columns from the end.

@@ -17,6 +17,10 @@ impl Handler for GetMarkList {
             let view = View::of(service, exam, self.publication)?;
             require_class_size(&view)?;
             let last = last_shown(service, &view)?;
+            let view = match self.publication {
+                Some(_) => view,
+                None => view.without_held_marks(service)?,
+            };
             Ok(MarkList {
                 title: test.settings.title.clone(),
                 board: test.settings.board.clone(),

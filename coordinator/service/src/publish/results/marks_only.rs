@@ -75,6 +75,7 @@ fn marks_in(view: &View) -> Vec<OwnMarks> {
         sections: line.sections.into_iter().map(section).collect(),
         topics: Vec::new(),
         has_hidden_parts: false,
+        is_being_checked: false,
         rank: line.rank.zip(line.percentile).map(|(place, percentile)| Rank {
             place,
             among,
@@ -110,6 +111,7 @@ pub(crate) fn write_marks_file(service: &Service, name: &str, out: impl Write) -
     let (revision, head, shown) =
         found.ok_or_else(|| ServiceError::not_found(format!("the portals show no test {name}")))?;
     let all = shown.as_ref().map(unpack).transpose()?.unwrap_or_default();
+    let all = super::held_marks::withdraw(service, exam, all);
     let (centre, board) = (service.cluster_key.portal_key(), service.cluster_key.board_key());
     let published = published(service, exam, revision)?;
     marks::write(

@@ -116,7 +116,7 @@ fn add(
         Sheets::load(service, exam.id, None)?
     };
     let inputs = inputs::current(service, &sheets, None)?;
-    let view = View::new(sheets, inputs)?;
+    let view = View::new(sheets, inputs)?.without_held_marks(service)?;
     let mut papers = topics::papers_of(service, &view)?;
     for (name, facts) in &mut papers {
         facts.fingerprints = identities.of_paper(service, lookup::paper_ref(name)?);

@@ -16,7 +16,7 @@ use results::{
 use serde::Deserialize;
 use state::{State, closings::StoredSheet};
 
-use super::recent::Recent;
+use super::{held_marks::left_out::AllLeftOut, recent::Recent};
 use crate::{Service, ServiceError, mark::doubts::Finding};
 
 /// The number of sheets that are copied while holding the state's lock.
@@ -39,6 +39,8 @@ pub(crate) struct ResultCaches {
     pub(super) trees: Recent<Hash, Tree, 1>,
     /// Keyed by the number of editions, and the ids of the irregularities that report late records.
     pub(super) unadmitted: Recent<(usize, Vec<u64>), Unadmitted, 4>,
+    /// Keyed like `unadmitted`, and by the test.
+    pub(super) left_out: Recent<(ExamId, usize, Vec<u64>), AllLeftOut, 16>,
     /// Keyed by the root of the latest final or revised result, and the answer keys.
     pub(super) scales: Recent<(Hash, Vec<KeyVersion>), Fixed, 4>,
     /// Screenings for copying, keyed by the sheets' root hash, the inputs that score them, and the accepted number of
@@ -73,6 +75,7 @@ impl ResultCaches {
         self.trees.evict_idle();
         self.scales.evict_idle();
         self.unadmitted.evict_idle();
+        self.left_out.evict_idle();
         self.screenings.evict_idle();
         self.findings.evict_idle();
     }

@@ -40,7 +40,7 @@ pub(super) fn add(service: &Service, sheets: &Sheets, decisions: &mut Decisions)
             .filter(|one| decisions.sittings.contains_key(&one.id));
         closed.filter(|one| state.tracks(one)).cloned().collect()
     });
-    let unadmitted = unadmitted(service, sheets)?;
+    let unadmitted = undecided(service, sheets)?;
     for original in &originals {
         let missing = service
             .centre
@@ -118,6 +118,25 @@ fn flag_if_answers_missing(
         Ordering::Greater => false,
     };
     decisions.incomplete.extend(is_incomplete.then_some(id));
+}
+
+/// Returns the [`unadmitted`] attempts, without those whose late answers an examiner has decided not to count.
+fn undecided(service: &Service, sheets: &Sheets) -> Result<Arc<Unadmitted>, ServiceError> {
+    let all = unadmitted(service, sheets)?;
+    let kept = |(sitting, id): (SittingId, _)| service.centre.read(|state| state.kept_sheet(sitting, id));
+    if all.keys().all(|attempt| kept(*attempt).is_none()) {
+        return Ok(all);
+    }
+    let (left_out, mut all) = (
+        super::held_marks::left_out::of(service, sheets)?,
+        Unadmitted::clone(&all),
+    );
+    all.retain(|attempt, _| {
+        left_out
+            .get(attempt)
+            .is_none_or(|one| kept(*attempt) != Some(one.hash))
+    });
+    Ok(all.into())
 }
 
 /// Returns the attempts with answers that arrived after the closing and are not on the sheets. It reads only the

@@ -7,13 +7,21 @@ use ops_api::publish::results::{ExamResult, SectionResult};
 use protocol::{exam::ExamId, ids::CandidateId};
 use results::{Inputs, Order, Results, Row, Status, publication::Publication, summary::Summary};
 
-use super::{differing_keys, inputs, sheets::Sheets, stored};
+use super::{
+    differing_keys,
+    held_marks::{Hold as HeldMark, Holds},
+    inputs,
+    sheets::Sheets,
+    stored,
+};
 use crate::{Service, ServiceError};
 
 pub(super) struct View {
     pub(super) sheets: Arc<Sheets>,
     pub(super) inputs: Inputs,
     pub(super) results: Results,
+    /// Empty unless the view comes from [`Self::without_held_marks`].
+    pub(super) holds: Holds,
 }
 
 impl View {
@@ -53,6 +61,7 @@ impl View {
             sheets,
             inputs,
             results,
+            holds: Holds::new(),
         })
     }
 
@@ -177,7 +186,11 @@ impl View {
             (!names.is_empty()).then(|| format!("below the minimum in {}", names.join(", ")))
         };
         let remark = match row.status {
-            Status::Withheld => reason(Hold::Withhold),
+            Status::Withheld => self
+                .holds
+                .get(&entry.candidate)
+                .map(HeldMark::remark)
+                .or(reason(Hold::Withhold)),
             Status::Disqualified => reason(Hold::Disqualify).or(Some("taken out of the exam".into())),
             Status::Absent => entry.removed.then(|| "taken out of the exam".into()),
             Status::Cancelled => self.inputs.decisions.why_cancelled(entry).map(str::to_owned),

@@ -49,22 +49,29 @@ impl Board {
     }
 
     pub(super) async fn audit_set(&self, number: u32) -> AuditSet {
+        self.audit_set_of("tet", number).await
+    }
+
+    pub(super) async fn audit_set_of(&self, exam: &str, number: u32) -> AuditSet {
         let file = async |name| {
-            self.text(&format!("exams/tet/publications/{number}/files/{name}"))
+            self.text(&format!("exams/{exam}/publications/{number}/files/{name}"))
                 .await
         };
-        let listed = self.get("auditor", "exams/tet/publications").await.unwrap();
+        let listed = self
+            .get("auditor", &format!("exams/{exam}/publications"))
+            .await
+            .unwrap();
         let mut editions = Vec::new();
         for edition in 1..=listed[number as usize - 1]["editions"].as_u64().unwrap() {
             editions.push(EditionFiles {
                 differences: Some(
-                    self.text(&format!("exams/tet/editions/{edition}/differences"))
+                    self.text(&format!("exams/{exam}/editions/{edition}/differences"))
                         .await
                         .into(),
                 ),
-                proof: self.text(&format!("exams/tet/editions/{edition}/proof")).await,
+                proof: self.text(&format!("exams/{exam}/editions/{edition}/proof")).await,
                 sheets: Some(
-                    self.text(&format!("exams/tet/editions/{edition}/sheets"))
+                    self.text(&format!("exams/{exam}/editions/{edition}/sheets"))
                         .await
                         .into(),
                 ),

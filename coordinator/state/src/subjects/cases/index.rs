@@ -136,6 +136,29 @@ impl State {
         self.subjects.cases.begun.range(all).next().is_some()
     }
 
+    /// Returns everybody for whom [`Self::has_begun`] is true, in ascending order.
+    pub fn begun_in(&self, original: SittingId) -> impl Iterator<Item = CandidateId> {
+        let all = (original, Offset(0))..=(original, Offset(u32::MAX));
+        self.subjects
+            .cases
+            .begun
+            .range(all)
+            .flat_map(|((_, row), words)| {
+                let is_set =
+                    move |place: &u32| words[(place / u64::BITS) as usize] >> (place % u64::BITS) & 1 == 1;
+                (0..BEGUN_PER_ROW)
+                    .filter(is_set)
+                    .map(move |place| CandidateId(row.0 * BEGUN_PER_ROW + place))
+            })
+    }
+
+    #[cfg(test)]
+    pub(crate) fn note_golden_start(&mut self, original: SittingId, who: CandidateId) {
+        self.subjects
+            .cases
+            .begin((original, who), &mut Changes::default());
+    }
+
     /// Whether a district has reached [`INCIDENTS_MAX`] in a sitting, so that further incidents may not become cases.
     pub fn has_too_many_incidents(&self, original: SittingId, district: DistrictId) -> bool {
         self.subjects.cases.incident_count(original, district) >= INCIDENTS_MAX

@@ -352,6 +352,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         )
         | S::Portal(PortalCommand::Schedule(exam, ..)) => vec![Exam(*exam)],
         S::ShownMarks(command) => vec![command.subject(Exam, Thing::Paper)],
+        S::HeldMarks(command) => vec![command.examiners_test().map_or(Forbidden, Exam)],
         S::ClassLists(command) => [Exam(command.exam())]
             .into_iter()
             .chain(command.people().map(Person))

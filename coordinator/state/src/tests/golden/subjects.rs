@@ -103,6 +103,11 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Zone(_)) {
             founding = Some(with_two_officers());
         }
+        if matches!(golden.commands[0].1, SubjectCommand::HeldMarks(_)) {
+            let state = founding.insert(with_a_test());
+            must_apply(state, Command::FinishUpgrade { level: 13 });
+            crate::held_marks::prepare_golden(state);
+        }
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
             // An exam has only one first closing, so the second form of it needs a state of its own.

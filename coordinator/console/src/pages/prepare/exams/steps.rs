@@ -69,6 +69,8 @@ struct Steps<'a> {
     test: Option<TestRow>,
     /// `None` unless the page [follows the ending](Self::follows_ending).
     ending: Option<Ending>,
+    /// HTML that names whose marks a test holds back.
+    held: String,
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
@@ -94,6 +96,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         questions: Vec::new(),
         test: crate::lookup::test(&cx, &exam.name).await,
         ending: None,
+        held: String::new(),
     };
     if steps.follows_ending() {
         let ending = cx.call(GetEnding { exam: name() }).await?;
@@ -104,6 +107,10 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         }
     } else {
         steps.load_all_steps().await?;
+    }
+    if steps.test.is_some() && steps.ending.as_ref().is_none_or(|one| one.held_marks > 0) {
+        let is_closed = exam.can(ExamAction::Results);
+        steps.held = crate::pages::publish::held_marks::html(&cx, &exam.name, is_closed).await?;
     }
     if steps.is_requested(steps.next.step) {
         steps.next = steps.next.step.says(t("steps.second_officer_must"));
@@ -154,7 +161,7 @@ impl Steps<'_> {
     }
 
     fn is_held_up(&self) -> bool {
-        let waits = |one: &Ending| one.has_later_answers || !one.waits_for.is_empty();
+        let waits = |one: &Ending| !one.waits_for.is_empty();
         self.test.as_ref().is_some_and(|test| test.is_blocked) || self.ending.as_ref().is_some_and(waits)
     }
 

@@ -147,6 +147,7 @@ fn ask(service: &Service, exam: ExamId, stage: Stage, note: String) -> Result<As
         sheets,
         inputs,
         results,
+        ..
     } = view;
     let format = service.centre.read(State::current_format);
     let publication =

@@ -12,7 +12,7 @@ use super::{
     ESHA, FARID, Held, QUIZ,
 };
 
-async fn ending(board: &Board, test: &Held) -> Value {
+pub(super) async fn ending(board: &Board, test: &Held) -> Value {
     board.get(test.owner, &test.path("ending")).await.unwrap()
 }
 
@@ -23,13 +23,13 @@ async fn close_without_missing(board: &Board, test: &Held) {
     await_sheets(board, test, 1).await;
 }
 
-async fn await_sheets(board: &Board, test: &Held, edition: u32) {
+pub(super) async fn await_sheets(board: &Board, test: &Held, edition: u32) {
     let is_signed = |state: &state::State| state.edition(test.id(), edition)?.signature().map(drop);
     board.cluster.until(is_signed).await;
 }
 
 /// Mumbai's node reports that the centre has all that it will record today.
-async fn confirm(board: &Board, test: &Held) {
+pub(super) async fn confirm(board: &Board, test: &Held) {
     let node = board.logs.lock().unwrap()[0].0.node;
     let until = Instant(Board::now() + 24 * 3_600_000);
     let confirm = DeliveryCommand::Confirm(SittingId(test.sitting), vec![(node, until)]);

@@ -67,8 +67,9 @@ fn stage(operation: &str) -> Stage {
         | "GetResultProgress" | "ListArrivals" | "ListEditions" | "ListRules" | "PlanMakeUp" | "PreviewException"
         | "PreviewKey" | "PreviewRules" | "SetRules"
         | "ExplainResult" | "ExportExamResults" | "GetShownMarks" | "ListExamResults" | "ListMarkedSheets"
-        | "GetMarkList" | "GetReport" | "ListReportChoices" | "ListExplanations" | "ShowMarks" | "SummariseExam" => Stage::Closed,
+        | "ListHeldMarks" | "GetMarkList" | "GetReport" | "ListReportChoices" | "ListExplanations" | "ShowMarks" | "SummariseExam" => Stage::Closed,
         "GetMarkedQuestion" | "GetMarkingStatus" | "GetScript" | "GiveMark" => Stage::Essays,
+        "DecideHeldMarks" => Stage::Late,
         "DecideReview" | "ListReviews" => Stage::Disputed,
         "PreviewSharedKey" | "ShareKey" => Stage::MadeUp,
         other => panic!("examiners may call {other}: give it a stage here, and a query or a body if it needs one"),
@@ -109,6 +110,7 @@ fn bodies(operation: &str, own: &Target, named: &Target) -> Vec<Value> {
             let test = json!({ "title": operation, "district": "mumbai", "people": people, "opens": opens });
             json!(format!("{test}\n{QUIZ}"))
         }
+        "DecideHeldMarks" => json!({ "counts": true, "candidates": [person] }),
         "DecideReview" => {
             json!({ "candidate": named.test.people[1], "item": 1, "answer": own.token, "reason": "Her own device" })
         }

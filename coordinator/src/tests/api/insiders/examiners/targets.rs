@@ -33,6 +33,8 @@ pub(super) enum Stage {
     /// Everybody has handed in.
     Sat,
     Closed,
+    /// It is closed, and the first person has answered again since.
+    Late,
     /// It is closed, and has essays to mark.
     Essays,
     /// It is closed, and one answer is under review.
@@ -167,6 +169,13 @@ impl Board {
         }
         if stage >= Stage::Closed {
             self.close_test(&target.test).await;
+        }
+        if stage == Stage::Late {
+            let test = &target.test;
+            self.answer_again(test.sitting, test.people[0], WRONG).await;
+            self.cluster
+                .until(|state| state.held_marks(test.id()).map(drop))
+                .await;
         }
         let read = async |rest: &str| {
             let path = format!("sittings/{}/{rest}", target.test.sitting);

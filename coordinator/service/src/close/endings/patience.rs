@@ -1,0 +1,192 @@
+//! Why a test that is over does not close by itself yet. Nobody reads the preview of such a closing, so whatever would
+//! make an officer hesitate makes it wait: for a while if answers may still come, and otherwise for its examiner.
+
+use std::collections::BTreeSet;
+
+use ops_api::close::endings::{TestWait, WaitKind};
+use papers::plural::counted;
+use protocol::{
+    deadline::GRACE_MS,
+    exam::ExamId,
+    ids::{AttemptKey, CandidateId, SittingId},
+    sitting::Sitting,
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+use state::{Milestones, State};
+
+use super::waits::{moment, wait};
+use crate::verdicts;
+
+/// A running node hands an attempt in within this time after its deadline, even if it first leaves that to a dead peer.
+const HANDED_IN_WITHIN_MS: i64 = GRACE_MS + 90_000;
+
+/// The settings of tests that close by themselves.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct TestSettings {
+    /// How long after their time a test waits for the last answers of somebody who did not hand in.
+    pub late_wait_seconds: u32,
+}
+
+impl Default for TestSettings {
+    fn default() -> Self {
+        Self {
+            late_wait_seconds: 15 * 60,
+        }
+    }
+}
+
+/// Returns the wait for those who began and did not hand in, or `None` once it is over.
+pub(super) fn for_late_answers(
+    state: &State,
+    exam: ExamId,
+    settings: TestSettings,
+    now: Instant,
+) -> Option<TestWait> {
+    let until = |own: &Milestones| {
+        Some(
+            own.deadline?
+                .plus_ms(i64::from(settings.late_wait_seconds) * 1000),
+        )
+    };
+    let awaited: Vec<_> = unclosed_attempts(state, exam)
+        .filter_map(|(_, own)| until(&own).filter(|until| now < *until || own.handed_in.is_none()))
+        .collect();
+    let text = format!(
+        "{} not hand in, so the test waits until {} for answers that may still be on their computer.",
+        counted(awaited.len(), "candidate did", "candidates did"),
+        moment(state.zone(), now.max(*awaited.iter().max()?))
+    );
+    Some(wait(WaitKind::LateAnswers, &text))
+}
+
+/// Returns the reasons why only its examiner can close a test, or show its marks.
+pub(crate) fn for_examiner(state: &State, exam: ExamId) -> Vec<TestWait> {
+    let restored = restored_since_last_step(state, exam).map(|at| {
+        format!(
+            "The main server was restored on {}, and may have lost changes to this test. Check its people, times and key, and repeat what is missing.",
+            moment(state.zone(), at)
+        )
+    });
+    let cut_off = cut_off(state, exam).len();
+    let outage = (cut_off > 0).then(|| {
+        format!(
+            "The exam server seems to have been off when the time of {} ended. Give the lost time back before you close the test.",
+            counted(cut_off, "candidate", "candidates")
+        )
+    });
+    let all = restored.into_iter().chain(outage);
+    all.map(|text| wait(WaitKind::Examiner, &text)).collect()
+}
+
+/// Returns when the centre went back to an earlier state, unless the test was created or closed since.
+fn restored_since_last_step(state: &State, exam: ExamId) -> Option<Instant> {
+    let closed = state.editions(exam).rfind(|row| row.edition.exception.is_none());
+    let step = closed.map(|row| row.edition.at).or(state.slips_since(exam))?;
+    let restored = state.restored_at().unwrap_or_default().max(state.history_began());
+    (step < restored).then_some(restored)
+}
+
+/// Returns the candidates of unclosed batches whose time ended in an outage, and who have not handed in since.
+fn cut_off(state: &State, exam: ExamId) -> BTreeSet<CandidateId> {
+    let overdue =
+        unclosed_attempts(state, exam).filter(|(_, own)| own.handed_in.is_some_and(|at| is_overdue(own, at)));
+    let mut all: BTreeSet<_> = overdue.map(|(id, _)| id).collect();
+    for sitting in unclosed_originals(state, exam) {
+        let done = std::cell::LazyCell::new(|| state.stages(sitting.id).handed_in_by_person);
+        all.extend(state.cut_off_in(sitting.id).filter(|id| !done.contains(id.0)));
+    }
+    all
+}
+
+/// Returns the candidates whose time in a test's batch ended while no exam server was running, and whom the state does
+/// not list yet. Call it before a node's confirmation of the batch is recorded. `runs` has, for each of the site's nodes,
+/// when its present process began and when it was last heard.
+///
+/// A node that had no line at the end, and was switched off before it could deliver, is taken for one that was off,
+/// unless its hand-ins show otherwise.
+pub(crate) fn newly_cut_off(
+    state: &State,
+    original: &Sitting,
+    runs: &[(Instant, Instant)],
+    now: Instant,
+) -> BTreeSet<CandidateId> {
+    let Some(test) = state
+        .test_of_sitting(original.id)
+        .filter(|_| state.closing_of(original.id).is_none())
+    else {
+        return BTreeSet::new();
+    };
+    let terms = state.selected(original, test.district);
+    let back = runs.iter().map(|(began, _)| *began).min();
+    let was_off =
+        |end| end <= now && were_all_off(runs, end) && state.confirmed_until(original.id) < Some(end);
+    let (stages, known): (_, BTreeSet<_>) =
+        (state.stages(original.id), state.cut_off_in(original.id).collect());
+    let is_cut_off = |id: &CandidateId| {
+        if !stages.begun.contains(id.0) {
+            return verdicts::answers_until(state, terms.planned, *id).is_some() && was_off(terms.closes());
+        }
+        let own = milestones(state, terms.planned.id, *id);
+        let was_seen_out = own.handed_in.is_some() && own.handed_in < back;
+        is_overdue(&own, own.handed_in.unwrap_or(now))
+            || (!was_seen_out && was_off(own.deadline.unwrap_or(terms.ends())))
+    };
+    let all = state.candidates_of([original.id]).into_iter();
+    all.filter(|id| {
+        !terms.is_cancelled() && !stages.handed_in_by_person.contains(id.0) && !known.contains(id)
+    })
+    .filter(is_cut_off)
+    .collect()
+}
+
+/// Whether a node has started since `end`, and none is known to have been running then.
+fn were_all_off(runs: &[(Instant, Instant)], end: Instant) -> bool {
+    runs.iter().any(|(began, _)| end < *began)
+        && !runs.iter().any(|(began, heard)| (*began..=*heard).contains(&end))
+}
+
+/// Whether a running node would have handed the attempt in before `at`.
+fn is_overdue(own: &Milestones, at: Instant) -> bool {
+    own.deadline
+        .is_some_and(|deadline| at.since_ms(deadline) > HANDED_IN_WITHIN_MS)
+}
+
+fn milestones(state: &State, sitting: SittingId, candidate: CandidateId) -> Milestones {
+    state.milestones(AttemptKey { sitting, candidate })
+}
+
+fn unclosed_originals(state: &State, exam: ExamId) -> impl Iterator<Item = &Sitting> {
+    state
+        .originals_in(exam)
+        .filter(|one| state.closing_of(one.id).is_none())
+}
+
+/// Returns the attempts in the batches that are neither closed nor cancelled.
+fn unclosed_attempts(state: &State, exam: ExamId) -> impl Iterator<Item = (CandidateId, Milestones)> {
+    let terms = unclosed_originals(state, exam)
+        .filter_map(move |one| Some(state.selected(one, state.test(exam)?.district)));
+    terms
+        .filter(|terms| !terms.is_cancelled())
+        .flat_map(move |terms| {
+            let (original, sitting) = (terms.original, terms.planned.id);
+            state
+                .begun_in(original)
+                .map(move |id| (id, milestones(state, sitting, id)))
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_site_without_any_running_node_had_an_outage() {
+        let [restarted, running, dead] =
+            [(101, 120), (10, 120), (10, 90)].map(|(began, heard)| (Instant(began), Instant(heard)));
+        let were_off = |runs: &[_]| were_all_off(runs, Instant(100));
+        assert!(were_off(&[restarted]) && were_off(&[restarted, dead]));
+        assert!(!were_off(&[running]) && !were_off(&[restarted, running]) && !were_off(&[]));
+    }
+}

@@ -58,7 +58,7 @@ async fn a_mended_file_replaces_its_bank_and_what_was_used_stays_used() {
     let unused: Vec<_> = (0..6).filter(|n| !used.contains(n)).collect();
     let mended = mended(&used, &unused);
 
-    let (before, query) = (papers(&board), "title=Other&recognise=true");
+    let (before, query) = (papers(&board), "title=Other&recognise=true&gone=1");
     let found = board
         .send(ESHA, &format!("banks?{query}"), &mended)
         .await

@@ -75,7 +75,7 @@ pub(crate) async fn run(
     script: &str,
     settings: &[(&str, &str)],
 ) -> anyhow::Result<Value> {
-    let answers = cluster.path("browser-answers.json");
+    let answers = cluster.path(&format!("browser-answers-{}.json", sign_in.candidate));
     let sat = tokio::process::Command::new("node")
         .args(["--test", script])
         .current_dir(workspace().join("tests/browser"))
@@ -84,6 +84,8 @@ pub(crate) async fn run(
         .env("PARIKSHA_CANDIDATE", sign_in.candidate.to_string())
         .env("PARIKSHA_CODE", &sign_in.code)
         .env("PARIKSHA_ANSWERS", &answers)
+        .env("PARIKSHA_PROGRAM", &cluster.program)
+        .env("PARIKSHA_LOCAL_DATA", &cluster.plan.data)
         .stdin(Stdio::null())
         .output()
         .await?;

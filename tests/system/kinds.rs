@@ -51,19 +51,23 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
     };
     let (by_keys, by_hand, in_marathi) = (at("nagpur")?, at("pune")?, at("nashik")?);
 
-    let second = sign_ins.iter().rfind(|one| one.district == "nagpur");
-    let by_keys_in_marathi = second.context("nagpur has two candidates")?;
+    let second = |district: &str| {
+        let found = sign_ins.iter().rfind(|one| one.district == district);
+        found.with_context(|| format!("{district} has two candidates"))
+    };
+    let (by_keys_in_marathi, restless) = (second("nagpur")?, second("pune")?);
 
     let sitting = sitting.to_string();
     let settings = |language| [("PARIKSHA_KINDS", KINDS), ("PARIKSHA_LANGUAGE", language)];
-    let told = browser::run(&cluster, by_keys, "exam/kinds/kinds.mjs", &settings("en")).await?;
-    let heard = browser::run(
-        &cluster,
-        by_keys_in_marathi,
-        "exam/kinds/kinds.mjs",
-        &settings("mr"),
-    )
-    .await?;
+    let by_keys_twice = async {
+        let script = "exam/kinds/kinds.mjs";
+        let told = browser::run(&cluster, by_keys, script, &settings("en")).await?;
+        let heard = browser::run(&cluster, by_keys_in_marathi, script, &settings("mr")).await?;
+        anyhow::Ok((told, heard))
+    };
+    // It kills Pune's node, which nobody else needs meanwhile.
+    let without_pause = browser::run(&cluster, restless, "exam/kinds/unsent.mjs", &[]);
+    let ((told, heard), unpaused) = tokio::try_join!(by_keys_twice, without_pause)?;
     let typed = browser::run(&cluster, by_hand, "exam/kinds/typing.mjs", &[]).await?;
     let composed = browser::run(&cluster, in_marathi, "exam/kinds/marathi.mjs", &[]).await?;
     oracle::all_is_delivered(&cluster).await?;
@@ -71,6 +75,7 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
     ensure!(given.len() >= 10, "the browser answered only {given:?}");
     is_held(&cluster, &sitting, by_keys_in_marathi, &heard).await?;
     is_held(&cluster, &sitting, by_hand, &typed).await?;
+    is_held(&cluster, &sitting, restless, &unpaused).await?;
     is_held(&cluster, &sitting, in_marathi, &composed).await?;
     let attempt = attempt_of(&cluster, &sitting, by_keys.candidate).await?;
     let digest = digest::of_responses(given.iter().map(|(item, response)| (*item, response))).to_string();

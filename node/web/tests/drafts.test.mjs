@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { draftOf, draftPlaces, keepDraft, typing } from "../js/exam/drafts.js";
+import { draftOf, draftPlaces, keepDraft } from "../js/exam/drafts.js";
 
 function attempt() {
   const kept = [];
@@ -23,14 +23,13 @@ test("a draft is kept with the attempt until it is given or gone", async () => {
   assert.equal(one.kept.length, 3, "what is kept already is not written again");
 });
 
-test("what was being typed counts until something is answered", async () => {
+test("what a page of 0.8.0 kept of its typing counts until something is answered", async () => {
   const one = attempt();
   one.answers.set(4, { seq: 7 });
-  await keepDraft(one, 4, typing(one, 4, { typed: "My sch" }));
+  await keepDraft(one, 4, { typed: "My sch", after: 7 });
   assert.equal(draftOf(one, 4).typed, "My sch");
   one.answers.set(4, { seq: 8 });
   assert.equal(draftOf(one, 4), null);
-  assert.equal(typing(one, 4, null), null);
 });
 
 test("a draft that is being written counts as kept only when the disk has it", async () => {

@@ -81,6 +81,32 @@ test("a page that saves sends none", async (context) => {
   assert.deepEqual(beats, []);
 });
 
+/** Types as a text field does until a second of the test: ten keys a second, which are given twice a second. */
+async function typesUntil({ attempt, until }, second) {
+  for (let tenth = performance.now() / STEP_MS + 1; tenth <= second * 10; tenth += 1) {
+    attempt.noteKey();
+    await until(tenth / 10);
+    if (tenth % 5 === 0) await attempt.respond(1, { text: `word ${tenth}` }, false);
+  }
+}
+
+test("typing without a pause is in the outbox at once, and is sent every five seconds and at the pause", async (context) => {
+  const seat = await seated(context);
+  const saves = [];
+  seat.line.fault = (_node, path) => void (path === SAVE && saves.push(Math.round(performance.now() / 1000)));
+  await typesUntil(seat, 12);
+  assert.deepEqual(seat.attempt.rows.map(({ response }) => response.text), ["word 120"]);
+  await seat.until(14);
+  assert.deepEqual([saves, seat.attempt.rows, seat.beats], [[5, 10, 13], [], []]);
+});
+
+test("words that cannot be sent are reported while the typing goes on", async (context) => {
+  const seat = await seated(context);
+  seat.line.fault = (_node, path) => path === SAVE && 500;
+  await typesUntil(seat, 10);
+  assert.deepEqual(seat.beats, ["8.5 s a 1"]);
+});
+
 test("the other node hears the page before it counts as silent, and the candidate notices nothing", async (context) => {
   const { attempt, client, line, beats, until } = await seated(context);
   line.fault = (node) => node === "a" && "hang";

@@ -16,6 +16,7 @@ import { isByTime, isUndone } from "./reopening.js";
 import { Sender } from "./sender.js";
 import { laterOf, neededTokens, tokenOf } from "./stay.js";
 import { Submission } from "./submission.js";
+import { SOON_MS, Typing } from "./typing.js";
 
 /**
  * @typedef {import("./outbox.js").ItemResponse} ItemResponse
@@ -64,6 +65,9 @@ export class Attempt extends EventTarget {
   submission = new Submission(this);
   heartbeat = new Heartbeat(this);
   #sender = new Sender(this);
+  #typing = new Typing();
+  /** @type {Map<number, object>} By item, the newest change that was given. */
+  #newest = new Map();
   #ledger;
 
   /** @param {Parts & {record: AttemptRecord}} parts */
@@ -325,15 +329,45 @@ export class Attempt extends EventTarget {
    * @param {boolean} marked
    */
   async respond(item, response, marked) {
-    if (this.isFrozen) return;
+    if (!this.isFrozen) await this.respondAfterEnd(item, response, marked);
+  }
+
+  /**
+   * Like `respond`, for words that were typed before the attempt froze. The node judges whether they count.
+   * @param {number} item
+   * @param {ItemResponse | null} response
+   * @param {boolean} marked
+   */
+  async respondAfterEnd(item, response, marked) {
     const given = Math.round(this.clock.measuredAt(performance.now()) ?? 0);
+    const own = {};
+    this.#newest.set(item, own);
     const failure = await this.#write(() => {
+      // A disk that is slower than the typing writes only the newest text.
+      if (this.#newest.get(item) !== own) return {};
       const seq = nextSeq(this.answers, this.rows, this.record.nodeNext);
       const { answer, row } = change({ item, epoch: this.record.epoch.number, seq, response, marked, given });
       const gone = superseded(this.rows, row, this.#sender.underWay);
       return { answers: [answer], rows: [row], remove: gone.map((old) => old.seq) };
     });
     if (failure) throw failure;
+  }
+
+  /** A key was pressed in a text. */
+  noteKey() {
+    this.#typing.key(performance.now());
+  }
+
+  /** The text was left, so it is sent now. */
+  endTyping() {
+    if (this.msToPause === 0) return;
+    this.#typing.end();
+    this.#sender.wake();
+  }
+
+  /** For how many milliseconds more keys are expected, before a text is sent. */
+  get msToPause() {
+    return this.isFrozen || (this.remaining() ?? Infinity) < SOON_MS ? 0 : this.#typing.msToPause(performance.now());
   }
 
   /**
@@ -406,6 +440,8 @@ export class Attempt extends EventTarget {
     this.record.submitted = submitted;
     await this.keep();
     this.changed();
+    // The screen has now given its last words. They must be in the outbox before the sender takes it for empty, and ends.
+    await this.written;
   }
 
   /**

@@ -8,6 +8,7 @@ import { isDeliveryAwaited } from "./merge.js";
 import { BATCH_MAX, batch, change, nextSeq, refusedAll, settle } from "./outbox.js";
 import { isByTime, isUndone } from "./reopening.js";
 import { isElsewhere, isMissed, tokenOf } from "./stay.js";
+import { HOLD_MAX_MS } from "./typing.js";
 
 /**
  * @typedef {import("./attempt.js").Attempt} Attempt
@@ -103,11 +104,27 @@ export class Sender {
 
   /** @param {number} tries */
   async #step(tries) {
+    if (tries === 0 && this.#isHeld) await this.#awaitPause();
+    if (this.isStopped) return undefined;
     if (this.#attempt.rows.length > 0) return this.#sendBatch();
     if (this.#isHandingIn) return this.#handIn();
     if (this.#attempt.hasOlderToken) return this.#renewToken();
     if (!(await this.#rest(tries))) await this.#refresh();
     return undefined;
+  }
+
+  /** Whether all that waits is a text that is still being typed. */
+  get #isHeld() {
+    return this.#attempt.rows.length === 1 && this.#attempt.msToPause > 0;
+  }
+
+  /** Waits for a pause in the typing, and at most `HOLD_MAX_MS`. */
+  async #awaitPause() {
+    const until = performance.now() + HOLD_MAX_MS;
+    while (this.#isHeld && performance.now() < until) {
+      await this.#sleep(Math.min(this.#attempt.msToPause, until - performance.now()), () => true);
+    }
+    await this.#attempt.written;
   }
 
   /**

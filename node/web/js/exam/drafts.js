@@ -1,6 +1,5 @@
-// What stands in the fields of questions and is no answer: a text that is too long, a number that could be two, and what somebody is
-// typing just now, in case the battery ends. It is kept beside the answers, so that the candidate finds it again at the same question,
-// also after a reload, and is told of it before handing in.
+// What stands in the fields of questions and is no answer: a text that is too long, or a number that could be two. It is kept beside the
+// answers, so that the candidate finds it again at the same question, also after a reload, and is told of it before handing in.
 
 /**
  * @import {Draft} from "../question/ask.js"
@@ -19,7 +18,8 @@ export function isAnsweredSince({ answers }, item, stay) {
 }
 
 /**
- * What stands in the fields of an item; null where all of it is given. What was being typed counts until something is answered.
+ * What stands in the fields of an item; null where all of it is given. What a page of 0.8.0 kept of its typing counts until
+ * something is answered.
  * @param {Pick<PlayedAttempt, "record" | "answers">} attempt
  * @param {number} item
  * @returns {Draft | null}
@@ -28,14 +28,6 @@ export function draftOf({ record, answers }, item) {
   const draft = record.drafts?.[item];
   return draft && (draft.after ?? seqOf(answers, item)) === seqOf(answers, item) ? draft : null;
 }
-
-/**
- * Marks what somebody is typing, which would be an answer in a moment.
- * @param {Pick<PlayedAttempt, "answers">} attempt
- * @param {number} item
- * @param {Draft | null} draft
- */
-export const typing = ({ answers }, item, draft) => draft && { ...draft, after: seqOf(answers, item) };
 
 /**
  * @param {PlayedAttempt["answers"]} answers

@@ -1,9 +1,10 @@
 // One question at a time, with the buttons, sections and palette around it.
+import { safety } from "../attempt/palette.js";
 import { announce, button, focusHeading, h, setText, show } from "../dom.js";
 import { isSame } from "../question/response.js";
 import { confirmDialog } from "./confirm_dialog.js";
 import { controls } from "./controls.js";
-import { draftOf, keepDraft, typing } from "./drafts.js";
+import { draftOf, keepDraft } from "./drafts.js";
 import { scrollToStart } from "./edges.js";
 import { giveLast, noteLast } from "./last_changes.js";
 import { nextPlace } from "./next_place.js";
@@ -23,8 +24,8 @@ import { draftWords, missingWords } from "./words.js";
  * @import {ItemResponse} from "../question/response.js"
  */
 
-/** What somebody is typing is on the disk after so long. */
-const TYPED_MS = 1_000;
+/** What stands in a field and is no answer is on the disk after so long. */
+const DRAFT_MS = 1_000;
 
 /**
  * Boxes and lists tell what was chosen a moment later, by their change: until then nothing new is said of them.
@@ -61,8 +62,10 @@ class ExamScreen {
   visit = { item: 0, pending: 0 };
   /** @type {{response: ItemResponse | null, marked: boolean}} what is shown */
   current = { response: null, marked: false };
-  /** When what is being typed was kept last. */
-  typedAt = 0;
+  /** When the draft was kept last. */
+  draftedAt = 0;
+  /** Whether the field has keys to give that were pressed before the attempt froze. */
+  hasNewKeys = false;
   /** @type {boolean | null} */
   wasFrozen = null;
 
@@ -94,8 +97,7 @@ class ExamScreen {
     this.dialog.element.addEventListener("close", () => {
       if (this.view?.draft) /** @type {HTMLElement | null} */ (this.question.querySelector("[aria-invalid=true]"))?.focus();
     });
-    // A field may hold what is no answer, and so tells of nothing given.
-    this.question = h("div", { input: (/** @type {Event} */ event) => isTyped(event) && this.#updateQuestion() });
+    this.question = h("div", { input: (/** @type {Event} */ event) => this.#typed(event), focusout: () => this.attempt.endTyping?.() });
     player.kinds?.watchTexts(this.question, () => this.#now(this.view?.unsaved), (taken) => this.#take(taken));
     this.marked = h("p", { class: "marked" }, player.say("marked"));
     // Pressing it takes no focus from a text: what is said of that would change, and move the button away from under the pointer.
@@ -141,6 +143,16 @@ class ExamScreen {
     this.overview.close();
     this.update();
     this.#toStart();
+  }
+
+  /**
+   * A field gives nothing for a key that it still collects, or that makes no answer. What is said of the answer changes all the same.
+   * @param {Event} event
+   */
+  #typed(event) {
+    if (!isTyped(event)) return;
+    if (/** @type {Element} */ (event.target).matches("[data-text]")) this.attempt.noteKey?.();
+    this.update();
   }
 
   #toStart() {
@@ -238,6 +250,7 @@ class ExamScreen {
   /** Keeps what was typed just now, also where the page ends with this. */
   leave() {
     this.view?.flush();
+    this.attempt.endTyping?.();
     if (!this.view || this.attempt.isFrozen) return;
     const { item } = this.visit;
     const { draft } = this.view;
@@ -257,13 +270,12 @@ class ExamScreen {
     noteLast(this.attempt, { given: [...this.unwritten], drafts: [...this.undrafted] });
   }
 
-  /** Keeps on the disk what somebody is typing, now and then. */
-  async #keepTyped() {
+  /** Keeps the draft on the disk, now and then. */
+  async #keepDraft() {
     const now = performance.now();
-    if (!this.view || this.attempt.isFrozen || now - this.typedAt < TYPED_MS) return;
-    this.typedAt = now;
-    const { draft, unsaved } = this.view;
-    await keepDraft(this.attempt, this.visit.item, draft ?? typing(this.attempt, this.visit.item, unsaved));
+    if (!this.view || this.attempt.isFrozen || now - this.draftedAt < DRAFT_MS) return;
+    this.draftedAt = now;
+    await keepDraft(this.attempt, this.visit.item, this.view.draft);
   }
 
   /**
@@ -272,16 +284,19 @@ class ExamScreen {
    */
   async #respond({ response = this.current.response, marked = this.current.marked }) {
     const next = { response, marked };
-    if (isSame(next.response, this.current.response) && next.marked === this.current.marked) return void this.#updateQuestion();
-    // The time ran out a moment ago: what is shown is what counts.
-    if (this.attempt.isFrozen) return void this.view?.redraw(this.current.response);
-    const { visit } = this;
+    if (isSame(next.response, this.current.response) && next.marked === this.current.marked) return void this.update();
+    const { visit, attempt } = this;
+    const isAfterEnd = attempt.isFrozen;
+    // The exam ended a moment ago. Words that were typed before that are sent, and any other change is taken back.
+    if (isAfterEnd && !this.hasNewKeys) return void this.view?.redraw(this.current.response);
+    this.hasNewKeys = false;
     this.current = next;
     visit.pending += 1;
     this.unwritten.set(visit.item, next);
-    this.#updateQuestion();
+    this.update();
     try {
-      await this.attempt.respond(visit.item, next.response, next.marked);
+      if (isAfterEnd) await attempt.respondAfterEnd?.(visit.item, next.response, next.marked);
+      else await attempt.respond(visit.item, next.response, next.marked);
       if (this.unwritten.get(visit.item) === next) this.unwritten.delete(visit.item);
       this.#note();
     } catch {
@@ -296,21 +311,36 @@ class ExamScreen {
   update() {
     this.#updateQuestion();
     this.sections.update(this.position);
-    this.overview.update(this.seen, this.position);
+    this.overview.update(this.seen, this.position, this.#answers());
     this.player.showTrouble(this.alert);
+  }
+
+  /** Whether the question shows something newer than the attempt's answer, so that nothing known of that answer is true of it. */
+  get #isAhead() {
+    return Boolean(this.view?.hasNewKeys) || !isSame(this.current.response, this.attempt.answers.get(this.visit.item)?.response);
+  }
+
+  /** The attempt's answers, where nobody is said to hold one that has changed since. */
+  #answers() {
+    const { attempt: { answers }, visit: { item } } = this;
+    const answer = answers.get(item);
+    return answer && this.#isAhead ? new Map(answers).set(item, { ...answer, held: null, problem: null }) : answers;
   }
 
   #updateQuestion() {
     const { visit, attempt } = this;
     const taken = takenFrom(attempt, visit.item);
-    if (visit.pending > 0) {
-      this.saved.saving();
-    } else {
+    if (!attempt.isFrozen) this.hasNewKeys = Boolean(this.view?.hasNewKeys);
+    if (visit.pending === 0) {
       const held = this.#held();
       if (!isSame(held.response, this.current.response)) this.view?.set(held.response);
       this.current = held;
-      this.saved.update(attempt.answers.get(visit.item), { isDraft: Boolean(this.view?.draft), taken });
     }
+    const [answer, isDraft] = [attempt.answers.get(visit.item), Boolean(this.view?.draft)];
+    // Between two keys the line would otherwise change twice a second.
+    const isHeldBack = Boolean(attempt.msToPause) && safety(answer) === "device";
+    if (visit.pending > 0 || (!isDraft && (this.#isAhead || isHeldBack))) this.saved.saving();
+    else this.saved.update(answer, { isDraft, taken });
     setText(this.missing, missingWords(this.player, /** @type {Item} */ (this.items.get(visit.item)), this.current.response));
     this.marked.hidden = !this.current.marked;
     this.undo.hidden = attempt.isFrozen || !taken;
@@ -333,7 +363,8 @@ class ExamScreen {
 
   tick() {
     this.view?.changes.tell();
-    this.#keepTyped().catch((error) => this.player.fault(error));
+    this.#keepDraft().catch((error) => this.player.fault(error));
+    if (this.saved.isSaving) this.#updateQuestion();
     this.#freeze();
     this.saved.tick();
   }

@@ -48,14 +48,15 @@ export class Overview {
    * Shows what is held now.
    * @param {Set<number>} seen
    * @param {number} position
+   * @param {Map<number, import("../attempt/palette.js").HeldAnswer>} answers
    */
-  update(seen, position) {
-    const { say, attempt } = this.player;
-    const all = counts(this.items, attempt.answers, seen);
-    this.palette.update(seen, position);
+  update(seen, position, answers) {
+    const { say } = this.player;
+    const all = counts(this.items, answers, seen);
+    this.palette.update(seen, position, answers);
     this.legend.update(all);
     setText(this.fold, say("allQuestions", { answered: answeredOf(all), count: this.items.length }));
-    const sum = safetyCounts(attempt.answers.values());
+    const sum = safetyCounts(answers.values());
     setText(this.sum, sumWords(say, sum));
     this.sum.dataset.device = String(sum.waiting);
   }

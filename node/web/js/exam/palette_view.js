@@ -78,9 +78,9 @@ export class PaletteView {
    * Shows what is held now; `current` is the place that is shown, if one is.
    * @param {Set<number>} seen
    * @param {number} [current]
+   * @param {Map<number, HeldAnswer>} [answers]
    */
-  update(seen, current) {
-    const { answers } = this.player.attempt;
+  update(seen, current, answers = this.player.attempt.answers) {
     this.buttons.forEach((button, position) => {
       this.#show(button, position, seen.has(this.places[position].item), answers);
       if (position === current) button.setAttribute("aria-current", "true");

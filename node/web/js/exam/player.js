@@ -38,6 +38,10 @@
  * @property {() => Promise<unknown>} keep keeps the record
  * @property {(item: number, response: ItemResponse | null, marked: boolean) => Promise<unknown>} respond resolves once it
  *   is on disk
+ * @property {PlayedAttempt["respond"]} [respondAfterEnd] the same, for words that were typed before it froze
+ * @property {() => void} [noteKey] a key was pressed in a text
+ * @property {() => void} [endTyping] the text was left
+ * @property {number} [msToPause] above 0 while a text waits for more keys before it is sent
  * @property {() => number | null} remaining milliseconds left; null while nobody knows
  * @property {() => Promise<unknown>} submit throws the Problem for which it was not taken
  * @property {any} [refusal] the Problem for which it was opened again after it was handed in

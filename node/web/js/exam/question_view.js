@@ -152,6 +152,11 @@ export class QuestionView {
     return this.field.unsaved?.() ?? this.draft;
   }
 
+  /** Whether the field has keys that it has not given yet, and will give in a moment. */
+  get hasNewKeys() {
+    return JSON.stringify(this.unsaved) !== JSON.stringify(this.draft);
+  }
+
   /** @param {Draft} draft */
   restore(draft) {
     this.field.restore?.(draft);

@@ -27,7 +27,11 @@ export class SavedLine {
     setText(this.voice, "");
   }
 
-  /** Something was given; it is not on the disk yet. */
+  get isSaving() {
+    return this.#state === "saving";
+  }
+
+  /** Something was typed or given, and is not on the disk yet or waits for more keys. */
   saving() {
     this.#isNews = true;
     setText(this.voice, "");

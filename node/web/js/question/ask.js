@@ -14,8 +14,8 @@
  * @typedef {(response: ItemResponse | null) => void} Give
  *
  * What stands in a field and cannot be kept as an answer: a text as it was typed, or what parts have. A part may have a response
- * that does not fit beside the others. `after`: it was being typed, and would have been the answer
- * after the one with this seq.
+ * that does not fit beside the others. `after` is only in what a page of 0.8.0 stored: it was being typed, and would have been
+ * the answer after the one with this seq.
  * @typedef {{typed?: string, response?: ItemResponse | null, parts?: Record<string, Draft>, after?: number}} Draft
  *
  * What can be offered: an option, or a place of a picture.

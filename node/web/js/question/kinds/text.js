@@ -1,15 +1,13 @@
-// A text: kept half a second after the last key, when the field is left, and now and then while somebody types on. What stands in
+// A text: given at most half a second after each key, and when the field is left. What stands in
 // the field is the candidate's: nothing is ever taken out of it. While it is too long, the last text that fitted is what is kept.
 //
 // Known gap: an essay is saved as a whole each time its writer pauses, so essays fill a log much faster than choices.
+import { SOON_MS } from "../../attempt/typing.js";
 import { h, setText } from "../../dom.js";
 import { charsOf, excess, plainText, text } from "./responses.js";
 
-const PAUSE_MS = 500;
-/** Somebody who never rests is saved all the same. */
-const PAUSE_MAX_MS = 5_000;
-/** So near to the end every key is saved at once. */
-const SOON_MS = 5_000;
+/** The keys of this time are given together, so that the disk keeps up. */
+const GIVE_MS = 500;
 /** From here on a screen reader is told of what is left. */
 const FEW = [50, 10, 0];
 /** Within a line of text it is not shown before. */
@@ -26,7 +24,6 @@ export function textField(ask) {
   const isLong = lines > 1;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
-  let since = 0;
   /** What is given next: the last text that fitted. */
   let fitting = "";
   /** Characters that are left; below zero there are too many. */
@@ -58,10 +55,7 @@ export function textField(ask) {
     // What fitted a moment ago is the last that did.
     if (left < 0) return flush();
     fitting = plain;
-    if (timer === undefined) since = performance.now();
-    clearTimeout(timer);
-    const isEnding = (remaining() ?? Infinity) < SOON_MS;
-    timer = setTimeout(flush, isEnding || performance.now() - since > PAUSE_MAX_MS ? 0 : PAUSE_MS);
+    timer ??= setTimeout(flush, (remaining() ?? Infinity) < SOON_MS ? 0 : GIVE_MS);
     return undefined;
   }
 

@@ -84,7 +84,7 @@ function offers(seat, detail) {
       isOpen(seat) && seat.state !== "asks" && button(t("allow.open"), () => allowAhead(seat)),
       correctButton(seat),
       button(t("code.open"), () => giveCode(seat)),
-      isOpen(seat) && button(t("hand-in.open"), () => handIn(seat, () => detail.answered)),
+      isOpen(seat) && button(t("hand-in.open"), () => handIn(seat, detail)),
       seat.state === "handed-in" && !seat.closed && button(t("reopen.open"), () => reopen(seat)),
       hasBegun && !hall.is_test && fileButton(t("file.open"), bringAnswers))),
     h("section.block", {}, h("h2", {}, t("incident.title"), " ", h("span.plain.quiet", {}, t("incident.hint"))), h("div.buttons.even", {}, incidentButtons(seat))),

@@ -7,7 +7,7 @@ import { latinDigits } from "./texts.js";
  * @typedef {{ candidate: number, name: string, roll: string, seat: string, needs: string[], medium: string, electives: string[], corrected: boolean,
  *   exam: number, sitting: number, state: string, since: number | null, unsent: number, present: boolean | null, marked: number | null,
  *   unchecked: string | null, noted: boolean, done: boolean, deadline: number | null, silent_ms: number, time: Time, extendable: boolean,
- *   closed: boolean, signs: Signs }} Seat
+ *   closed: boolean, late: number, set_aside: number, signs: Signs }} Seat
  * @typedef {{ waiting?: number[], unlocked?: { device: number, allowed: boolean }, shared?: { what: string, with: number, noted: boolean },
  *   left?: [number, number] }} Signs
  * @typedef {{ id: number, title: string, opens: number, closes: number, duration_ms: number, today: boolean, paper: string, state: string,

@@ -47,19 +47,23 @@ export const giveCode = (seat) => recognise(seat, t("code.compare"), t("code.yes
   }));
 });
 
-/** @param {Seat} seat */
-function unsentNote({ state, since, unsent }) {
+/** A page that lost its connection counts as silent only after 25 s, and sent its last words up to 5 s before. */
+const WRITING_MS = 35_000;
+
+/** @param {Seat} seat @param {import("./hall.js").Detail} detail */
+function unsentNote({ state, since, unsent }, { last_answer: last }) {
   if (unsent > 0) return h("b.bad", {}, t("state.unsent", { n: unsent }));
   if (since) return h("b.bad", {}, t("hand-in.silent"));
+  if (last && now() - last < WRITING_MS) return h("b.bad", {}, t("hand-in.writing"));
   return state === "sitting" && h("p", {}, t("hand-in.none-unsent"));
 }
 
-/** @param {Seat} seat @param {() => number} answered */
-export const handIn = (seat, answered) => show(() => ({
+/** @param {Seat} seat @param {import("./hall.js").Detail} detail */
+export const handIn = (seat, detail) => show(() => ({
   title: t("hand-in.title", seat),
-  body: [h("p.note", {}, h("b", {}, t("hand-in.count", { n: answered() })), " ", t("hand-in.final")),
+  body: [h("p.note", {}, h("b", {}, t("hand-in.count", { n: detail.answered })), " ", t("hand-in.final")),
     hall.servers.some((server) => !server.answers) && h("b.bad", {}, t("hand-in.alone")),
-    unsentNote(seatOf(seat) ?? seat)],
+    unsentNote(seatOf(seat) ?? seat, detail)],
   confirm: t("hand-in.yes"),
   async act() {
     const { reference, at } = await call("hand-in", keyOf(seat));

@@ -84,11 +84,19 @@ export function sharing({ signs: { shared } }) {
   const other = shared && hall.seats.find((one) => one.candidate === shared.with);
   return { other: other ? labelOf(other) : shared?.with };
 }
+/** How many answers of somebody who has handed in are kept, and do not count by themselves. @param {Seat} seat */
+export const uncountedOf = (seat) => (seat.state === "handed-in" && (seat.late || seat.set_aside)) || 0;
 /** @param {Seat} seat */
-export const stateOf = (seat, look = lookOf(seat)) =>
-  t(`state.${look}`, { ...amountOf(seat), ...closeOf(seat), ...sharing(seat) });
+export function stateOf(seat, look = lookOf(seat)) {
+  if (look === "handed-in" && uncountedOf(seat)) return t(seat.late ? "state.late" : "state.set-aside", { n: uncountedOf(seat) });
+  return t(`state.${look}`, { ...amountOf(seat), ...closeOf(seat), ...sharing(seat) });
+}
 /** @param {Seat} seat */
-export const adviceOf = (seat, look = lookOf(seat)) => t(`advice.${look}`, closeOf(seat));
+export function adviceOf(seat, look = lookOf(seat)) {
+  if (look !== "handed-in" || !uncountedOf(seat)) return t(`advice.${look}`, closeOf(seat));
+  if (seat.late) return t(hall.is_test ? "advice.late.test" : "advice.late");
+  return t(seat.closed ? "advice.set-aside.closed" : "advice.set-aside");
+}
 /** @param {number} id */
 export const examName = (id) => `${clock(examOf(id)?.opens ?? 0)} ${examOf(id)?.title ?? ""}`;
 /** Says which sitting is meant, where the hall has several. @param {Seat} seat */
@@ -114,7 +122,7 @@ export const hintOf = ({ signs }) => `${signs.unlocked?.allowed ? HINTS.allowed 
 /** @param {Seat} seat */
 export function square(seat) {
   const length = t("minutes", amountOf(seat));
-  const signs = { silent: length, "signing-in": length, asks: t("asks"), unsent: `${seat.unsent} ↑`, unreceived: "↑", "handed-in": "✓", absent: "✕", expected: "–", present: "…", ready: "○" };
+  const signs = { silent: length, "signing-in": length, asks: t("asks"), unsent: `${seat.unsent} ↑`, unreceived: "↑", "handed-in": uncountedOf(seat) ? "✓ !" : "✓", absent: "✕", expected: "–", present: "…", ready: "○" };
   const look = lookOf(seat);
   const ofComputer = { "no-lock": t("asks"), unlocked: "!", "shared-computer": "=", "shared-stick": "=", sitting: hintOf(seat) };
   const sign = Reflect.get({ ...signs, ...ofComputer, closing: "!", "not-begun": "!", reported: "!", unchecked: "?" }, look);

@@ -6,7 +6,7 @@ import { hall, isOpen, isStale, isToday, now, pathOf, rollOf, roomExams, rowOf, 
 import { incidentForSeveral } from "./incidents.js";
 import { waiveAllButton } from "./lock.js";
 import { moreTime } from "./more_time.js";
-import { HINTS, action, button, examName, fact, hintOf, lookOf, mark, searchField, square, stateOf, timer, whichExam } from "./parts.js";
+import { HINTS, action, button, examName, fact, hintOf, lookOf, mark, searchField, square, stateOf, timer, uncountedOf, whichExam } from "./parts.js";
 import { clock, t } from "./texts.js";
 import { countOf, troubles } from "./troubles.js";
 import { wrongRoom } from "./wrong_room.js";
@@ -60,10 +60,11 @@ function headline(all) {
 
 function facts() {
   const count = (/** @type {(seat: Seat) => unknown} */ isSo) => hall.seats.filter(isSo).length;
-  const { state, opens = 0 } = roomExams().find((exam) => exam.state !== "open") ?? roomExams()[0] ?? {};
+  const { state, opens = 0 } = roomExams().find((exam) => !["open", "closed"].includes(exam.state))
+    ?? roomExams().find((exam) => exam.state === "open") ?? roomExams()[0] ?? {};
   const ready = count((seat) => seat.state === "ready");
   return h("dl.facts", {},
-    state && fact(t("paper"), t(`paper.${state}`), state === "open" || (state === "sealed" && now() < opens) ? "good" : "warn"),
+    state && fact(t("paper"), t(`paper.${state}`), state === "open" || state === "closed" || (state === "sealed" && now() < opens) ? "good" : "warn"),
     fact(t("marked-present"), t("of", { n: count((seat) => seat.present), all: hall.seats.length })),
     (ready > 0 || !hasBegun()) && fact(t("state.ready"), ready),
     hasBegun() && fact(t("state.sitting"), count(isOpen)),
@@ -86,10 +87,15 @@ function nextSteps() {
   if (!isToday()) return [];
   const short = hall.seats.filter((seat) => isOpen(seat) && seat.silent_ms > seat.time.lost_ms);
   const unmarked = hall.seats.filter((seat) => seat.present === null).length;
-  const ahead = roomExams().filter(({ id }) => !seatsOf(id).some((seat) => seat.state === "handed-in"));
+  const uncounted = hall.seats.filter(uncountedOf);
+  const closed = roomExams().filter(({ state }) => state === "closed");
+  const ahead = roomExams().filter(({ id, state }) => state !== "closed" && !seatsOf(id).some((seat) => seat.state === "handed-in"));
   const unreported = ahead.filter(({ ready }) => !ready);
   const isOver = hall.room.every((id) => seatsOf(id).some((seat) => seat.deadline)) && !hall.seats.some(isOpen);
   return [
+    ...closed.map(({ id }) => h("p", {}, hall.room.length > 1 && `${examName(id)}: `, t("paper.closed.advice"))),
+    uncounted.length > 0 && h("p", {}, t("next.uncounted", { n: uncounted.length })),
+    uncounted.length > 0 && h("div.row", {}, uncounted.slice(0, LISTED_MAX).map(seatLink)),
     waiveAllButton(hall.seats),
     ...drafts().map(({ path, name }) => h("a.button", { href: `#report/${path}` }, t("next.draft", { name }))),
     short.length > 0 && h("p", {}, t("next.lost", { n: short.length })),

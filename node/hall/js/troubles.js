@@ -40,7 +40,7 @@ function silentGroups() {
  * @returns {Trouble[]}
  */
 function ofPaper({ id, state, opens, closes }) {
-  if (state === "open" || now() > closes || (state === "sealed" && now() < opens && !hall.cut)) return [];
+  if (state === "open" || state === "closed" || now() > closes || (state === "sealed" && now() < opens && !hall.cut)) return [];
   const href = state === "stopped" ? undefined : "#no-line";
   const exam = hall.room.length > 1 ? examName(id) : "";
   return [{ title: t("paper"), exam, what: t(`paper.${state}`), advice: t(`paper.${state}.advice`), tone: now() < opens ? "warn" : "bad", href, seats: [] }];

@@ -23,6 +23,7 @@ use protocol::{
     roster::Candidate,
     site::SiteInfo,
     sitting::Sitting,
+    time::Instant,
     zone::Zone,
 };
 
@@ -243,6 +244,14 @@ impl Catalogue {
         self.sittings
             .get(&sitting)
             .is_some_and(|one| self.closed.contains(&(sitting, one.order_secret)))
+    }
+
+    /// Returns whether `sitting` took place and is over for good: its exam is closed, or it is a test whose paper was
+    /// withdrawn after it opened. That is how the closing of a test begins, so [`Self::stopped`] has a reason too.
+    pub fn has_ended(&self, sitting: &Sitting, now: Instant) -> bool {
+        let is_test = sitting.exam().is_some_and(|exam| self.test(exam).is_some());
+        let is_ended_test = is_test && self.withdrawn.contains_key(&sitting.paper) && sitting.opens <= now;
+        self.amendment(sitting.id).cancelled.is_none() && (self.is_closed(sitting.id) || is_ended_test)
     }
 
     /// Returns the board's amendment of `sitting`, which is empty if there is none.

@@ -211,8 +211,8 @@ pub struct Arrivals {
     /// Records that were made before the closing and delivered after it, by district. An exception for the district
     /// admits them.
     pub districts: Vec<DistrictArrival>,
-    /// Attempts with records made after the closing, when the key could be read. Only an exception for the candidate
-    /// admits them.
+    /// Attempts with records that a node made after the closing. The answers may have been given earlier, on a device
+    /// without a connection. Only an exception for the candidate admits them.
     pub attempts: Vec<AttemptArrival>,
     /// The candidates whose sheets omit answers that were saved after the end.
     pub late: Vec<CandidateId>,
@@ -230,7 +230,7 @@ pub struct DistrictArrival {
     pub answers: u64,
 }
 
-/// One attempt that went on after the closing.
+/// One attempt with records that a node made after the closing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AttemptArrival {

@@ -73,6 +73,12 @@ impl Answers {
         })
     }
 
+    /// Returns the number of items whose highest-ranking answer was late.
+    pub fn late_count(&self) -> usize {
+        let origins = self.items.iter().map(|(_, answer)| answer.origin as usize);
+        origins.filter(|origin| self.origins[*origin].late).count()
+    }
+
     pub(super) fn greatest_seq(&self) -> Option<ResponseSeq> {
         self.items.iter().map(|(_, answer)| answer.seq).max()
     }

@@ -5,7 +5,7 @@ use std::{net::Ipv4Addr, time::Duration};
 use axum::response::IntoResponse;
 use protocol::{
     amendment::{Amendment, BoardTime, SittingAmendment},
-    feed::{Document, Reopening},
+    feed::{Document, Reopening, Withdrawal},
     hall::{Day, EntryId, Hall},
     hash::Hash,
     ids::GrantId,
@@ -13,10 +13,10 @@ use protocol::{
 };
 use serde_json::{Value, json};
 
-use super::node::{HOUR_MS, KEY, Node, OPENS, token_of};
+use super::node::{HOUR_MS, KEY, Node, OPENS, paper, token_of};
 use crate::{
     attempts::{amended, ordered},
-    service::{Caller, Error, ExtendForm, ReopenForm},
+    service::{Caller, Error, ExtendForm, Invigilator, ReopenForm, Service},
 };
 
 async fn handed_in(node: &Node) {
@@ -91,19 +91,51 @@ async fn the_operator_neither_reopens_nor_extends_a_closed_exam() {
     node.stop().await;
 }
 
+async fn invigilator(node: &Node, service: &Service) -> Invigilator {
+    let key = Hash::blake3(b"district");
+    node.receive(Document::TelephoneKey(key));
+    let code = Hall::default().id().code(&key, Day::of(Instant(OPENS)));
+    let form = serde_json::from_value(json!({ "name": "Meera", "code": code })).unwrap();
+    let token = service.sign_in(Ipv4Addr::LOCALHOST.into(), &form, EntryId([2; 6]));
+    service
+        .invigilator(&token.await.unwrap(), EntryId([4; 6]))
+        .unwrap()
+}
+
+#[tokio::test]
+async fn the_hall_page_tells_a_closing_from_a_withdrawal_and_counts_late_answers() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(&directory).await;
+    let service = node.service(directory.path());
+    let token = token_of(&node.start_at(77).await);
+    let who = invigilator(&node, &service).await;
+    let shown = || {
+        let view = serde_json::to_value(service.hall_view(&who, None, "")).unwrap();
+        json!([view["exams"][0]["state"], view["seats"][0]["late"]])
+    };
+    let save = |seq: u32| json!({ "responses": [{ "item": 1, "seq": seq, "response": { "choice": seq } }] });
+    node.post("attempt/responses", &token, &save(1)).await.ok();
+    node.receive(Document::Withdrawal(Withdrawal {
+        paper: paper(),
+        reason: "The test is over.".into(),
+    }));
+    assert_eq!(shown(), json!(["stopped", 0]));
+    node.close_exam();
+    assert_eq!(shown(), json!(["closed", 0]));
+    node.clock.advance(Duration::from_millis(HOUR_MS as u64 + 60_000));
+    node.post("attempt/responses", &token, &save(2)).await.ok();
+    assert_eq!(shown(), json!(["closed", 1]));
+    drop(service);
+    node.stop().await;
+}
+
 #[tokio::test]
 async fn the_hall_page_stops_offering_time_and_is_told_why() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::open(&directory).await;
-    let (service, key) = (node.service(directory.path()), Hash::blake3(b"district"));
-    node.receive(Document::TelephoneKey(key));
+    let service = node.service(directory.path());
     node.start_at(77).await;
-    let code = Hall::default().id().code(&key, Day::of(Instant(OPENS)));
-    let form = serde_json::from_value(json!({ "name": "Meera", "code": code })).unwrap();
-    let token = service.sign_in(Ipv4Addr::LOCALHOST.into(), &form, EntryId([2; 6]));
-    let who = service
-        .invigilator(&token.await.unwrap(), EntryId([4; 6]))
-        .unwrap();
+    let who = invigilator(&node, &service).await;
     let offered = || {
         let view = serde_json::to_value(service.hall_view(&who, None, "")).unwrap();
         json!([view["seats"][0]["extendable"], view["seats"][0]["closed"]])

@@ -62,6 +62,8 @@ pub(super) struct SeatView {
     since: Option<Instant>,
     /// The number of unsent answers that the candidate's computer last reported.
     unsent: u16,
+    #[serde(flatten)]
+    uncounted: Uncounted,
     present: Option<bool>,
     /// When `present` was recorded.
     marked: Option<Instant>,
@@ -83,6 +85,26 @@ pub(super) struct SeatView {
     extendable: bool,
     /// Whether the board has closed the exam.
     pub(super) closed: bool,
+}
+
+/// The numbers of a candidate's answers that are stored, and do not count by themselves.
+#[derive(Debug, Clone, Default, Hash, Serialize)]
+struct Uncounted {
+    /// Answers that arrived after the time. The board or the examiner decides, and a node never learns the decision.
+    late: usize,
+    /// Answers that arrived after a person's hand-in. They can count only once the attempt is reopened.
+    set_aside: usize,
+}
+
+impl Uncounted {
+    fn new(state: &AttemptState) -> Self {
+        let late = state.answers.late_count();
+        if late > 0 && is_closed_by_person(&state.merged) {
+            let set_aside = state.unpack().set_aside().after.len();
+            return Self { late: 0, set_aside };
+        }
+        Self { late, set_aside: 0 }
+    }
 }
 
 /// Flags that summarise the invigilator's entries about a candidate.
@@ -277,6 +299,7 @@ impl<'a> Exam<'a> {
         if let Some(slot) = slot(sitting.id) {
             slot.with_presence(|state, presence| {
                 self.after_the_start(&mut view, state, presence);
+                view.uncounted = Uncounted::new(state);
                 view.signs.read(state, presence, self.now);
                 if state.merged.started.is_some() {
                     view.time = TimeParts::of(sitting, board, extra_permille, Some(&state.merged));
@@ -343,10 +366,9 @@ impl<'a> Exam<'a> {
             // the page is alive.
             last = state.last_answer().map_or(last, |answer| answer.max(last));
         }
-        let is_on = self
-            .catalogue
-            .stopped(&self.catalogue.sittings[&view.sitting])
-            .is_none();
+        let sitting = &self.catalogue.sittings[&view.sitting];
+        let is_on = self.catalogue.stopped(sitting).is_none();
+        let is_held = is_on || self.catalogue.has_ended(sitting, self.now);
         let is_silent =
             is_on && (heard.is_some() || self.is_settled) && self.now.since_ms(last) > SILENT_AFTER_MS;
         (view.deadline, view.extendable) = (Some(deadline), !view.closed && !is_closed_by_person(merged));
@@ -371,7 +393,7 @@ impl<'a> Exam<'a> {
             (was_silent || view.unsent > 0) && !since_the_end(|act| *act == Act::ComputerChecked)
         };
         view.state = match merged.submission().map(|one| (one.submission.by, one.at)) {
-            Some((SubmittedBy::Deadline, at)) if is_on && may_hold_answers(at) => {
+            Some((SubmittedBy::Deadline, at)) if is_held && may_hold_answers(at) => {
                 view.since = Some(if is_recorded { deadline } else { last.min(deadline) });
                 SeatState::Unreceived
             }

@@ -78,7 +78,7 @@ struct ExamView {
     paper: String,
     /// The codes of the paper's languages; empty if the centre has not sent them.
     languages: Vec<String>,
-    /// The paper's state: `stopped` (withdrawn or cancelled), `missing`, `sealed` or `open`.
+    /// The paper's state: `closed`, `stopped` (withdrawn or cancelled), `missing`, `sealed` or `open`.
     state: &'static str,
     /// When the hall was reported ready, if it was.
     ready: Option<Instant>,
@@ -282,6 +282,7 @@ impl Service {
                 .cloned()
                 .unwrap_or_default(),
             state: match catalogue.stopped(sitting) {
+                _ if catalogue.has_ended(sitting, self.deps.time.now()) => "closed",
                 Some(_) => "stopped",
                 None if !is_here => "missing",
                 None if catalogue.releases.contains_key(&sitting.paper) => "open",

@@ -230,7 +230,7 @@ pub(super) fn arrivals(exam: &str, arrivals: &Arrivals) -> String {
 
 fn attempt(one: &AttemptArrival) -> String {
     format!(
-        "candidate {} in sitting {}, {}: {}{} answers in time and {} late ones until {}, when the key could be read",
+        "candidate {} in sitting {}, {}: {}{} answers in time and {} late ones reached an exam server after the closing, until {}",
         one.candidate,
         one.sitting,
         one.district,

@@ -11,6 +11,14 @@ if (upload) enhanceSettling(upload);
 document.querySelectorAll("[data-load]").forEach(loadPart);
 if (document.getElementById("clock")) stayLive();
 
+// Without a font for mathematics, Chromium leaves the root sign out, and √x looks like x. Then formulas.css draws it.
+if (document.querySelector("msqrt, mroot")) {
+  const [math, root, nothing] = ["math", "msqrt", "mspace"].map((tag) => document.createElementNS("http://www.w3.org/1998/Math/MathML", tag));
+  document.body.appendChild(math).appendChild(root).append(nothing);
+  document.documentElement.classList.toggle("drawn-roots", root.getBoundingClientRect().width === 0);
+  math.remove();
+}
+
 // The local system prints such links. What follows the # reaches no server and no log.
 const session = new URLSearchParams(location.hash.slice(1)).get("session");
 if (session) {

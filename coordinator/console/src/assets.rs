@@ -14,6 +14,7 @@ pub(crate) async fn console(Path(name): Path<String>) -> Result<impl IntoRespons
             concat!(
                 include_str!("../assets/base.css"),
                 include_str!("../assets/pages.css"),
+                include_str!("../assets/formulas.css"),
                 include_str!("../assets/report.css"),
                 include_str!("../assets/settle.css"),
                 include_str!("../assets/banks.css"),

@@ -363,6 +363,10 @@ pub struct MyQuestion {
     /// The explanation as plain text, by language. Only a test has one. Omitted if empty.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub explanation: BTreeMap<String, String>,
+    /// The explanation in each language in which it has formulas, powers or code, in the form of a question's `body`.
+    /// Omitted if empty.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub explanation_body: protocol::paper::Flow,
 }
 
 /// A question's key and marks in an earlier publication.

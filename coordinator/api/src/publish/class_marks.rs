@@ -103,6 +103,13 @@ pub struct QuestionExplanation {
     pub question: String,
     /// The explanation as plain text, by language.
     pub text: std::collections::BTreeMap<String, String>,
+    /// The explanation in each language in which it has formulas, powers or code, in the form of a question's `body`.
+    #[serde(default)]
+    #[cfg_attr(
+        test,
+        schemars(with = "std::collections::BTreeMap<String, Vec<serde_json::Value>>")
+    )]
+    pub body: protocol::paper::Flow,
     /// Whether the question's key was corrected, or the question cancelled. No candidate then sees the explanation.
     pub is_outdated: bool,
 }

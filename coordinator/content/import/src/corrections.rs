@@ -10,7 +10,7 @@ mod cell;
 mod columns;
 mod of_drafts;
 mod of_paper;
-mod pieces;
+pub(crate) mod pieces;
 mod same;
 
 use std::collections::{BTreeMap, BTreeSet};

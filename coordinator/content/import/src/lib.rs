@@ -50,6 +50,7 @@ pub use options::Options;
 pub use question::{
     check, draft, drafts,
     drafts::{Drafts, Refusal},
+    explanation,
     keep_order::{KeepOrder, Kept, NotKept, UnknownKeepOrder},
 };
 pub use question_table::{csv, key_correction};

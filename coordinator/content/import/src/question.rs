@@ -4,7 +4,7 @@
 pub mod check;
 pub mod draft;
 pub mod drafts;
-pub(crate) mod explanation;
+pub mod explanation;
 pub(crate) mod keep_order;
 pub(crate) mod limits;
 pub(crate) mod questions;

@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, io::Write};
 use exams::tlog::BoardKey;
 use protocol::{
     ids::{CandidateId, ItemNo},
-    paper::Text,
+    paper::{Flow, Text},
     time::Instant,
 };
 use results::{OutOf, Points, Status, report::OwnTopic};
@@ -24,7 +24,18 @@ const TABLE: &str = "marks";
 const TOPICS: &str = "topics";
 
 /// The explanations of a paper's questions, each by language.
-pub type Explanations = BTreeMap<ItemNo, Text>;
+#[derive(Debug, Default)]
+pub struct Explanations {
+    pub texts: BTreeMap<ItemNo, Text>,
+    /// The content of the explanations that have formulas or the like. It is shown instead of their text.
+    pub bodies: BTreeMap<ItemNo, Flow>,
+}
+
+impl Explanations {
+    pub fn is_empty(&self) -> bool {
+        self.texts.is_empty()
+    }
+}
 
 /// One candidate's marks by topic in each publication, by its number.
 pub type PublishedTopics = BTreeMap<u32, Vec<OwnTopic>>;
@@ -105,6 +116,10 @@ fn explanations_section(publication: u32, paper: &str) -> String {
     format!("explanations.{publication}.{paper}")
 }
 
+fn bodies_section(publication: u32, paper: &str) -> String {
+    format!("explanation-bodies.{publication}.{paper}")
+}
+
 /// Writes the whole marks file. It leaves the ranks out unless `head` shows them.
 pub fn write(
     out: impl Write,
@@ -127,7 +142,10 @@ pub fn write(
     });
     table::write(&mut writer, TOPICS, topics)?;
     for ((publication, paper), explanations) in &published.explanations {
-        writer.json(&explanations_section(*publication, paper), explanations)?;
+        writer.json(&explanations_section(*publication, paper), &explanations.texts)?;
+        if !explanations.bodies.is_empty() {
+            writer.json(&bodies_section(*publication, paper), &explanations.bodies)?;
+        }
     }
     writer.finish(FileName::Exam(exam.into(), ExamFile::Marks), revision, board)
 }
@@ -192,10 +210,16 @@ impl MarksFile {
 
     /// Reads the explanations that fit a publication's key for `paper`. They are empty if this file has none for it.
     pub fn explanations(&self, publication: u32, paper: &str) -> Result<Explanations, Error> {
-        let name = explanations_section(publication, paper);
-        if self.file.section(&name).is_err() {
-            return Ok(Explanations::new());
+        Ok(Explanations {
+            texts: self.by_item(&explanations_section(publication, paper))?,
+            bodies: self.by_item(&bodies_section(publication, paper))?,
+        })
+    }
+
+    fn by_item<T: serde::de::DeserializeOwned>(&self, section: &str) -> Result<BTreeMap<ItemNo, T>, Error> {
+        if self.file.section(section).is_err() {
+            return Ok(BTreeMap::new());
         }
-        self.file.json(&name)
+        self.file.json(section)
     }
 }

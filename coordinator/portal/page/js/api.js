@@ -32,7 +32,7 @@
  * @typedef {"right" | "wrong" | "partial" | "omitted" | "review" | "dropped" | "bonus" | "unmarked"} Verdict
  * @typedef {{
  *   key: KeyView, answers: (ItemResponse | null)[], verdict: Verdict, marks: string, change: {key: KeyView, marks: string} | null,
- *   explanation?: Record<string, string>,
+ *   explanation?: Record<string, string>, explanation_body?: import("../../../../node/web/js/question/paper.js").Flow,
  * }} MyQuestion
  * @typedef {{name: string, titles: Record<string, string>, marks: OutOf, missed: string | null}} MySection
  * @typedef {{publication: number, paper: string, order: Place[], questions: MyQuestion[], marks: OutOf | null, sections: MySection[]}} MySheet

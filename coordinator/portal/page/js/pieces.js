@@ -53,9 +53,16 @@ export const quoted = (text, lang) => text !== "" && h("p", { class: "quoted", d
  * @param {Record<string, string>} texts
  */
 export function quotedIn(language, texts) {
-  const lang = [language, "en", ...Object.keys(texts)].find((each) => texts[each]) ?? language;
+  const lang = languageIn(language, texts);
   return quoted(texts[lang] ?? "", lang);
 }
+
+/**
+ * The language in which one of `texts` is shown: the page's, else English, else any.
+ * @param {string} language
+ * @param {Record<string, string>} texts
+ */
+export const languageIn = (language, texts) => [language, "en", ...Object.keys(texts)].find((each) => texts[each]) ?? language;
 
 /** @param {OutOf} marks */
 export const outOf = ({ total, max }) => h("bdi", { dir: "ltr", class: "out-of" }, h("b", {}, marksOf(total)), ` / ${max}`);

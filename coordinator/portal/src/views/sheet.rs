@@ -33,7 +33,8 @@ impl SignedIn<'_> {
         if let Some(test) = &self.exam.marks {
             let mut explanations = test.explanations(sheet.publication, &sheet.paper)?;
             for one in &mut sheet.questions {
-                one.explanation = explanations.remove(&one.key.item).unwrap_or_default();
+                one.explanation = explanations.texts.remove(&one.key.item).unwrap_or_default();
+                one.explanation_body = explanations.bodies.remove(&one.key.item).unwrap_or_default();
             }
         }
         let sitting = newest
@@ -127,6 +128,7 @@ impl SignedIn<'_> {
                     marks: Points::of(one.score.marks),
                     change: None,
                     explanation: BTreeMap::new(),
+                    explanation_body: BTreeMap::new(),
                 })
             });
         let sections = score.sections.iter().map(|one| MySection {

@@ -4,6 +4,7 @@ use crate::{
     Options,
     bank::{self, Bank},
     decisions::Decisions,
+    explanation,
     paper::Source,
 };
 
@@ -22,8 +23,8 @@ fn read(name: &str, text: &str) -> Bank {
 fn explanations(name: &str, text: &str) -> Vec<String> {
     let part = read(name, text).whole().unwrap().pop().unwrap();
     let (paper, mut all) = (serde_json::to_string(&part.imported.paper).unwrap(), Vec::new());
-    for (no, texts) in &part.explanations {
-        for (language, text) in texts {
+    for (no, own) in &part.explanations {
+        for (language, text) in &own.text {
             assert!(text.lines().all(|line| !paper.contains(line)), "{text}");
             all.push(format!("{no} {language} {text}"));
         }
@@ -64,6 +65,57 @@ fn a_typed_paper_keeps_only_what_is_labelled() {
 fn general_feedback_is_kept_as_readable_text_and_that_of_an_option_is_not() {
     let gift = "[html]Which? {=x#Well done ~y ####<p>It is r<sup>2</sup>.</p><p>Count again.</p>}";
     assert_eq!(explanations("a.gift", gift), ["1 en It is r^(2).\nCount again."]);
+}
+
+/// Returns the first question's formatted text and its formatted explanation, as HTML.
+fn formatted(name: &str, text: &str) -> [Option<String>; 2] {
+    let part = read(name, text).whole().unwrap().remove(0);
+    let item = &part.imported.paper.items[0];
+    [&item.body, &part.explanations[&item.no].body].map(|body| Some(explanation::html(body.get("en")?)))
+}
+
+#[test]
+fn a_formula_is_the_same_in_an_explanation_as_in_a_question() {
+    for formula in [r"$\frac{1}{2}$", r"\(x^2\)", r"\[\sqrt{2}\]"] {
+        let text = format!("So {formula} it is");
+        for (name, file) in [
+            (
+                "a.csv",
+                format!("stem,a,b,key,Explanation\n{text},x,y,A,{text}\n"),
+            ),
+            (
+                "a.txt",
+                format!("1. {text}\n(a) x\n(b) y\nAns: a\nExplanation: {text}\n"),
+            ),
+        ] {
+            let [question, explanation] = formatted(name, &file);
+            assert!(question.as_ref().unwrap().contains("<math"), "{file}");
+            assert_eq!(question, explanation, "{file}");
+        }
+    }
+    let markup = "r<sup>2</sup> and <math><msqrt><mi>x</mi></msqrt></math>";
+    let [question, explanation] = formatted("a.gift", &format!("[html]{markup} {{=x ~y ####{markup}}}"));
+    assert!(question.is_some());
+    assert_eq!(question, explanation);
+}
+
+#[test]
+fn what_is_no_formula_stays_text() {
+    let table = |stem: &str, text: &str| format!("stem,a,b,key,Explanation\n{stem},x,y,A,{text}\n");
+    for (stem, text) in [
+        ("Which?", "It costs $5 and not $6."),
+        ("Which?", r"So $\nosuchcommand{x}$ it is."),
+        ("Which is LaTeX?", "Type $x^2$ for it."),
+        ("Which?", "<math><mi>x</mi></math>"),
+    ] {
+        assert_eq!(formatted("a.csv", &table(stem, text))[1], None, "{text}");
+        assert_eq!(
+            explanations("a.csv", &table(stem, text)),
+            [format!("1 en {text}")]
+        );
+    }
+    let [_, mixed] = formatted("a.csv", &table("Which?", "<img src=x> & $x$"));
+    assert!(mixed.unwrap().starts_with("&lt;img src=x&gt; &amp; <math"));
 }
 
 #[test]

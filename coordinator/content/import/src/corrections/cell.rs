@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     draft::{AttachedFile, Passage, Shown, file_named},
-    question::remains::missing,
+    question::{explanation, remains::missing},
     question_table::item::rich::HTML,
     sanitise::of_plain,
     tables::table::CELL_CHARS_MAX,
@@ -83,6 +83,16 @@ impl Cell {
             cell.push(&format!(" {}", missing(lost)), Style::default());
         }
         cell.bounded()
+    }
+
+    pub(super) fn of_explanation(nodes: &[Node], writing: &Writing) -> Self {
+        if !explanation::is_formatted(nodes) {
+            return Self::plain(&explanation::readable(nodes));
+        }
+        let readable = Self::readable(nodes, [&[], &[]]).filter(|_| *writing == Writing::Readable);
+        readable
+            .unwrap_or_else(|| Self::html(nodes, [&[], &[]]))
+            .bounded()
     }
 
     /// Returns `None` if the content has markup that only HTML can express.

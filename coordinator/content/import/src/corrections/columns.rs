@@ -181,7 +181,11 @@ impl Builder<'_> {
         let header = format!("section_{language}");
         self.add_if_used(&header, Content::Words, |parts| own(&parts.section_names));
         let header = self.header("Explanation", "explanation", language);
-        self.add_if_used(&header, Content::Sentences, |parts| own(&parts.explanation));
+        self.add_cells(&header, Content::Sentences, |entry| {
+            let nodes = entry.parts.explanation.get(language);
+            nodes.map_or_else(Cell::default, |nodes| Cell::of_explanation(nodes, &entry.writing))
+        });
+        self.drop_if_empty();
         let first = self.sheet.entries.first();
         let instructions = own(&self.sheet.instructions);
         self.add_cells(

@@ -124,7 +124,7 @@ fn entry(item: &Item, key: &ItemKey, imported: &Imported, files: &[AttachedFile]
         key: key.clone(),
         elective,
         tags: tags::of_kind("section", [&item.section]),
-        explanation: Text::new(),
+        explanation: Flow::new(),
     };
     Entry::new(parts, Some(expected))
 }

@@ -134,7 +134,7 @@ fn add_element<'a>(element: &'a Element, style: Style, pieces: &mut Vec<Piece<'a
 
 /// Writes content as HTML, with the result of `picture` for each picture. A text's `[` is escaped, because a table's
 /// cell names its pictures in square brackets.
-pub(super) fn html(nodes: &[Node], picture: &mut dyn FnMut(&Image) -> String) -> String {
+pub(crate) fn html(nodes: &[Node], picture: &mut dyn FnMut(&Image) -> String) -> String {
     let mut written = String::new();
     for node in nodes {
         match node {

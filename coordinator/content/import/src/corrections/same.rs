@@ -16,7 +16,7 @@ use super::{
     pieces::{self, Piece, Style},
 };
 use crate::{
-    question::tags::Tags,
+    question::{explanation::Explanation, tags::Tags},
     sanitise::of_plain,
     tables::table::{lowered, raised},
 };
@@ -33,7 +33,7 @@ pub(super) struct Question {
     pub(super) key: ItemKey,
     pub(super) elective: Option<String>,
     pub(super) tags: Tags,
-    pub(super) explanation: Text,
+    pub(super) explanation: Flow,
 }
 
 impl Question {
@@ -56,9 +56,14 @@ impl Question {
                 one.section == two.section && self.elective == other.elective,
             ),
             ("tags", self.tags == other.tags),
-            ("explanation", self.explanation == other.explanation),
+            ("explanation", self.explanation_look() == other.explanation_look()),
         ];
         parts.iter().find(|(_, is_same)| !is_same).map(|(part, _)| *part)
+    }
+
+    fn explanation_look(&self) -> Look {
+        let Explanation { text, body } = Explanation::new(&self.explanation, &self.item.stem, &mut 0);
+        looks(&text, &body)
     }
 
     fn is_scored_like(&self, other: &Self) -> bool {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::{ids::ItemNo, paper::Text};
+use protocol::{ids::ItemNo, paper::Flow};
 
 use super::paper::{self, Content};
 use crate::{
@@ -10,7 +10,10 @@ use crate::{
     csv::{Imported, PartlyImported},
     decisions::Decisions,
     drafts::DRAFTS_MAX,
-    question::tags::{self, Tags},
+    question::{
+        explanation::Explanation,
+        tags::{self, Tags},
+    },
 };
 
 /// The questions of one file.
@@ -32,8 +35,8 @@ pub struct Part {
     /// Every item's tags as (kind, value). The kinds are `unit`, `topic`, `difficulty`, `level`, `sheet`, `section` and `tag`.
     /// A `level` from a column of course outcomes is also an `outcome`, and one from a column of Bloom's levels also a `bloom`.
     pub tags: BTreeMap<ItemNo, BTreeSet<(String, String)>>,
-    /// The text that the file labels as an item's explanation, by language. It is plain text, and reveals the key.
-    pub explanations: BTreeMap<ItemNo, Text>,
+    /// What the file labels as an item's explanation.
+    pub explanations: BTreeMap<ItemNo, Explanation>,
 }
 
 /// Reads up to [`DRAFTS_MAX`] questions. For a file that fits into one paper, the paper and errors are the same as from
@@ -84,9 +87,14 @@ impl Bank {
         &mut self,
         PartlyImported { imported, errors }: PartlyImported,
         mut known: BTreeMap<ItemNo, Tags>,
-        mut explanations: BTreeMap<ItemNo, Text>,
+        mut written: BTreeMap<ItemNo, Flow>,
     ) {
-        explanations.retain(|no, text| !text.is_empty() && imported.key.items.contains_key(no));
+        let mut mathml_bytes = 0;
+        let explanations = imported.paper.items.iter().filter_map(|item| {
+            let own = written.remove(&item.no).filter(|own| !own.is_empty())?;
+            Some((item.no, Explanation::new(&own, &item.stem, &mut mathml_bytes)))
+        });
+        let explanations = explanations.collect();
         let tags = imported
             .paper
             .items

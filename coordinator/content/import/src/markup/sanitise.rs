@@ -174,11 +174,6 @@ impl Fragment {
         flat::text_with_powers(&self.html)
     }
 
-    /// Like [`Self::text`], but keeps the lines, and marks superscripts, subscripts and pictures.
-    pub(crate) fn readable(&self) -> String {
-        flat::readable(&self.html)
-    }
-
     /// Returns whether the original HTML showed nothing: no text, no image, and no lost content.
     pub fn is_empty(&self) -> bool {
         self.loss.is_none() && self.images().is_empty() && self.text().trim().is_empty()

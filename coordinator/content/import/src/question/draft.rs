@@ -13,7 +13,7 @@ mod passage;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-pub(crate) use deliver::{Delivered, Seen, delivered, file_named, true_and_false};
+pub(crate) use deliver::{Delivered, Seen, Typesetter, delivered, file_named, true_and_false};
 pub use deliver::{Undeliverable, item_of};
 pub use fraction::{Fraction, NotAFraction};
 pub use number_range::NumberRange;

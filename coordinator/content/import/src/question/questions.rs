@@ -99,7 +99,7 @@ pub(crate) struct Questions {
     pub(crate) section_names: SectionNames,
     pub(crate) layout: FileLayout,
     pub(crate) tags: BTreeMap<ItemNo, Tags>,
-    pub(crate) explanations: BTreeMap<ItemNo, Text>,
+    pub(crate) explanations: BTreeMap<ItemNo, Flow>,
     /// What could be read of the questions that were refused before they became drafts.
     pub(crate) remains: Vec<Remains>,
     /// Every draft that was given to [`Self::take`], with the reasons why it was refused.

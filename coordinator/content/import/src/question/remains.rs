@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::paper::Text;
+use protocol::paper::{Flow, Text};
 use quick_xml::escape::partial_escape;
 use rust_decimal::Decimal;
 
@@ -47,7 +47,7 @@ pub(crate) struct Remains {
     pub(crate) key: String,
     pub(crate) marks: String,
     pub(crate) penalty: String,
-    pub(crate) explanation: Text,
+    pub(crate) explanation: Flow,
     /// The cells of the rarer columns, by their header in [`CELLS`].
     pub(crate) cells: BTreeMap<&'static str, String>,
     /// The pictures that the texts show.

@@ -11,7 +11,10 @@ mod texts;
 
 use std::sync::Arc;
 
-use protocol::{ids::ItemNo, paper::Text};
+use protocol::{
+    ids::ItemNo,
+    paper::{Flow, Text},
+};
 use qti::marks::Marks;
 
 pub(crate) use self::keys::KeyEvidence;
@@ -116,7 +119,7 @@ pub(crate) struct ItemRow {
     pub(crate) section_names: Text,
     /// The tags from the sheet's name and from the classifying columns.
     pub(crate) tags: Tags,
-    pub(crate) explanation: Text,
+    pub(crate) explanation: Flow,
 }
 
 /// Reads one row. `place` is its position among the questions, from 1. Returns `None` if the row has a fault, which is
@@ -194,11 +197,12 @@ fn tags_in(row: &Row, columns: &Columns) -> Tags {
     classified.chain(tags::of_lines(&row.filed)).collect()
 }
 
-fn explanation_in(row: &Row, columns: &Columns) -> Text {
-    let mut all = Text::new();
+fn explanation_in(row: &Row, columns: &Columns) -> Flow {
+    let mut all = Flow::new();
     for (place, &language) in &columns.explanations {
-        let formatted = row.formatted.get(place);
-        let passage = formatted
+        let written = row.cell(*place).strip_prefix(rich::HTML);
+        let passage = written
+            .or_else(|| row.formatted.get(place).map(String::as_str))
             .and_then(|html| Passage::new(Markup::Html, html).ok())
             .unwrap_or_else(|| Passage::of_cell(row.cell(*place).to_owned()));
         let language = if language.is_empty() {

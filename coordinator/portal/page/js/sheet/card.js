@@ -1,10 +1,11 @@
 // One question as it stood in the hall, with the candidate's answer beside the key.
 import { h } from "../../../../../node/web/js/dom.js";
+import { contentBox } from "../../../../../node/web/js/question/kinds/content.js";
 import { question } from "../../../../../node/web/js/question/kinds/question.js";
 import { sectionTitle } from "../../../../../node/web/js/question/section_title.js";
-import { pageLanguage } from "../../../../../node/web/js/question/voice.js";
+import { pageLanguage, voiceOf } from "../../../../../node/web/js/question/voice.js";
 import { marksOf } from "../format.js";
-import { badge, quotedIn } from "../pieces.js";
+import { badge, languageIn, quoted } from "../pieces.js";
 import { answerWords, keyWords } from "./answer_words.js";
 
 /**
@@ -114,6 +115,19 @@ function changeOf(reader, { item, mine }) {
 }
 
 /**
+ * An explanation with formulas is drawn as a question's text is.
+ * @param {Reader} reader
+ * @param {Row} row
+ */
+function explanationOf({ say, paper, language }, { mine }) {
+  if (!mine?.explanation) return null;
+  const lang = languageIn(language, mine.explanation);
+  const [text, nodes] = [mine.explanation[lang], mine.explanation_body?.[lang]];
+  return h("div", { class: "explained" }, h("b", {}, say("sheet.explanation")),
+    nodes ? contentBox("div", {}, nodes, { paper, lang: voiceOf(lang, text) }) : quoted(text, lang));
+}
+
+/**
  * @param {Reader} reader
  * @param {Row} row
  * @param {{above?: Row, end?: Child}} [around] a passage is not repeated below the row that has it
@@ -138,5 +152,5 @@ export function cardOf(reader, row, { above, end } = {}) {
       hasMarks && [section && " · ", h("span", {}, marks)]),
     isRead && h("p", { class: "hint" }, say("sameText")),
     element, offeredIn(reader, element), !(isList && tagsSayAll(row)) && comparisonOf(reader, row, isList), changeOf(reader, row),
-    mine?.explanation && h("div", { class: "explained" }, h("b", {}, say("sheet.explanation")), quotedIn(language, mine.explanation)), end);
+    explanationOf(reader, row), end);
 }

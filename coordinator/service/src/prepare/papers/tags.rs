@@ -12,11 +12,12 @@ use std::{
 use cluster::keys::cluster_key::Secret;
 use exams::blueprint::{REPORT_KINDS, Tags};
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use import::explanation;
 use papers::{AnswerKey, ItemKey, KeySet};
 use protocol::{
     hash::Hash,
     ids::{ItemNo, PaperRef},
-    paper::Text,
+    paper::{Flow, Text},
 };
 use serde::{Deserialize, Serialize};
 use state::{
@@ -44,6 +45,9 @@ pub(crate) struct Notes {
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Explanation {
     pub(crate) text: Text,
+    /// The content of each language that has formulas or the like. What 0.8.0 stored has none.
+    #[serde(default, skip_serializing_if = "Flow::is_empty")]
+    pub(crate) body: Flow,
     key: ItemKey,
 }
 
@@ -60,10 +64,15 @@ impl Explanation {
 
 impl Notes {
     /// Takes what the importer found in a file whose answer key is `key`.
-    pub(crate) fn new(tags: BTreeMap<ItemNo, Tags>, texts: BTreeMap<ItemNo, Text>, key: &AnswerKey) -> Self {
-        let explanations = texts.into_iter().filter_map(|(no, text)| {
+    pub(crate) fn new(
+        tags: BTreeMap<ItemNo, Tags>,
+        read: BTreeMap<ItemNo, explanation::Explanation>,
+        key: &AnswerKey,
+    ) -> Self {
+        let explanations = read.into_iter().filter_map(|(no, own)| {
+            let explanation::Explanation { text, body } = own;
             let key = key.items.get(&no)?.clone();
-            Some((no, Explanation { text, key }))
+            Some((no, Explanation { text, body, key }))
         });
         Self {
             tags,
@@ -203,6 +212,7 @@ mod tests {
             let noise = (0..30).map(|part| Hash::blake3(format!("{no} {part}").as_bytes()).to_string());
             let explanation = Explanation {
                 text: [("en".to_owned(), noise.collect::<String>())].into(),
+                body: Flow::new(),
                 key: key.items[&ItemNo(1)].clone(),
             };
             notes.explanations.insert(no, explanation);

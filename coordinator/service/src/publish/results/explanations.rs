@@ -52,6 +52,7 @@ fn of_paper(
             question: question_words(item, &paper.languages),
             is_outdated: own.is_outdated(item.no, keys),
             text: own.text,
+            body: own.body,
         })
     });
     Ok(all.collect())
@@ -60,9 +61,13 @@ fn of_paper(
 /// Returns the explanations of the paper called `name` that fit its key in `inputs`. Blocks the thread.
 pub(super) fn fitting(service: &Service, name: &str, inputs: &Inputs) -> Result<Explanations, ServiceError> {
     let (notes, keys) = (Notes::read(service, lookup::paper_ref(name)?)?, inputs.key(name));
-    let all = notes.explanations.into_iter();
-    Ok(all
-        .filter(|(no, own)| keys.is_some_and(|keys| !own.is_outdated(*no, keys)))
-        .map(|(no, own)| (no, own.text))
-        .collect())
+    let mut all = Explanations::default();
+    for (no, own) in notes.explanations {
+        if keys.is_some_and(|keys| !own.is_outdated(no, keys)) {
+            all.texts.insert(no, own.text);
+            all.bodies
+                .extend((!own.body.is_empty()).then_some((no, own.body)));
+        }
+    }
+    Ok(all)
 }

@@ -6,7 +6,7 @@ mod row;
 
 use std::collections::BTreeMap;
 
-use protocol::paper::Text;
+use protocol::paper::{Flow, Text};
 
 pub(super) use self::row::Version;
 use self::row::{Group, Member, Row, described};
@@ -56,7 +56,7 @@ pub(crate) struct Origin {
     pub(crate) key: Option<String>,
     /// The marks as written in the file, if it states any.
     pub(crate) marks: Option<String>,
-    pub(crate) explanation: Text,
+    pub(crate) explanation: Flow,
     pub(crate) is_left_out: bool,
 }
 
@@ -218,8 +218,8 @@ fn origin(row: &Row<'_>, group: &Group<'_>, options: &Options) -> Origin {
 }
 
 /// Returns a question's explanation in each language. One that has something unreadable, such as a drawing, is left out.
-fn explanation_of(row: &Row<'_>) -> Text {
-    let mut all = Text::new();
+fn explanation_of(row: &Row<'_>) -> Flow {
+    let mut all = Flow::new();
     for member in &row.members {
         if let Ok(passage) = html::passage(&member.question.explanation, Style::default()) {
             explanation::add(&mut all, &member.version.language, &passage);

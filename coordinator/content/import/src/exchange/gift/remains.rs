@@ -6,9 +6,10 @@ use rust_decimal::Decimal;
 
 use super::{GAP, blocks::Block, rich};
 use crate::{
-    draft::{ANSWERS_MAX, Markup},
+    draft::{ANSWERS_MAX, Markup, Passage},
     exchange::remains::text,
     question::{
+        explanation,
         remains::{Remains, letters, listed_key},
         tags,
     },
@@ -39,9 +40,8 @@ pub(super) fn of_question(block: &Block, range: Range<usize>, language: &str) ->
     parts.stem = text(language, markup, &stem);
     let (answers, feedback) = answers.split_at(rich::find(answers, "####").unwrap_or(answers.len()));
     let feedback = rich::written(feedback.trim_start_matches('#'), markup);
-    parts
-        .explanation
-        .extend((!feedback.is_empty()).then(|| (language.to_owned(), feedback)));
+    let feedback = Passage::new(markup, &feedback).unwrap_or_else(|_| Passage::of_cell(feedback));
+    explanation::add(&mut parts.explanation, language, &feedback);
     add_answers(answers.trim(), (language, markup), &mut parts);
     parts
 }

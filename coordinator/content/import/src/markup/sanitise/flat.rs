@@ -46,19 +46,6 @@ pub(super) fn text_with_powers(html: &str) -> String {
     })
 }
 
-/// Like [`text`], but for a person to read: it keeps the lines, writes `x^(2)` and `H_(2)O`, and names pictures.
-pub(super) fn readable(html: &str) -> String {
-    with_signs(html, |tag| match tag.name {
-        "sup" | "sub" if tag.is_closing => ")",
-        "td" | "th" => " ",
-        "sup" => "^(",
-        "sub" => "_(",
-        "img" => "[picture]",
-        "br" | "p" | "div" | "li" | "tr" => "\n",
-        _ => "",
-    })
-}
-
 /// Returns all text, with the result of `sign` in the place of each tag.
 fn with_signs(html: &str, sign: fn(Tag<'_>) -> &'static str) -> String {
     let mut text = String::new();

@@ -20,6 +20,7 @@ pub(crate) use content::{Seen, file_named};
 pub(crate) use keys::true_and_false;
 use qti::{markup::Loss, picture::NotAPicture};
 
+pub(crate) use self::typeset::Typesetter;
 use self::{content::Writer, keys::Rule};
 use super::{Draft, Fraction, Interaction, Passage, Passages, option_name};
 use crate::{

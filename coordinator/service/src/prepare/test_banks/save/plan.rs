@@ -144,7 +144,7 @@ pub(crate) fn is_sealed_as(
         let texts: Vec<_> = notes
             .explanations
             .into_iter()
-            .map(|(no, own)| (no, own.text))
+            .map(|(no, own)| (no, own.text, own.body))
             .collect();
         (notes.tags, texts)
     };

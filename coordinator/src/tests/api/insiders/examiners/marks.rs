@@ -17,7 +17,7 @@ use super::{
 const EXPLAINED: &str = "key,stem,a,b,c,d,Topic,CO,Explanation\n\
     C,QUIZ two and two?,Two,Three,Four,Five,Sums,1,BECAUSE of pairs\n\
     A,QUIZ half of two?,One,Two,Three,Four,Sums,1,BECAUSE of halves\n\
-    D,QUIZ twice three?,Three,Four,Five,Six,Sums,1,BECAUSE of doubles\n";
+    D,QUIZ twice three?,Three,Four,Five,Six,Sums,1,$2^3 - 2$ <i> BECAUSE of doubles\n";
 
 /// Returns all that the test's exam servers get: the feed, its bundle, the sealed paper, and what its key opens.
 async fn at_exam_servers(board: &Board, test: &Held) -> String {
@@ -103,6 +103,7 @@ async fn no_route_and_no_file_has_a_question_key_or_explanation_until_the_answer
         (key_line.as_str(), &files),
         ("BECAUSE of pairs", &replies),
         ("BECAUSE of pairs", &files),
+        (r#""explanation_body":{"en":[{"tag":"math""#, &replies),
     ] {
         assert!(after.contains(secret) && !before.contains(secret), "{secret}");
     }

@@ -130,7 +130,8 @@ fn the_reason_behind_a_key_is_the_explanation() {
         let file = docx(&format!("1. Which?\na. Liver\nb. Heart\n{key}"));
         let joined = joined(&file);
         let explanation = joined.origins[0].explanation.get("en");
-        assert_eq!(explanation.map_or("", String::as_str), reason, "{key}");
+        let explanation = explanation.map(|nodes| crate::explanation::readable(nodes));
+        assert_eq!(explanation.unwrap_or_default(), reason, "{key}");
         assert_eq!(shown(import("a.docx", &file)), "Which?|Liver|*Heart", "{key}");
     }
 }

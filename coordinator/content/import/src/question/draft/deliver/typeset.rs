@@ -16,16 +16,16 @@ use crate::{
 const MATHML_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 /// Converts the TeX in one text to MathML.
-pub(super) struct Typesetter<'a> {
+pub(crate) struct Typesetter<'a> {
     /// The size of the MathML generated for the file so far.
     mathml_bytes: &'a mut usize,
-    pub(super) has_formulas: bool,
+    pub(crate) has_formulas: bool,
     /// The text outside all formulas, which must contain no leftover TeX.
     pub(super) prose: String,
 }
 
 impl<'a> Typesetter<'a> {
-    pub(super) fn new(mathml_bytes: &'a mut usize) -> Self {
+    pub(crate) fn new(mathml_bytes: &'a mut usize) -> Self {
         Self {
             mathml_bytes,
             has_formulas: false,
@@ -34,7 +34,7 @@ impl<'a> Typesetter<'a> {
     }
 
     /// Returns `nodes` with their TeX converted. The error quotes the first formula that is refused, and says why.
-    pub(super) fn nodes(&mut self, nodes: &[Node], depth: usize) -> Result<Vec<Node>, String> {
+    pub(crate) fn nodes(&mut self, nodes: &[Node], depth: usize) -> Result<Vec<Node>, String> {
         let mut typeset = Vec::with_capacity(nodes.len());
         // Process adjacent texts and line breaks together, because a formula may span lines.
         for run in nodes.chunk_by(|one, next| text_of(one).is_some() && text_of(next).is_some()) {

@@ -87,6 +87,7 @@ pub(crate) async fn run(
         .env("PARIKSHA_PROGRAM", &cluster.program)
         .env("PARIKSHA_LOCAL_DATA", &cluster.plan.data)
         .stdin(Stdio::null())
+        .kill_on_drop(true)
         .output()
         .await?;
     let words = [sat.stdout, sat.stderr].concat();

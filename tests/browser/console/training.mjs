@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { go, isAtDistrict, question, setting, telling, withDevices } from "../drivers/page.mjs";
 import { Person } from "../drivers/person.mjs";
+import { Tablet } from "../invigilator/tablet.mjs";
 import { CREATE, slipsOf } from "./class.mjs";
 import { findings } from "./desk.mjs";
 import { Examiner, addsExaminer, questions } from "./examiner.mjs";
@@ -93,6 +94,17 @@ async function handInBehindCutLine(examiner, handIns) {
   await local("wan", "heal", "pune");
 }
 
+/** The closing withdraws the paper, and that is no trouble. */
+async function hallIsCalm(device, [address, code]) {
+  const tablet = await Tablet.open(device, address.replace(/\/hall$/u, ""));
+  await telling(tablet.page, async () => {
+    await tablet.signIn("Meera Joshi", code);
+    await tablet.sees("This exam is over and closed.");
+    assert.doesNotMatch(await tablet.front.innerText(), /does not take place|Stopped/u);
+  });
+  await tablet.page.context().close();
+}
+
 async function holdsBothTests(device, district) {
   const examiner = await Examiner.signsIn(device, EXAMINERS[district]);
   assert.deepEqual(await examiner.page.locator("#bar nav a").allInnerTexts(), ["Tests", "Banks", "Marks", "Report"]);
@@ -101,6 +113,7 @@ async function holdsBothTests(device, district) {
   await examiner.fill({ "Class list": file(`${district}.csv`, ["ID,Name,Batch", ...rows]) });
   const slips = await creates(examiner);
   await examiner.sees("For the invigilator");
+  const invigilator = await examiner.page.locator("#invigilator dd").allInnerTexts();
   await examiner.press("Print");
   const [early, late] = await startsSecondBatch(examiner);
   const isCut = district === "Pune";
@@ -109,6 +122,7 @@ async function holdsBothTests(device, district) {
   else for (const handIn of handIns) await handIn();
   await examiner.seesMarksShown();
   examiner.counts("from signing in to the shown marks", PRE_TEST_MAX);
+  if (!isCut) await hallIsCalm(device, invigilator);
 
   await examiner.follow("Post-test…");
   assert.deepEqual(await creates(examiner), slips, "the slips stay the same");

@@ -15,10 +15,16 @@ const NODE = "pune-1";
 const ESSAY = "textarea:not(.part textarea)";
 /** Each kind of typed answer, with the key that is typed into it again and again. */
 const FIELDS = [
-  [ESSAY, "e"], ["input[data-text]:not([data-part] input)", "s"], ["[data-part] input[data-text]", "g"], ["[data-part] [data-number]", "1"],
+  [ESSAY, "e"],
+  ["fieldset:not(:has([data-number])) input[data-text]", "s"],
+  ["fieldset:has([data-number]) input[data-text]", "g"],
+  ["[data-part] [data-number]", "1"],
 ];
 /** Enough keys for the field to give its text in between. */
 const KEYS = 14;
+
+/** Where each of the fields was found. */
+const places = new Map();
 
 const local = async (...words) => (await promisify(execFile)(setting("PARIKSHA_PROGRAM"), words)).stdout;
 
@@ -40,16 +46,23 @@ function witness() {
     }
     return reply;
   };
-  const { put } = IDBObjectStore.prototype;
+  const [{ transaction }, { put }] = [IDBDatabase.prototype, IDBObjectStore.prototype];
+  // This listener must be the first, because the page speaks as soon as its own is called.
+  IDBDatabase.prototype.transaction = function openAndWatch(...how) {
+    const opened = Object.assign(transaction.apply(this, how), { answers: [] });
+    opened.addEventListener("complete", () => opened.answers.forEach(({ item, response }) => held.disk.set(item, JSON.stringify(response))));
+    return opened;
+  };
   IDBObjectStore.prototype.put = function putAndNote(row, ...rest) {
-    const note = () => held.disk.set(row.item, JSON.stringify(row.response));
-    if (this.name === "answers") this.transaction.addEventListener("complete", note, { capture: true });
+    if (this.name === "answers") this.transaction.answers.push(row);
     return put.call(this, row, ...rest);
   };
+  // Observers also run between the listeners of one key, where nothing can be drawn or spoken.
+  let isWithinKey = false;
   const look = () => {
     const field = document.querySelector("article fieldset[data-item]");
     const typed = [...field?.querySelectorAll("[data-text], [data-number]") ?? []].map(({ value }) => value).filter(Boolean);
-    if (typed.length === 0) return;
+    if (isWithinKey || typed.length === 0) return;
     const has = (where) => typed.every((value) => held[where].get(Number(field.dataset.item))?.includes(JSON.stringify(value)));
     const [line, cell] = ["article .safety", `.palette [data-item="${field.dataset.item}"]`].map((each) => document.querySelector(each));
     const isAtServer = ({ dataset }) => ["node", "district", "centre"].includes(dataset.safety);
@@ -62,7 +75,11 @@ function witness() {
     if (isAtServer(cell)) untrue(cell.ariaLabel);
     if (sum.dataset.device === "0" && cell.dataset.safety !== "none") untrue(sum.textContent);
   };
-  addEventListener("input", look);
+  addEventListener("input", () => (isWithinKey = true), true);
+  addEventListener("input", () => {
+    isWithinKey = false;
+    look();
+  });
   new MutationObserver(look).observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
 }
 
@@ -70,7 +87,8 @@ function witness() {
 async function opens(person, selector) {
   const { page } = person;
   const found = question(page).locator(selector).first();
-  for (let place = 1; (await found.count()) === 0; place += 1) await person.opens(place);
+  for (let place = places.get(selector) ?? 1; (await found.count()) === 0; place += 1) await person.opens(place);
+  places.set(selector, await person.place());
   await found.press("End");
   return found;
 }
@@ -101,7 +119,7 @@ async function typesAtDeadNode(person) {
     await question(page).locator("[data-safety=device]").waitFor();
     const [item, value] = [await person.item(), await field.inputValue()];
     const part = await field.evaluate((input) => input.closest("[data-part]")?.dataset.part);
-    const response = selector.includes("number") ? { number: value } : { text: value };
+    const response = key === "1" ? { number: value } : { text: value };
     responses[item] = part ? { parts: { ...responses[item]?.parts, [part]: response } } : response;
   }
   await local("start", NODE);

@@ -95,8 +95,8 @@ async function handInBehindCutLine(examiner, handIns) {
 }
 
 /** The closing withdraws the paper, and that is no trouble. */
-async function hallIsCalm(device, [address, code]) {
-  const tablet = await Tablet.open(device, address.replace(/\/hall$/u, ""));
+async function hallIsCalm(device, { address }, code) {
+  const tablet = await Tablet.open(device, new URL(address).origin);
   await telling(tablet.page, async () => {
     await tablet.signIn("Meera Joshi", code);
     await tablet.sees("This exam is over and closed.");
@@ -113,7 +113,7 @@ async function holdsBothTests(device, district) {
   await examiner.fill({ "Class list": file(`${district}.csv`, ["ID,Name,Batch", ...rows]) });
   const slips = await creates(examiner);
   await examiner.sees("For the invigilator");
-  const invigilator = await examiner.page.locator("#invigilator dd").allInnerTexts();
+  const hallCode = await examiner.page.locator("#invigilator dd").nth(1).innerText();
   await examiner.press("Print");
   const [early, late] = await startsSecondBatch(examiner);
   const isCut = district === "Pune";
@@ -122,7 +122,7 @@ async function holdsBothTests(device, district) {
   else for (const handIn of handIns) await handIn();
   await examiner.seesMarksShown();
   examiner.counts("from signing in to the shown marks", PRE_TEST_MAX);
-  if (!isCut) await hallIsCalm(device, invigilator);
+  if (!isCut) await hallIsCalm(device, slips[0], hallCode);
 
   await examiner.follow("Post-test…");
   assert.deepEqual(await creates(examiner), slips, "the slips stay the same");

@@ -299,7 +299,7 @@ pub(crate) async fn run(data: &Path) -> (Running, CancellationToken) {
     run_with(data, Arc::new(SystemClock), |_| ()).await
 }
 
-async fn run_with(
+pub(crate) async fn run_with(
     data: &Path,
     clock: Arc<dyn Clock>,
     change: impl FnOnce(&mut CoordinatorSettings),

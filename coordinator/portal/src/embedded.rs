@@ -9,15 +9,16 @@ use std::{
 use anyhow::Result;
 use daemon::{Clock, SystemClock, Tasks};
 use portal_format::{FileName, Invitation};
+use protocol::ids::CandidateId;
 
 use crate::{
-    api::{CertificateCheck, CertificateQuery, Refusal},
+    api::{CertificateCheck, CertificateQuery, MyExam, Refusal},
     app::App,
     data::DataDirectory,
     disk::Disk,
     error::Error,
     guessing::Visitor,
-    service::Portal,
+    service::{Credentials, Portal},
     settings::PortalSettings,
 };
 
@@ -48,13 +49,23 @@ impl EmbeddedPortal {
         Ok(library.refresh().and(tests.refresh())?)
     }
 
+    /// Signs a candidate in with their normalised access code, and returns their exams. The list is empty if the portal
+    /// has nothing for them.
+    pub fn my_exams(&self, candidate: CandidateId, code: &str) -> Result<Vec<MyExam>> {
+        let credentials = Credentials {
+            visitor: visitor(),
+            candidate,
+            code: code.into(),
+        };
+        match self.portal.my_exams(&credentials) {
+            Err(Error::Refused(Refusal::SignIn)) => Ok(Vec::new()),
+            other => Ok(other?),
+        }
+    }
+
     /// Verifies a certificate. Returns `None` if no live result contains it.
     pub fn check_certificate(&self, query: &CertificateQuery) -> Result<Option<CertificateCheck>> {
-        let visitor = Visitor {
-            network: IpAddr::from(Ipv4Addr::LOCALHOST).into(),
-            stamp: None,
-        };
-        match self.portal.check_certificate(&visitor, query) {
+        match self.portal.check_certificate(&visitor(), query) {
             Err(Error::Refused(Refusal::NotFound)) => Ok(None),
             other => Ok(Some(other?)),
         }
@@ -66,6 +77,13 @@ impl EmbeddedPortal {
 pub fn listen(folder: &Path, invitation: Invitation, tasks: &Tasks) -> Result<SocketAddr> {
     let data = DataDirectory(folder.into());
     Ok(App::start((&data, invitation), &settings(), Arc::new(SystemClock), tasks)?.address)
+}
+
+fn visitor() -> Visitor {
+    Visitor {
+        network: IpAddr::from(Ipv4Addr::LOCALHOST).into(),
+        stamp: None,
+    }
 }
 
 fn settings() -> PortalSettings {

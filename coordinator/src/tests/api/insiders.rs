@@ -30,7 +30,9 @@ mod repeats;
 mod scale;
 mod screening;
 mod shifts;
+mod shrinking;
 mod steps;
+mod term;
 mod venues;
 
 use protocol::ids::{ItemNo, SittingId};

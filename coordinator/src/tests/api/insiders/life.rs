@@ -20,7 +20,7 @@ mod shift_acts;
 mod steps;
 mod world;
 
-use std::{collections::BTreeMap, fmt::Write as _, ops::Range};
+use std::{collections::BTreeMap, ops::Range};
 
 use futures::{StreamExt as _, stream};
 
@@ -29,6 +29,7 @@ use self::{
     steps::Step,
     world::World,
 };
+use super::shrinking;
 
 /// Most of a sequence's time is waiting, for Raft and for the writer of the answer sheets.
 const SEQUENCES_AT_ONCE: usize = 6;
@@ -61,32 +62,16 @@ async fn live(steps: &[Step]) -> Life {
     life
 }
 
-/// Leaves out ever shorter runs of steps while the same kind of breach remains, and tells the rest as a story.
-async fn shrunk_story(mut steps: Vec<Step>, breach: Breach, mut details: String) -> String {
-    for length in [8, 3, 1] {
-        for from in (0..steps.len()).step_by(length).rev() {
-            let mut fewer = steps.clone();
-            fewer.drain(from..steps.len().min(from + length));
-            if let Some((found, _)) = live(&fewer).await.breaches.remove(&breach) {
-                (steps, details) = (fewer, found);
-            }
-        }
-    }
-    let mut story = String::new();
-    for (number, step) in (1..).zip(&steps) {
-        writeln!(story, "{number:3}. {step}.").unwrap();
-    }
-    format!("{story}{breach:?}: {details}\nFor examples.rs: {steps:?}\n")
+async fn shrunk_story(steps: Vec<Step>, breach: Breach, details: String) -> String {
+    let find = async |fewer: &[Step]| Some(live(fewer).await.breaches.remove(&breach)?.0);
+    shrinking::story(steps, (breach, details), find).await
 }
 
 fn seeds() -> Range<u64> {
-    let Ok(text) = std::env::var("PARIKSHA_LIFE_SEEDS") else {
-        return 0..if fixtures::is_full() { 2_000 } else { 45 };
-    };
-    let (from, to) = text
-        .split_once("..")
-        .expect("PARIKSHA_LIFE_SEEDS is a range such as 0..50");
-    from.parse().unwrap()..to.parse().unwrap()
+    shrinking::seeds(
+        "PARIKSHA_LIFE_SEEDS",
+        if fixtures::is_full() { 2_000 } else { 45 },
+    )
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -1,0 +1,102 @@
+//! A generated test of an examiner's term. Every mark that a student, a list, a workbook or a report shows must equal a
+//! second implementation's, or be withheld with a reason that the examiner sees.
+//!
+//! [`steps`] draws what two examiners and their hall do. [`world`] runs that against a real coordinator and the portal's
+//! code, and [`model`] computes the marks without any of the product's code. [`rules`] compares the two after each step.
+//!
+//! To add an act, give it a [`Step`], a place in `steps::generate`, and an arm in `World::apply`.
+//! `PARIKSHA_TERM_SEEDS=100..200` chooses the sequences.
+
+mod desk_acts;
+mod findings;
+mod hall_acts;
+mod key_acts;
+mod model;
+mod questions;
+mod restore;
+mod rules;
+mod steps;
+mod workbook;
+mod world;
+
+use std::collections::BTreeMap;
+
+use futures::{StreamExt as _, stream};
+
+use self::{
+    findings::{Breach, Case},
+    steps::Step,
+    world::World,
+};
+use super::shrinking;
+
+/// Most of a term's time is waiting for the leader's tasks, which look once a second.
+const TERMS_AT_ONCE: usize = 12;
+/// So many terms reach every kind of step and every case.
+const TERMS_IN_CI: u64 = 12;
+
+/// What came of one sequence.
+#[derive(Default)]
+struct Term {
+    /// The steps that were not out of place.
+    accepted: Vec<Step>,
+    /// The first breach of each kind, with its details and the number of steps that were accepted until then.
+    breaches: BTreeMap<Breach, (String, usize)>,
+    cases: Vec<Case>,
+}
+
+async fn hold(steps: &[Step]) -> Term {
+    let (mut world, mut term) = (Box::pin(World::new()).await, Term::default());
+    for step in steps {
+        if Box::pin(world.apply(*step)).await.is_some() || !world.breaches.is_empty() {
+            term.accepted.push(*step);
+            // What happens in a running sitting changes no mark, and checks take most of the time.
+            if !matches!(step, Step::Answer(..) | Step::HandIn(..) | Step::Cut) {
+                Box::pin(world.check()).await;
+            }
+        }
+        for (breach, details) in world.breaches.drain(..) {
+            let first = term.breaches.entry(breach);
+            first.or_insert((details, term.accepted.len()));
+        }
+    }
+    term.cases = std::mem::take(&mut world.cases);
+    world.board.stop().await;
+    term
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_mark_is_right_or_withheld_through_generated_terms() {
+    let count = if fixtures::is_full() { 400 } else { TERMS_IN_CI };
+    let seeds = shrinking::seeds("PARIKSHA_TERM_SEEDS", count);
+    let terms = stream::iter(seeds.clone()).map(async |seed| (seed, hold(&steps::generate(seed)).await));
+    let mut terms = terms.buffer_unordered(TERMS_AT_ONCE);
+    let (mut counts, mut cases) = (BTreeMap::<String, u64>::new(), BTreeMap::<Case, u64>::new());
+    let mut failures = Vec::new();
+    while let Some((seed, term)) = terms.next().await {
+        for case in term.cases {
+            *cases.entry(case).or_default() += 1;
+        }
+        for step in &term.accepted {
+            *counts.entry(step.kind()).or_default() += 1;
+        }
+        for (breach, (details, length)) in term.breaches {
+            println!("seed {seed}, step {length}: {breach:?}: {details}");
+            failures.push((term.accepted[..length].to_vec(), breach, details));
+        }
+    }
+    let accepted: u64 = counts.values().sum();
+    println!("seeds {seeds:?}: {accepted} steps were accepted: {counts:?}");
+    println!("the rules met these cases: {cases:?}");
+    // One fault usually breaks several rules, and shrinking is slow, so only the shortest failure becomes a story.
+    if let Some((steps, breach, details)) = failures.into_iter().min_by_key(|(steps, ..)| steps.len()) {
+        let find = async |fewer: &[Step]| Some(hold(fewer).await.breaches.remove(&breach)?.0);
+        panic!("\n{}", shrinking::story(steps, (breach, details), find).await);
+    }
+    if seeds.end - seeds.start >= TERMS_IN_CI {
+        let untested = Step::kinds().find(|kind| !counts.contains_key(kind));
+        assert_eq!(untested, None, "no sequence reached this kind of step");
+        let missed = Case::ALL.into_iter().find(|case| !cases.contains_key(case));
+        assert_eq!(missed, None, "no sequence reached this case of a rule");
+    }
+}

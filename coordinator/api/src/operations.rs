@@ -10,7 +10,7 @@ use crate::{
     close::{closings, endings, screening},
     exam_day::{amendments, cases, deliveries, halls, monitoring, overview, readiness},
     machines::{backups, districts, lan, logs, members, one_pc, zone},
-    mark::{marks, stored_scores},
+    mark::{corrections, marks, stored_scores},
     prepare::{
         allotment, banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
         registrations, shares, shifts, sittings, slips, test_banks, venues,
@@ -30,7 +30,7 @@ where
     V: sittings::Visitor + stored_scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
-    V: endings::Visitor + zone::Visitor + held_marks::Visitor,
+    V: endings::Visitor + zone::Visitor + held_marks::Visitor + corrections::Visitor,
     V: examiners::Visitor + reports::Visitor,
     V: board::Visitor + roster::Visitor + banks::Visitor + test_banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
@@ -73,6 +73,7 @@ where
     cases::Visitor::visit_all(visitor);
     stored_scores::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
+    corrections::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);
     endings::Visitor::visit_all(visitor);
     held_marks::Visitor::visit_all(visitor);

@@ -142,6 +142,7 @@ fn section_of(cx: &Context, parts: &[&str]) -> String {
         ["banks" | "papers", ..] if cx.is_examiner() => "/banks".into(),
         ["banks", ..] => "/papers".into(),
         ["new-exam" | "exams" | "sittings", ..] if cx.is_examiner() => TESTS.into(),
+        ["corrections"] => if cx.is_examiner() { TESTS } else { EXAMS }.into(),
         ["report", ..] if cx.may(Permission::Records) => {
             if cx.has_examiners() { TESTS } else { EXAMS }.into()
         }

@@ -14,7 +14,7 @@ use crate::{
         exam_day::{amendments, cases, halls, readiness, today, troubled_venues},
         examiners,
         machines::{invitations, members, one_pc, zone},
-        mark::{exam_marking, marks, stored_scores, student_essays},
+        mark::{corrections, exam_marking, marks, stored_scores, student_essays},
         prepare::{
             applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
             new_exam, papers, sittings, slips, test_banks, venues,
@@ -151,6 +151,8 @@ fn for_examiners() -> Vec<Route> {
         Get "/report/file", publish::reports::GetReport => reports::file;
         Get "/exams/{exam}/report", publish::reports::GetReport => reports::of_exam;
         Get "/tests", access::examiners::ListTests => examiners::list;
+        Get "/corrections", mark::corrections::ListDisagreements => corrections::page;
+        Post "/corrections", mark::corrections::ChooseKey => corrections::choose;
         Post "/exams/{exam}/options", access::examiners::SetTestOptions => examiners::set_options;
         Post "/exams/{exam}/colleagues", access::examiners::SetColleagues => examiners::set_colleagues;
         Post "/exams/{exam}/owner", access::examiners::GiveTest => examiners::give;

@@ -175,6 +175,8 @@ impl Service {
         tasks.spawn("test-closer", closer);
         let keeper = publish::results::held_marks::keeper::run(service.clone(), tasks.child_token());
         tasks.spawn("held-marks", keeper);
+        let writer = mark::rulings::writer::run(service.clone(), tasks.child_token());
+        tasks.spawn("ruling-writer", writer);
         tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
         service
     }

@@ -1,6 +1,9 @@
 //! Resolves the papers, exams and sittings that a request names, with errors for unknown ones.
 
-use protocol::ids::{PaperRef, SittingId};
+use protocol::{
+    exam::ExamId,
+    ids::{PaperRef, SittingId},
+};
 use state::{
     State,
     exam::Exam,
@@ -16,6 +19,21 @@ pub(crate) fn test_owner(state: &State, caller: &Caller) -> Option<ExaminerId> {
     caller
         .examiner()
         .or(is_sole_officer.then_some(ExaminerId::OFFICER))
+}
+
+/// Returns the caller under whose name the leader acts in a test. An owner who could no longer do that by hand lends no
+/// name.
+pub(crate) fn acting_owner(state: &State, exam: ExamId) -> Option<Caller> {
+    let owner = state.test(exam)?.owner;
+    if owner != ExaminerId::OFFICER {
+        let account = state.examiner(owner).filter(|_| state.runs_test(owner, exam));
+        return account.map(Caller::signed_in);
+    }
+    state.approves_alone().then(|| {
+        let mut accounts = state.accounts();
+        let officer = accounts.find(|one| !one.is_removed && one.profile.is_officer());
+        officer.map_or(Caller::Operator, |one| Caller::Officer(one.profile.name.clone()))
+    })
 }
 
 /// Returns whether the caller's acts wait for a second officer.

@@ -78,6 +78,7 @@ pub use subjects::{
     differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities, joint_draws,
     keys, lan, languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, shares,
     shifts, shown_marks, sites, slips, test_banks, venues, zone,
+rulings,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -167,6 +168,8 @@ pub enum SubjectCommand {
     Zone(zone::ZoneCommand) = 31,
     /// Holds back a test's doubtful marks, or decides on them.
     HeldMarks(held_marks::HeldMarksCommand) = 32,
+    /// Corrects a question for all tests of one owner.
+    Rulings(rulings::RulingCommand) = 33,
 }
 
 impl SubjectCommand {
@@ -205,6 +208,7 @@ impl SubjectCommand {
             Self::ClassLists(command) => command,
             Self::Zone(command) => command,
             Self::HeldMarks(command) => command,
+            Self::Rulings(command) => command,
         }
     }
 }
@@ -243,6 +247,7 @@ storage::any_table::tables! {
         class_lists: class_lists::ClassLists = class_lists::ClassLists::new(),
         zones: zone::Zones = zone::Zones::new(),
         held_marks: held_marks::HeldMarks = held_marks::HeldMarks::new(),
+        rulings: rulings::Rulings = rulings::Rulings::new(),
     }
 }
 
@@ -281,6 +286,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     class_lists::golden,
     zone::golden,
     held_marks::golden,
+    rulings::golden,
 ];
 
 #[cfg(test)]

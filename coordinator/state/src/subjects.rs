@@ -30,6 +30,7 @@ pub mod plans;
 pub mod portal;
 pub mod results;
 pub mod retirement;
+pub mod rulings;
 pub mod shares;
 pub mod shifts;
 pub mod shown_marks;

@@ -46,6 +46,8 @@ const HARMLESS: &[&str] = &[
     // The report's handler checks these itself, because the role `district` may name its districts' tests there.
     "districts",
     "exams",
+    // A correction's handler finds these only among the tests that its caller runs.
+    "leave_out",
     // Parts of an exam or a sitting that another parameter names.
     "differences",
     "item",

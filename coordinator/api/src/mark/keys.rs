@@ -3,6 +3,7 @@
 use protocol::ids::{CandidateId, SittingId};
 use serde::{Deserialize, Serialize};
 
+use super::corrections::ReachedTest;
 use crate::{Decided, InputError};
 
 /// The maximum number of candidates who are listed with their changed marks. The others are only counted.
@@ -35,6 +36,9 @@ pub struct KeyCorrected {
     /// `score_again` is empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mediums: Vec<String>,
+    /// Whether the paper is a test's, so that the correction holds in all tests of its examiner.
+    #[serde(default)]
+    pub is_in_test: bool,
     /// The pending request, if the correction waits for a second officer. The other fields then describe what the
     /// correction would do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -64,6 +68,9 @@ pub struct KeyPreview {
     /// The effect on each of the paper's sittings that a candidate has begun. In an exam, normalisation can affect
     /// other papers' sittings, which are then listed too.
     pub sittings: Vec<KeyEffect>,
+    /// For a test, the other tests of its examiner that have a corrected question. Future ones get the correction too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tests: Vec<ReachedTest>,
     /// Whether the preview's details are withheld, because somebody may still sit the paper.
     #[serde(default)]
     pub is_hidden: bool,

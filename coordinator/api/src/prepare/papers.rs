@@ -74,12 +74,14 @@ operations! {
     /// Corrects the answer key. The body is CSV with the rows that change. An exam's unpublished result follows at
     /// once, and the scores of a sitting by batch at its next scoring. Refused if nothing changes, or if another
     /// correction came first. Where two officers decide, a second must approve it, unless the operators' token corrects
-    /// a paper outside any exam.
+    /// a paper outside any exam. In a test, it holds for all tests of the same examiner that have the question.
     Post "/api/v1/papers/{paper}/key", Manage,
     CorrectKey {
         paper: String,
         /// The meaning of the file's columns, as in the import of a paper.
         columns: Option<String>,
+        /// The short names of the tests that keep what they have, separated by commas.
+        leave_out: Option<String>,
     } with Upload => KeyCorrected;
 
     /// Reports whose marks a correction would change. It shows nothing of the key until the paper's last sitting is
@@ -89,6 +91,8 @@ operations! {
         paper: String,
         /// The meaning of the file's columns, as in the import of a paper.
         columns: Option<String>,
+        /// The short names of the tests that keep what they have, separated by commas.
+        leave_out: Option<String>,
     } with Upload => KeyPreview;
 
     /// Releases a paper to the nodes of the districts and exam centres that sit it.

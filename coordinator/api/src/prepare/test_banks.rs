@@ -135,10 +135,8 @@ pub struct BankQuestion {
 pub enum LeftOut {
     /// It repeats an earlier question of the bank.
     Duplicate,
-    /// A test dropped it, made it a bonus, or needed another key in one medium.
+    /// A test dropped it, made it a bonus, needed another key in one medium, or gave it a key that this copy cannot have.
     Faulty,
-    /// Its key corrections conflict, or do not fit its options.
-    Disputed,
 }
 
 /// Gives a preview of the file as a new bank of the caller's own.

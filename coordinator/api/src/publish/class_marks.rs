@@ -47,7 +47,8 @@ operations! {
     Post "/api/v1/papers/{paper}/shared-key/preview", Manage [Shows("preview of a key correction")],
     PreviewSharedKey { paper: String } => KeyPreview;
 
-    /// Gives a paper the corrected key of its other version. `GetShownMarks` lists such papers in `older_keys`.
+    /// Gives a paper the corrected key of its other version. `GetShownMarks` lists such papers in `older_keys`. A test
+    /// has none, because a correction reaches all its papers.
     Post "/api/v1/papers/{paper}/shared-key", Officers,
     ShareKey { paper: String } => Decided;
 }

@@ -15,6 +15,7 @@ use crate::prelude::*;
 #[template(path = "examiners/list.html")]
 struct List<'a> {
     cx: &'a Context,
+    corrections: String,
     listed: Vec<TestRow>,
     hidden: Vec<TestRow>,
     /// The value of `skip` for the link to older tests, or `None` if there are none.
@@ -53,6 +54,7 @@ pub(crate) async fn list(cx: Context) -> PageResult {
         t("tests.tests"),
         &List {
             cx: &cx,
+            corrections: super::mark::corrections::note(&cx).await?,
             listed,
             hidden,
             older: (next < found.total).then_some(next),

@@ -1,5 +1,6 @@
 //! The pages from answers to marks: marking essays, and a sitting's key corrections, reviews and stored scores.
 
+pub(crate) mod corrections;
 pub(crate) mod exam_marking;
 pub(crate) mod key_form;
 pub(crate) mod marks;

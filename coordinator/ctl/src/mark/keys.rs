@@ -8,6 +8,7 @@ use ops_api::{
 use papers::plural::counted;
 use protocol::wording::and_more;
 
+use super::corrections;
 use crate::{access::approver::Approver, client::Client, failure::Failure, output::Output};
 
 /// At most this many candidates are listed for each sitting. `--json` prints more.
@@ -16,7 +17,7 @@ const NAMED_MAX: usize = 20;
 pub(crate) async fn correct(
     paper: &str,
     file: Vec<u8>,
-    mapping: &ColumnMapping,
+    (mapping, leave_out): (&ColumnMapping, &[String]),
     (dry_run, yes): (bool, bool),
     client: &Client,
     output: &Output,
@@ -24,7 +25,9 @@ pub(crate) async fn correct(
     let (paper, body) = (paper.to_owned(), Upload::from(file));
     let approver = Approver::new(client, output).dry_run(dry_run).yes(yes);
     let columns = (!mapping.is_empty()).then(|| mapping.to_string());
+    let leave_out = (!leave_out.is_empty()).then(|| leave_out.join(","));
     let preview = PreviewKey {
+        leave_out: leave_out.clone(),
         columns: columns.clone(),
         paper: paper.clone(),
         body: body.clone(),
@@ -36,10 +39,17 @@ pub(crate) async fn correct(
     {
         return Ok(());
     }
-    output.show(
-        &approver.approve(CorrectKey { paper, columns, body }).await?,
-        correction,
-    )
+    let request = CorrectKey {
+        paper,
+        columns,
+        leave_out,
+        body,
+    };
+    let corrected: KeyCorrected = approver.approve(request).await?;
+    if corrected.is_in_test && corrected.waits.is_none() {
+        corrections::follow(client, output).await;
+    }
+    output.show(&corrected, correction)
 }
 
 fn correction(corrected: &KeyCorrected) -> String {
@@ -54,6 +64,11 @@ fn correction(corrected: &KeyCorrected) -> String {
         counted(corrected.dropped, "question is", "questions are"),
         counted(corrected.bonus, "is", "are")
     );
+    if corrected.is_in_test {
+        return format!(
+            "{done} It holds in all tests of its examiner that were not left out, and their marks follow."
+        );
+    }
     if let Some(exam) = &corrected.exam {
         let own = match papers::medium_names(&corrected.mediums).as_str() {
             "" => String::new(),
@@ -84,11 +99,12 @@ pub(crate) fn key_preview(preview: &KeyPreview) -> String {
     if lines.is_empty() {
         lines.push("the file changes nothing of the key that is held".to_owned());
     }
-    if preview.sittings.is_empty() && !preview.is_hidden {
+    if preview.sittings.is_empty() && preview.tests.is_empty() && !preview.is_hidden {
         lines
             .push("nobody has begun a sitting of this paper, as far as the main server has heard".to_owned());
     }
     lines.extend(preview.sittings.iter().map(key_effect));
+    lines.extend(preview.tests.iter().map(corrections::reached));
     lines.join("\n")
 }
 

@@ -33,12 +33,13 @@ use protocol::choices::Electives;
 pub(crate) use self::arguments::TestCommand;
 use self::arguments::{MakeUpOptions, Settings};
 use super::release::summary;
-use crate::{client::Client, exam_day::halls, failure::Failure, output::Output, times};
+use crate::{client::Client, exam_day::halls, failure::Failure, mark::corrections, output::Output, times};
 
 pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         TestCommand::Create(options) => create::run(*options, client, output).await,
         TestCommand::List { skip } => {
+            corrections::remind(client, output).await;
             output.show(&client.call(ListTests { exam: None, skip }).await?, view::list)
         }
         TestCommand::Show { test } => show(test, client, output).await,
@@ -81,6 +82,7 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
         }
         TestCommand::Marks(options) => marks::run(options, client, output).await,
         TestCommand::Explanations { test } => explanations(test, client, output).await,
+        TestCommand::Corrections(options) => corrections::run(options, client, output).await,
         TestCommand::ShowMarks { test, with_answers } => {
             let body = Showing {
                 marks_only: !with_answers,

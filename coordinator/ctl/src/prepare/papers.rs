@@ -118,13 +118,14 @@ pub(crate) async fn run(command: PaperCommand, client: &Client, output: &Output)
             paper,
             file,
             columns,
+            leave_out,
             dry_run,
             yes,
         }) => {
             keys::correct(
                 &paper,
                 files::read_input(&file)?,
-                &columns.mapping(),
+                (&columns.mapping(), &leave_out),
                 (dry_run, yes),
                 client,
                 output,

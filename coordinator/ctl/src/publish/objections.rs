@@ -219,7 +219,7 @@ async fn correct(options: CorrectOptions, client: &Client, output: &Output) -> R
         return keys::correct(
             &paper,
             table,
-            &import::mapping::ColumnMapping::default(),
+            (&import::mapping::ColumnMapping::default(), &[]),
             (options.dry_run, options.yes),
             client,
             output,

@@ -17,7 +17,7 @@ use protocol::{
 use state::{
     AccessChange, Act, Command, Profile, State, SubjectCommand, banks::BankCommand, cases::CaseCommand,
     closings::ClosingCommand, deliveries::DeliveryCommand, departures::DepartureCommand,
-    examiners::ExaminerCommand, held_marks::HeldMarksCommand, locks::LockCommand, results::ResultCommand,
+    examiners::ExaminerCommand, held_marks::HeldMarksCommand, locks::LockCommand, results::ResultCommand, rulings::RulingCommand,
     shares::ShareCommand, shifts::ShiftCommand, zone::ZoneCommand,
 };
 
@@ -67,6 +67,18 @@ impl Declare for Act {
                 Declaration::new(ActKind::KeyCorrection, state.exam_of_paper(paper))
                     .with(|request| request.what = format!("correcting the answer key of paper {paper}"))
                     .preview(keys::preview_waiting(service, caller, correction))
+            }
+            Self::Subject(SubjectCommand::Rulings(RulingCommand::Rule(ruling, key))) => {
+                Declaration::new(ActKind::KeyCorrection, state.exam_of_paper(ruling.paper))
+                    .with(|request| {
+                        request.what = format!("correcting the answer key of paper {}", ruling.paper)
+                    })
+                    .preview(keys::preview_waiting_ruling(
+                        service,
+                        caller,
+                        ruling,
+                        key.as_ref(),
+                    ))
             }
             Self::Subject(command) => of_subject(state, service, command),
         }

@@ -1,11 +1,11 @@
 //! Corrects answer keys. The stored key is decrypted, corrected from a file, encrypted again and stored as its next
 //! version. Earlier versions remain, and so do the results computed with them. A preview describes the new right
-//! answers of the items that the file names, and whose marks change. It reveals nothing about the rest of the key.
+//! answers of the items that the file names, and whose marks change. It reveals nothing about the rest of the key. In a
+//! test, a correction is also a ruling.
 
 mod effect;
 mod shared;
 
-use cluster::keys::cluster_key::Secret;
 use import::{
     key_correction::{self, CorrectedSet, Scope},
     mapping::ColumnMapping,
@@ -22,14 +22,21 @@ use protocol::{
     outline::Outline,
     paper::Paper,
 };
-use state::{Act, Command, KeyCorrection, Outcome};
+use state::{
+    Act, Command, KeyCorrection, Outcome,
+    rulings::{CorrectedKey, Ruling},
+};
 
+use super::rulings::{Draft, Source};
 use crate::{
     Caller, Handler, Service, ServiceError,
     access::approvals,
     blocking,
     lookup::{paper_ref, unknown_paper},
-    prepare::papers::{answer_key, publish, unsealed},
+    prepare::{
+        papers::{answer_key, publish, unsealed},
+        questions::rulings,
+    },
     verdicts,
 };
 
@@ -49,6 +56,15 @@ impl Handler for PreviewKey {
                 &held,
                 (&before, &corrected.set),
             )?;
+            let draft = held.draft(
+                &service,
+                &caller,
+                (&texts, &corrected.set),
+                self.leave_out.as_deref(),
+            )?;
+            if let Some(draft) = draft.filter(|_| !preview.is_hidden) {
+                draft.describe(&service, &mut preview)?;
+            }
             preview
                 .warnings
                 .splice(..0, corrected.warnings.into_iter().map(InputError::from));
@@ -67,9 +83,36 @@ struct Held {
     is_open: bool,
     /// The name of the paper's exam, if it has one. Such an exam is always closed, because [`held`] fails otherwise.
     exam: Option<String>,
+    /// Whether that exam is a test. `wrapped` then has all rulings, even those that are not stored in it yet.
+    is_in_test: bool,
 }
 
 impl Held {
+    /// Drafts the ruling that corrects a test's key to `after`. Returns `None` for any other paper. Blocks the thread.
+    fn draft(
+        &self,
+        service: &Service,
+        caller: &Caller,
+        (texts, after): (&Paper, &KeySet),
+        leave_out: Option<&str>,
+    ) -> Result<Option<Draft>, ServiceError> {
+        let names = leave_out.unwrap_or_default().split(',').map(str::trim);
+        let names: Vec<_> = names.filter(|name| !name.is_empty()).collect();
+        if !self.is_in_test {
+            let why = "only a test's correction reaches other tests, so none can be left out here";
+            return names
+                .is_empty()
+                .then_some(None)
+                .ok_or_else(|| ServiceError::bad_request(why));
+        }
+        let before = &answer_key::open(&service.cluster_key, texts.paper, &self.wrapped)?;
+        let (source, items) = (
+            Source { texts, before, after },
+            rulings::differences(before, after),
+        );
+        Draft::new(service, caller, (&source, self.version), items, &names).map(Some)
+    }
+
     fn correct(
         &self,
         service: &Service,
@@ -104,19 +147,30 @@ impl Held {
 impl Handler for CorrectKey {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
+        if let Some(test) = service.centre.read(|state| state.closed_test_of(paper)) {
+            rulings::write_keys(&service, test).await?;
+        }
         let held = held(&service, &caller, paper).await?;
-        let (before, exam) = (held.version, held.exam.clone());
+        let (before, exam, is_in_test) = (held.version, held.exam.clone(), held.is_in_test);
         let file = Hash::sha256(&self.body.0);
-        let (worker, bytes) = (service.clone(), self.body.0);
-        let (corrected, wrapped) =
-            blocking::run(move || corrected(&worker, paper, &held, &bytes, self.columns.as_deref()))
-                .await??;
+        let (worker, own) = (service.clone(), caller.clone());
+        let (corrected, wrapped, draft) = blocking::run(move || {
+            let texts = publish::opened(&worker, paper)?;
+            let (corrected, wrapped) =
+                corrected(&worker, &texts, &held, &self.body.0, self.columns.as_deref())?;
+            let draft = held.draft(&worker, &own, (&texts, &corrected.set), self.leave_out.as_deref())?;
+            Ok::<_, ServiceError>((corrected, wrapped, draft))
+        })
+        .await??;
         if corrected.changed == 0 {
             return Err(ServiceError::conflict(
                 "the file changes nothing of the key that is held; nothing was done",
             ));
         }
-        let waits = if caller == Caller::Operator && exam.is_none() {
+        let waits = if let Some(draft) = draft {
+            let key = CorrectedKey { file, wrapped };
+            Some(draft.submit(&service, &caller, Some(key)).await?).filter(|decided| !decided.done)
+        } else if caller == Caller::Operator && exam.is_none() {
             correct_alone(&service, paper, before, wrapped).await?;
             None
         } else {
@@ -144,6 +198,7 @@ impl Handler for CorrectKey {
             warnings: corrected.warnings.into_iter().map(InputError::from).collect(),
             score_again,
             exam,
+            is_in_test,
             mediums,
         })
     }
@@ -215,6 +270,36 @@ pub(crate) async fn preview_waiting(
     .await?
 }
 
+/// Like [`preview_waiting`], for a ruling in a test that two officers run.
+pub(crate) async fn preview_waiting_ruling(
+    service: &Service,
+    caller: &Caller,
+    ruling: &Ruling,
+    key: Option<&CorrectedKey>,
+) -> Result<KeyPreview, ServiceError> {
+    let (worker, own, ruling, paper) = (service.clone(), caller.clone(), ruling.clone(), ruling.paper);
+    let Some(CorrectedKey { file, wrapped }) = key.cloned() else {
+        return blocking::run(move || super::rulings::preview_choice(&worker, &own, ruling)).await?;
+    };
+    let correction = KeyCorrection {
+        paper,
+        follows: ruling.before,
+        file,
+        wrapped,
+    };
+    let mut preview = preview_waiting(service, caller, &correction).await?;
+    blocking::run(move || {
+        let source = Source {
+            texts: &publish::opened(&worker, paper)?,
+            before: &answer_key::set_of_version(&worker, paper, ruling.before)?,
+            after: &answer_key::open(&worker.cluster_key, paper, &correction.wrapped)?,
+        };
+        Draft::of_ruling(&worker, &own, ruling, &source).describe(&worker, &mut preview)?;
+        Ok(preview)
+    })
+    .await?
+}
+
 /// Builds the preview of a key correction, for both officers. It scores the paper's attempts, so it blocks the thread.
 fn compare(
     service: &Service,
@@ -241,13 +326,17 @@ fn compare(
         .changes
         .extend(crate::mark::marks::scalings(&before.common, &after.common));
     let drawn = |state: &_| crate::prepare::questions::late_corrections::already_drawn_from(state, paper);
-    preview
-        .warnings
-        .extend(service.centre.read(drawn).map(|problem| InputError {
-            line: 0,
-            column: String::new(),
-            problem,
-        }));
+    preview.warnings.extend(
+        service
+            .centre
+            .read(drawn)
+            .filter(|_| !held.is_in_test)
+            .map(|problem| InputError {
+                line: 0,
+                column: String::new(),
+                problem,
+            }),
+    );
     Ok(preview)
 }
 
@@ -266,28 +355,35 @@ async fn held(service: &Service, caller: &Caller, paper: PaperRef) -> Result<Hel
             outline: row.outline.clone(),
             is_open,
             exam: state.exam_of_paper(paper).map(str::to_owned),
+            is_in_test: state.closed_test_of(paper).is_some(),
         })
     });
-    found.ok_or_else(|| unknown_paper(paper))
+    let mut held = found.ok_or_else(|| unknown_paper(paper))?;
+    if let Some(test) = service.centre.read(|state| state.closed_test_of(paper)) {
+        let worker = service.clone();
+        let mut unwritten = blocking::run(move || rulings::unwritten(&worker, test))
+            .await??
+            .into_iter();
+        if let Some(own) = unwritten.find(|one| one.keys.common.paper == paper) {
+            (held.version, held.wrapped) = (own.follows, answer_key::wrap(service, &own.keys)?);
+        }
+    }
+    Ok(held)
 }
 
 fn corrected(
     service: &Service,
-    paper: PaperRef,
+    texts: &Paper,
     held: &Held,
     file: &[u8],
     columns: Option<&str>,
 ) -> Result<(CorrectedSet, Vec<u8>), ServiceError> {
-    let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
-    let corrected = held.correct(service, &before, &publish::opened(service, paper)?, file, columns)?;
+    let before = answer_key::open(&service.cluster_key, texts.paper, &held.wrapped)?;
+    let corrected = held.correct(service, &before, texts, file, columns)?;
     for key in corrected.set.mediums.values().chain([&corrected.set.common]) {
         key.check(&held.outline)
             .map_err(|error| ServiceError::conflict(error.to_string()))?;
     }
-    let bytes = corrected.set.to_bytes().map_err(ServiceError::fault)?;
-    let wrapped = service
-        .cluster_key
-        .wrap(Secret::Answers(paper), &bytes)
-        .map_err(ServiceError::fault)?;
+    let wrapped = answer_key::wrap(service, &corrected.set)?;
     Ok((corrected, wrapped))
 }

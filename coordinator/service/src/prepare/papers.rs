@@ -2,6 +2,7 @@
 //! see an answer key. Correcting a key changes scores, so that is in `mark::keys`.
 
 pub(crate) mod answer_key;
+pub(crate) mod corrections;
 pub(crate) mod electives;
 pub(crate) mod publish;
 mod release;

@@ -5,17 +5,24 @@
 //! finds the papers and draws that had a question. `decisions` reads the key corrections, and `carry` fits one to
 //! another copy. All of them stay within one [`Pool`]. Only `crossing` looks from the board's at the others.
 //!
-//! Nothing here is stored, and everything blocks the thread. No reply may depend on [`History::complete`].
+//! For tests, `rulings` applies what their owner decided, `wordings` follows a question through a bank's files, and
+//! `disagreements` finds what she has yet to decide.
+//!
+//! No fingerprint is stored, and everything blocks the thread. No reply may depend on [`History::complete`].
 
 mod carry;
 pub(crate) mod crossing;
 mod decisions;
+pub(crate) mod disagreements;
 pub(crate) mod fingerprints;
 mod index;
 mod known;
 pub(crate) mod late_corrections;
+mod ruled;
+pub(crate) mod rulings;
 mod spelling;
 mod uses;
+mod wordings;
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
@@ -24,13 +31,18 @@ use std::{
 
 use papers::ItemKey;
 use protocol::ids::{ItemNo, PaperRef};
-use state::test_banks::CorrectionId;
+use state::{examiners::ExaminerId, rulings::Reach, test_banks::CorrectionId};
 
-use self::decisions::{Decision, Verdict};
+use self::{
+    carry::Correction,
+    decisions::{Decision, Verdict},
+    rulings::Rulings,
+};
 pub(crate) use self::{
     carry::{KeyedCopy, Translation, accept_the_same},
-    index::Index,
+    index::{Index, prints_by_item},
     uses::{in_common, repeats, sharing},
+    wordings::Wordings,
 };
 use crate::{Service, ServiceError, prepare::pools::Pool};
 
@@ -53,15 +65,6 @@ impl Identities {
     }
 }
 
-/// Returns each question's fingerprints, one for each of its languages.
-pub(crate) fn prints_by_item(service: &Service, paper: PaperRef) -> BTreeMap<ItemNo, Vec<u64>> {
-    let mut all = BTreeMap::<_, Vec<_>>::new();
-    for print in index::of_paper(service, paper).iter() {
-        all.entry(print.item).or_default().push(print.hash);
-    }
-    all
-}
-
 /// The past of some questions, by their fingerprints.
 pub(crate) struct History {
     used: HashSet<u64>,
@@ -69,19 +72,23 @@ pub(crate) struct History {
     decisions: Vec<Arc<Decision>>,
     /// For each fingerprint, its indices in `decisions`.
     decided: HashMap<u64, Vec<usize>>,
+    /// The rulings of whoever owns this pool's tests.
+    rulings: Rulings,
 }
 
 /// What all key corrections together mean for one copy of a question.
 #[derive(Default)]
-pub(crate) struct Ruling {
+pub(crate) struct Decided {
     /// Whether a correction cancelled the question, or found one of its translations faulty.
     pub(crate) is_faulty: bool,
-    /// Whether corrections gave it different keys, or a key that cannot be fitted to this copy.
+    /// Whether corrections gave it different keys, or a key that cannot be fitted to this copy. Only the board has that.
     pub(crate) is_disputed: bool,
+    /// Whether a test's last correction cannot be fitted to this copy, which makes it faulty too.
+    pub(crate) is_unfit: bool,
     /// The latest corrected key, for this copy's options and marks.
     pub(crate) key: Option<ItemKey>,
-    /// The corrections that this ruling follows from.
-    pub(crate) corrections: Vec<CorrectionId>,
+    /// Whether any correction concerns it.
+    pub(crate) is_corrected: bool,
 }
 
 /// Who learns the result. A reply must reveal neither a sealed key nor which questions a sealed paper was dealt.
@@ -130,6 +137,11 @@ impl History {
             used: uses::used(service, pool, asked, reader)?,
             decisions,
             decided,
+            rulings: match pool {
+                Pool::Board => Rulings::of_owner(service, ExaminerId::OFFICER, |_| true)?,
+                Pool::Examiner(owner) => Rulings::of_owner(service, owner, |_| true)?,
+                Pool::Shared => Rulings::default(),
+            },
         })
     }
 
@@ -138,34 +150,72 @@ impl History {
         prints.iter().any(|print| self.used.contains(print))
     }
 
-    /// Applies the key corrections to the copy `item` of `paper`, which has the fingerprints `prints` and the key
-    /// `own`. The `overruled` corrections are skipped.
-    pub(crate) fn ruling(
+    /// Applies the key corrections to a copy of the question with the fingerprints `prints`, by the board's rules.
+    pub(crate) fn for_board(&self, prints: &[u64], (paper, item, own): KeyedCopy<'_>) -> Decided {
+        let mut decided = Decided::default();
+        for decision in self.decisions_on(prints) {
+            decided.is_corrected = true;
+            match &decision.verdict {
+                Verdict::Faulty => decided.is_faulty = true,
+                Verdict::Corrected(correction) => match correction.carry_to(paper, item, own) {
+                    Some(key) => {
+                        let earlier = decided.key.as_ref();
+                        decided.is_disputed |= earlier.is_some_and(|earlier| !accept_the_same(earlier, &key));
+                        decided.key = Some(key);
+                    }
+                    None => decided.is_disputed = true,
+                },
+            }
+        }
+        decided
+    }
+
+    /// Like [`Self::for_board`], except that the last correction wins, and rulings come after all others. The `overruled`
+    /// corrections are skipped.
+    pub(crate) fn for_test(
         &self,
         prints: &[u64],
         (paper, item, own): KeyedCopy<'_>,
         overruled: &BTreeSet<CorrectionId>,
-    ) -> Ruling {
-        let indices = prints
-            .iter()
-            .filter_map(|print| self.decided.get(print))
-            .flatten();
-        let in_order: BTreeMap<_, _> = indices.map(|index| (*index, &self.decisions[*index])).collect();
-        let mut ruling = Ruling::default();
-        for decision in in_order.into_values().filter(|one| !overruled.contains(&one.id)) {
-            ruling.corrections.push(decision.id);
+    ) -> Decided {
+        let mut decided = Decided::default();
+        let (mut is_cancelled, mut has_faulty_translation) = (false, false);
+        let carry = |decided: &mut Decided, correction: &Correction| {
+            decided.key = correction.carry_to(paper, item, own);
+            decided.is_unfit = decided.key.is_none();
+        };
+        for decision in self
+            .decisions_on(prints)
+            .filter(|one| !overruled.contains(&one.id))
+        {
+            decided.is_corrected = true;
             match &decision.verdict {
-                Verdict::Faulty => ruling.is_faulty = true,
-                Verdict::Corrected(correction) => match correction.carry_to(paper, item, own) {
-                    Some(key) => {
-                        let earlier = ruling.key.as_ref();
-                        ruling.is_disputed |= earlier.is_some_and(|earlier| !accept_the_same(earlier, &key));
-                        ruling.key = Some(key);
-                    }
-                    None => ruling.is_disputed = true,
-                },
+                Verdict::Faulty => is_cancelled = true,
+                Verdict::Corrected(correction) => carry(&mut decided, correction),
             }
         }
-        ruling
+        for ruled in self.rulings.on_question(prints) {
+            let copy = (paper, item, decided.key.as_ref().unwrap_or(own));
+            if matches!(*ruled.reach, Reach::Only(_)) || ruled.only_looks_like(copy) {
+                continue;
+            }
+            decided.is_corrected = true;
+            has_faulty_translation = ruled.faults_translation(paper, item);
+            if ruled.decides_status {
+                is_cancelled = !ruled.counts();
+            }
+            if ruled.decides_answers {
+                carry(&mut decided, &ruled.after);
+            }
+        }
+        decided.is_faulty = is_cancelled || has_faulty_translation || decided.is_unfit;
+        decided
+    }
+
+    /// Returns the decisions on a question, the oldest first.
+    fn decisions_on(&self, prints: &[u64]) -> impl Iterator<Item = &Decision> {
+        let each = prints.iter().filter_map(|print| self.decided.get(print));
+        let indices: BTreeSet<_> = each.flatten().collect();
+        indices.into_iter().map(|index| &*self.decisions[*index])
     }
 }

@@ -6,6 +6,7 @@
 mod comparison;
 mod content;
 mod doubts;
+mod rewording;
 mod save;
 
 use std::collections::BTreeSet;
@@ -19,7 +20,7 @@ use state::{
     test_banks::{TestBank, TestBankCommand, without_part},
 };
 
-pub(crate) use self::{content::corrected_keys, save::is_sealed_as};
+pub(crate) use self::{content::corrections, save::is_sealed_as};
 use super::papers::unsealed;
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
 

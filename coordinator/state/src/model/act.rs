@@ -177,18 +177,21 @@ impl Act {
             Self::Schedule { paper, at } => format!("schedule {paper} {}", at.0),
             // No name contains a newline, so no other act can produce the same text.
             Self::AppointOfficer { name, secret_hash } => format!("appoint\n{name}\n{secret_hash}"),
+            Self::Subject(SubjectCommand::Rulings(command)) => {
+                return Self::Subject(SubjectCommand::Rulings(command.without_wrapped_key())).hash_of_bytes();
+            }
             Self::ChangeSitting(_)
             | Self::ChangeVenues(..)
             | Self::Resit(_)
             | Self::Access(_)
-            | Self::Subject(_) => {
-                return Hash::blake3(
-                    &codec::encode_large(self).expect("a command is bounded far below the codec's limit"),
-                );
-            }
+            | Self::Subject(_) => return self.hash_of_bytes(),
             other => other.to_string(),
         };
         Hash::blake3(text.as_bytes())
+    }
+
+    fn hash_of_bytes(&self) -> Hash {
+        Hash::blake3(&codec::encode_large(self).expect("a command is bounded far below the codec's limit"))
     }
 
     /// Returns the act's operation name for the audit log.

@@ -220,6 +220,7 @@ impl State {
         for paper in closed.map(|one| one.paper).collect::<Vec<_>>() {
             self.open_key(paper, at, changes);
         }
+        self.queue_for_rulings(exam, at, changes);
     }
 
     fn open_key(&mut self, paper: PaperRef, at: Instant, changes: &mut Changes) {

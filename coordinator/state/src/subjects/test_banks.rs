@@ -17,19 +17,17 @@ use serde::{Deserialize, Serialize};
 
 #[cfg(test)]
 pub(crate) use self::golden::{golden, golden_papers};
-pub use self::{
-    adoption::without_part,
-    command::{LINKS_MAX, TestBankCommand},
-};
+pub use self::{adoption::without_part, command::TestBankCommand};
 use crate::{
     model::effects::Changes,
     state::State,
     storage::{
         any_table::tables,
+        paged_table::PagedTable,
         row::{Number, Offset},
         table::Table,
     },
-    subjects::examiners::ExaminerId,
+    subjects::{examiners::ExaminerId, rulings::RULINGS_LEVEL},
 };
 
 /// One question of a sealed paper.
@@ -37,6 +35,9 @@ pub type SealedQuestion = (PaperRef, ItemNo);
 
 /// A key correction: the question, and the version of its paper's key that last changed it.
 pub type CorrectionId = (SealedQuestion, KeyVersion);
+
+/// Pairs of a question and an earlier wording of it.
+pub type Rewordings = BTreeSet<(SealedQuestion, SealedQuestion)>;
 
 /// A bank of tests.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,9 +55,10 @@ pub struct BankFile {
     pub title: String,
     /// The papers that tests may use now. It is empty once a bank's sharing has ended.
     pub papers: BTreeSet<PaperRef>,
-    /// Pairs each reworded question with its wordings in former files, whose uses count for it.
-    pub reworded: BTreeSet<(SealedQuestion, SealedQuestion)>,
-    /// The key corrections that do not apply to this bank, because its owner said that the file's key is right.
+    /// Pairs each question that this file has reworded with its former wording, whose uses and rulings count for it.
+    pub reworded: Rewordings,
+    /// The key corrections from before rulings that do not apply to this bank, because its owner said that the file's
+    /// key is right.
     pub overruled: BTreeSet<CorrectionId>,
 }
 
@@ -70,6 +72,8 @@ tables! {
         parts: Table<PaperRef, u32> = Table::new(216_u8),
         /// The numbers of each examiner's draws.
         draws: Table<(Number, Offset), ()> = Table::new(219_u8),
+        /// The rewordings of each replaced file, keyed by its first paper.
+        former_rewordings: PagedTable<PaperRef, Rewordings> = PagedTable::new(157_u8),
     }
 }
 
@@ -102,6 +106,16 @@ impl State {
         self.test_bank(self.test_bank_number(paper)?)
     }
 
+    /// Returns the rewordings of all files that a bank has had.
+    pub fn rewordings<'a>(
+        &'a self,
+        bank: &'a TestBank,
+    ) -> impl Iterator<Item = (SealedQuestion, SealedQuestion)> {
+        let table = &self.subjects.test_banks.former_rewordings;
+        let former = bank.former.iter().filter_map(|paper| table.get(paper));
+        former.chain([&bank.file.reworded]).flatten().copied()
+    }
+
     /// Whether all examiners may read, copy and draw from a paper now.
     pub fn is_shared(&self, paper: PaperRef) -> bool {
         self.test_bank_of(paper)
@@ -115,8 +129,18 @@ impl State {
         file: BankFile,
         changes: &mut Changes,
     ) {
+        let keeps_rewordings = self.level() >= RULINGS_LEVEL;
         let tables = &mut self.subjects.test_banks;
         let number = replaces.unwrap_or(tables.banks.len() as u32 + 1);
+        if let Some(TestBank { file: held, .. }) = tables.banks.get(&Offset(number))
+            && let Some(first) = held.papers.first().filter(|first| !file.papers.contains(first))
+            && keeps_rewordings
+            && !held.reworded.is_empty()
+        {
+            tables
+                .former_rewordings
+                .put(changes, *first, held.reworded.clone());
+        }
         let before = tables.banks.get(&Offset(number)).map(TestBank::all_papers);
         let former = &before.unwrap_or_default() - &file.papers;
         for paper in &file.papers {

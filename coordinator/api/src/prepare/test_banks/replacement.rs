@@ -93,6 +93,9 @@ pub struct KeyDoubt {
     pub file_key: String,
     /// The corrected key, in words. Null if the corrections keep the question out of draws.
     pub corrected_key: Option<String>,
+    /// The titles of the tests that have the question. If the file's key is right, they get it too, and their marks follow.
+    #[serde(default)]
+    pub tests: Vec<String>,
     /// Whether the request says that the file's key is right. Null if it does not settle the doubt.
     pub takes_file: Option<bool>,
 }

@@ -4,7 +4,8 @@
 //! The second officer's page renders its preview with the same [`show`], so the two cannot differ.
 
 use ops_api::{
-    Decided, access::approvals::ActPreview, close::closings::Confirmation, prepare::sittings::ListSittings,
+    Decided, access::approvals::ActPreview, close::closings::Confirmation, mark::corrections::TestEffect,
+    prepare::sittings::ListSittings,
 };
 use service::Handler;
 

@@ -27,6 +27,11 @@ pub(crate) async fn question(cx: &Context, sitting: u32) -> Option<QuestionWithK
         .map(|question| QuestionWithKey { question, right })
 }
 
+/// Returns the tests that were ticked in the preview, in the form of the parameter `leave_out`.
+pub(crate) fn left_out(form: &Form) -> Option<String> {
+    form.has("leave_out").then(|| form.all("leave_out").join(","))
+}
+
 /// Writes the form's correction as CSV. No spreadsheet opens it, so an answer such as `-ve` is not escaped.
 pub(crate) fn file(form: &Form) -> Result<Vec<u8>, ServiceError> {
     let how = form.text("how");

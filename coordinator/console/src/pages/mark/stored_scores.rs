@@ -382,6 +382,7 @@ pub(crate) async fn key_is_corrected(cx: &Context, exam: Option<String>, to: &st
         .await
         .unwrap_or_default();
     match exam {
+        Some(_) if super::corrections::is_running(cx).await => Reply::done("/corrections", ""),
         Some(exam) if all.iter().any(|one| one.name == exam && one.has_slips()) => {
             Reply::done(format!("/exams/{exam}/ranking"), t("class.key_is_corrected"))
         }
@@ -401,6 +402,7 @@ pub(crate) async fn correct_key(cx: Context) -> PageResult {
             .call(PreviewKey {
                 paper,
                 columns: form.get("columns")?,
+                leave_out: key_form::left_out(form),
                 body,
             })
             .await
@@ -421,6 +423,7 @@ pub(crate) async fn correct_key(cx: Context) -> PageResult {
             .call(CorrectKey {
                 paper,
                 columns: form.get("columns")?,
+                leave_out: key_form::left_out(form),
                 body,
             })
             .await?

@@ -19,6 +19,7 @@ struct List<'a> {
     cx: &'a Context,
     exams: Vec<(Next, ExamRow)>,
     hidden: Vec<ExamRow>,
+    corrections: String,
     /// Whether this is an installation on one PC whose listed exams are all class tests.
     is_class: bool,
 }
@@ -78,6 +79,7 @@ pub(crate) async fn list(cx: Context) -> PageResult {
             cx: &cx,
             exams,
             hidden,
+            corrections: crate::pages::mark::corrections::note(&cx).await?,
             is_class,
         },
     )

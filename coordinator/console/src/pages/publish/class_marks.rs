@@ -35,6 +35,7 @@ struct Marks<'a> {
     shown: ShownMarks,
     /// HTML that names whose marks are held back.
     held: String,
+    corrections: String,
     explanations: Vec<QuestionExplanation>,
     /// The address that candidates type, if the installation runs on one PC.
     address: Option<String>,
@@ -118,16 +119,21 @@ pub(crate) fn covers(exam: &ExamRow) -> bool {
 }
 
 pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
+    let shown = GetShownMarks {
+        exam: exam.name.clone(),
+    };
+    let shown = cx.call(shown).await?;
     let marks = Marks {
         cx,
         exam,
         rows: results_of(cx, &exam.name).await?,
         held: super::held_marks::html(cx, &exam.name, true).await?,
-        shown: cx
-            .call(GetShownMarks {
-                exam: exam.name.clone(),
-            })
-            .await?,
+        corrections: if shown.test.is_some() && !shown.blockers.is_empty() {
+            crate::pages::mark::corrections::note(cx).await?
+        } else {
+            String::new()
+        },
+        shown,
         explanations: cx
             .call(ListExplanations {
                 exam: exam.name.clone(),

@@ -90,6 +90,10 @@ pub(crate) enum TestCommand {
         /// Its short name, as `test list` shows it
         test: String,
     },
+    /// Lists the questions that have different keys in your tests, or chooses the right key of one
+    ///
+    /// To correct a key, use `paper key correct`. That holds in all your tests that have the question.
+    Corrections(crate::mark::corrections::CorrectionOptions),
     /// Shows each candidate their present marks on the portal
     ShowMarks {
         /// Its short name, as `test list` shows it

@@ -191,6 +191,8 @@ pub(crate) enum KeyCommand {
     ///
     /// Write pairs in words (Pune -> Mutha;Nashik -> Godavari), or by their places in the paper's file (1-2;2-1). The key `none` gives an
     /// essay back to its markers. In a closed exam, the column mediums (Urdu, kn) limits a row to candidates of these mediums.
+    ///
+    /// In a test, its examiner corrects alone, and the correction holds in all her tests that have the question.
     Correct {
         /// The paper's version, e.g. 1v1
         paper: String,
@@ -198,6 +200,9 @@ pub(crate) enum KeyCommand {
         file: PathBuf,
         #[command(flatten)]
         columns: ColumnFlags,
+        /// The other tests that keep what they have
+        #[arg(long, value_name = "TESTS", value_delimiter = ',')]
+        leave_out: Vec<String>,
         /// Show what would change, and change nothing
         #[arg(long)]
         dry_run: bool,

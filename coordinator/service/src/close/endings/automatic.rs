@@ -3,16 +3,11 @@
 
 use exams::edition::{Exception, Scope};
 use papers::Key;
-use protocol::{
-    exam::ExamId,
-    ids::{KeyVersion, NodeId},
-    sitting::Sitting,
-    time::Instant,
-};
-use state::{State, examiners::ExaminerId};
+use protocol::{exam::ExamId, ids::NodeId, sitting::Sitting, time::Instant};
+use state::State;
 
 use super::patience::{self, TestSettings};
-use crate::{Caller, Service, mark::scoring::scorer};
+use crate::{Caller, Service, lookup, mark::scoring::scorer};
 
 /// How long after a closing its marks may still be shown without a person. It spares the search for such tests from
 /// reading the shown marks of all years from the disk.
@@ -25,19 +20,10 @@ pub(super) enum Step {
     Show(u32),
 }
 
-/// Returns the caller under whose name a test closes by itself, or `None` if it does not. An owner who could no longer
-/// close it by hand lends no name.
+/// Returns the caller under whose name a test closes by itself, or `None` if it does not.
 pub(super) fn owner(state: &State, exam: ExamId) -> Option<Caller> {
-    let owner = state.test(exam).filter(|test| test.options.closes_itself)?.owner;
-    if owner != ExaminerId::OFFICER {
-        let account = state.examiner(owner).filter(|_| state.runs_test(owner, exam));
-        return account.map(Caller::signed_in);
-    }
-    state.approves_alone().then(|| {
-        let mut accounts = state.accounts();
-        let officer = accounts.find(|one| !one.is_removed && one.profile.is_officer());
-        officer.map_or(Caller::Operator, |one| Caller::Officer(one.profile.name.clone()))
-    })
+    state.test(exam).filter(|test| test.options.closes_itself)?;
+    lookup::acting_owner(state, exam)
 }
 
 /// Returns the step that a test would take next by itself, now or later.
@@ -117,22 +103,11 @@ fn edition_to_show(state: &State, exam: ExamId, now: Instant) -> Option<u32> {
     (shown_at < Some(last.at) && !was_changed_since(state, exam, since)).then_some(last.number)
 }
 
-/// Whether a person has corrected a key, changed the rules, given an order or made an exception after `since`. Whoever counts
-/// late answers wants the marks to follow, so that is no such change.
+/// Whether a person has changed the rules, given an order or made an exception after `since`.
 fn was_changed_since(state: &State, exam: ExamId, since: Instant) -> bool {
-    let corrected = |one: &Sitting| {
-        let version = state.paper(one.paper)?.key_version;
-        let key = state.answer_key(one.paper, version)?;
-        (version > KeyVersion(1)).then_some(key.since)
-    };
-    let is_other = |one: &Exception| !matches!(one.scope, Scope::LateAnswers(_));
-    let exceptions = state
-        .editions(exam)
-        .filter(|row| row.edition.exception.as_ref().is_some_and(is_other));
-    state
-        .sittings_in(Some(exam))
-        .filter_map(corrected)
-        .chain(exceptions.map(|row| row.edition.at))
+    let exceptions = state.editions(exam).filter(|row| row.edition.exception.as_ref().is_some_and(|one: &Exception| !matches!(one.scope, Scope::LateAnswers(_))));
+    exceptions
+        .map(|row| row.edition.at)
         .chain(state.rules_of(exam).map(|one| one.at))
         .chain(state.orders_of(exam).map(|one| one.at))
         .chain(state.adjustments_of(exam).map(|one| one.at))

@@ -1,13 +1,15 @@
-//! Copies a key correction between a class test's paper and the paper of its make-up test, in either direction.
+//! Copies a key correction between the paper of a board's exam with slips and that of its make-up, in either direction.
 
-use cluster::keys::cluster_key::Secret;
 use ops_api::publish::class_marks::{PreviewSharedKey, ShareKey};
 use protocol::{exam::ExamId, hash::Hash};
 use state::{Act, KeyCorrection};
 
 use super::{held, preview_waiting};
 use crate::{
-    Caller, Handler, Service, ServiceError, access::approvals, blocking, lookup, prepare::papers::versions,
+    Caller, Handler, Service, ServiceError,
+    access::approvals,
+    blocking, lookup,
+    prepare::papers::{answer_key, versions},
 };
 
 impl Handler for PreviewSharedKey {
@@ -40,17 +42,11 @@ async fn correction(service: &Service, caller: &Caller, name: &str) -> Result<Ke
     let keys = blocking::run(move || versions::older_keys(&worker, exam))
         .await??
         .remove(&paper);
-    let bytes = keys
-        .ok_or_else(nothing)?
-        .to_bytes()
-        .map_err(ServiceError::fault)?;
+    let keys = keys.ok_or_else(nothing)?;
     Ok(KeyCorrection {
         paper,
         follows: own.version,
-        file: Hash::sha256(&bytes),
-        wrapped: service
-            .cluster_key
-            .wrap(Secret::Answers(paper), &bytes)
-            .map_err(ServiceError::fault)?,
+        file: Hash::sha256(&keys.to_bytes().map_err(ServiceError::fault)?),
+        wrapped: answer_key::wrap(service, &keys)?,
     })
 }

@@ -135,7 +135,7 @@ pub(super) fn paper(
     ) in (1..).map(ItemNo).zip(place(bank, blueprint, hand)?)
     {
         let source = bank.source(one);
-        let mut key = bank.ruling(history, one).key.unwrap_or_else(|| one.key.clone());
+        let mut key = bank.decided(history, one).key.unwrap_or_else(|| one.key.clone());
         key.penalty = penalty.filter(|_| takes_penalty(&key)).unwrap_or(key.penalty);
         let mut stimulus = None;
         if let Some(passage) = passage(bank, one) {

@@ -16,7 +16,7 @@ use protocol::{
 };
 use state::{
     examiners::ExaminerId,
-    test_banks::{CorrectionId, SealedQuestion},
+    test_banks::{CorrectionId, TestBank},
 };
 
 use super::minimums::Minimums;
@@ -26,7 +26,7 @@ use crate::{
     prepare::{
         papers::{answer_key, publish, tags},
         questions::{
-            self, History, Ruling,
+            Decided, History, Wordings,
             fingerprints::{self, Fingerprints},
         },
     },
@@ -49,9 +49,10 @@ pub(crate) struct Bank {
     /// Whether a test draws from it, and not the board.
     pub(super) is_for_test: bool,
     /// The key corrections that do not apply to these questions.
-    pub(crate) overruled: BTreeSet<CorrectionId>,
-    /// The fingerprints that reworded questions had in a bank's former files.
-    former: HashMap<Origin, Fingerprints>,
+    overruled: BTreeSet<CorrectionId>,
+    /// The questions of an unsealed file whose own key is about to be ruled right.
+    pub(crate) kept_keys: BTreeSet<Origin>,
+    former: Wordings,
     places: HashMap<Origin, (usize, usize)>,
     /// The duplicates are never dealt. They are kept because a deal of an older version may name them.
     duplicates: HashMap<Origin, Question>,
@@ -96,7 +97,11 @@ impl Bank {
         }
         if owner.is_some() {
             bank.is_for_test = true;
-            bank.follow_test_banks(service, sources);
+            let numbers = service.centre.read(|state| {
+                let each = sources.iter().filter_map(|paper| state.test_bank_number(*paper));
+                each.collect()
+            });
+            bank.follow_test_banks(service, &numbers, &[]);
         }
         Ok(bank)
     }
@@ -115,36 +120,28 @@ impl Bank {
         Ok(bank)
     }
 
-    /// Takes the overruled corrections and the former wordings from the banks of which the `sources` are parts.
-    fn follow_test_banks(&mut self, service: &Service, sources: &BTreeSet<PaperRef>) {
-        let mut reworded = Vec::new();
-        service.centre.read(|state| {
-            for (place, source) in sources.iter().enumerate() {
-                if let Some(bank) = state.test_bank_of(*source) {
-                    self.overruled.extend(&bank.file.overruled);
-                    let own = bank
-                        .file
-                        .reworded
-                        .iter()
-                        .filter(|((paper, _), _)| paper == source);
-                    reworded.extend(own.map(|((_, item), former)| ((place as u8, *item), *former)));
-                }
-            }
+    /// Takes the overruled corrections and the former wordings from the banks with these `numbers`. `reworded` pairs the
+    /// fingerprints of further questions with their former ones.
+    pub(crate) fn follow_test_banks(
+        &mut self,
+        service: &Service,
+        numbers: &BTreeSet<u32>,
+        reworded: &[(Fingerprints, Fingerprints)],
+    ) {
+        self.former = Wordings::of_banks(service, |state| {
+            let banks: Vec<&TestBank> = numbers.iter().filter_map(|one| state.test_bank(*one)).collect();
+            self.overruled
+                .extend(banks.iter().flat_map(|bank| &bank.file.overruled));
+            banks
         });
-        self.add_former_wordings(service, &reworded);
-    }
-
-    /// Lets the uses of a former wording count for the question that it is paired with.
-    pub(crate) fn add_former_wordings(&mut self, service: &Service, pairs: &[(Origin, SealedQuestion)]) {
-        let mut papers = BTreeMap::new();
-        for (origin, (paper, item)) in pairs {
-            let all = papers
-                .entry(*paper)
-                .or_insert_with(|| questions::prints_by_item(service, *paper));
-            let prints = all.get(item).into_iter().flatten();
-            self.prints.extend(prints.clone());
-            self.former.entry(*origin).or_default().extend(prints);
+        for (prints, former) in reworded {
+            self.former.add(prints, former);
         }
+        let each = self
+            .prints
+            .iter()
+            .map(|print| self.former.with_earlier(&[*print]));
+        self.prints = each.flatten().collect();
     }
 
     /// Returns all questions in the order of the sources, duplicates included.
@@ -165,8 +162,7 @@ impl Bank {
 
     /// Returns the fingerprints of a question's present wording and of its former ones.
     pub(crate) fn wordings(&self, question: &Question) -> Fingerprints {
-        let former = self.former.get(&question.origin).into_iter().flatten();
-        question.prints.iter().chain(former).copied().collect()
+        self.former.with_earlier(&question.prints)
     }
 
     /// Whether a reply counts `question` as used. The owner of a test knows its keys, so there a doubtful one counts too.
@@ -195,18 +191,24 @@ impl Bank {
     }
 
     /// Returns what was decided about `question`, also in a former wording. It is also faulty if its own source cancels it.
-    pub(crate) fn ruling(&self, history: &History, question: &Question) -> Ruling {
+    pub(crate) fn decided(&self, history: &History, question: &Question) -> Decided {
         let copy = (self.source(question), &question.item, &question.key);
-        let mut ruling = history.ruling(&self.wordings(question), copy, &self.overruled);
-        ruling.is_faulty |= question.key.standing != ItemStatus::Counts;
-        ruling
+        let mut decided = if self.kept_keys.contains(&question.origin) {
+            Decided::default()
+        } else if self.is_for_test {
+            history.for_test(&self.wordings(question), copy, &self.overruled)
+        } else {
+            history.for_board(&question.prints, copy)
+        };
+        decided.is_faulty |= question.key.standing != ItemStatus::Counts;
+        decided
     }
 
     /// Whether the sources give `question` different keys, and no key correction has settled that. A draw avoids it like a
     /// used one. No reply to the board may depend on this, because those keys are sealed.
     pub(super) fn is_doubtful(&self, history: &History, question: &Question) -> bool {
         question.prints.iter().any(|print| self.differing.contains(print))
-            && self.ruling(history, question).key.is_none()
+            && self.decided(history, question).key.is_none()
     }
 
     fn add(

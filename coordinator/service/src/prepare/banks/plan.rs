@@ -141,9 +141,9 @@ impl<'a> Plan<'a> {
         };
         let (mut groups, mut allowed) = (Vec::new(), Vec::new());
         for (place, questions) in bank.groups.iter().enumerate() {
-            let rulings: Vec<_> = questions.iter().map(|one| bank.ruling(history, one)).collect();
-            let is_faulty = rulings.iter().any(|one| one.is_faulty);
-            let is_disputed = !is_faulty && rulings.iter().any(|one| one.is_disputed);
+            let all_decided: Vec<_> = questions.iter().map(|one| bank.decided(history, one)).collect();
+            let is_faulty = all_decided.iter().any(|one| one.is_faulty);
+            let is_disputed = !is_faulty && all_decided.iter().any(|one| one.is_disputed);
             let (size, is_used) = (questions.len(), questions.iter().any(&is_used));
             preview.faulty += size * usize::from(is_faulty);
             preview.disputed += size * usize::from(is_disputed);

@@ -20,8 +20,8 @@ use crate::{
 pub(crate) fn counts(bank: &Bank, history: &History, reuse: bool) -> BankCounts {
     let mut all: Vec<_> = bank.groups.iter().flatten().collect();
     all.retain(|one| {
-        let ruling = bank.ruling(history, one);
-        !ruling.is_faulty && !ruling.is_disputed && (reuse || !bank.counts_as_used(history, one))
+        let decided = bank.decided(history, one);
+        !decided.is_faulty && !decided.is_disputed && (reuse || !bank.counts_as_used(history, one))
     });
     let all = all.into_iter();
     let mut tags = BTreeMap::new();

@@ -214,7 +214,7 @@ async fn own_copy(
         side: Side::Examiner(owner),
         ..publish::Sealing::default()
     };
-    let corrected = test_banks::corrected_keys(service, owner, source).await?;
+    let corrected = test_banks::corrections(service, owner, source).await?;
     Box::pin(publish::copy_with_keys(
         service,
         caller,

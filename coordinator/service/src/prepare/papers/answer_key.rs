@@ -49,3 +49,12 @@ pub(crate) fn open(
         .map_err(ServiceError::fault)?;
     KeySet::from_bytes(&bytes).map_err(|error| ServiceError::conflict(error.to_string()))
 }
+
+/// Encrypts a corrected key for the state.
+pub(crate) fn wrap(service: &Service, keys: &KeySet) -> Result<Vec<u8>, ServiceError> {
+    let bytes = keys.to_bytes().map_err(ServiceError::fault)?;
+    let wrapped = service
+        .cluster_key
+        .wrap(Secret::Answers(keys.common.paper), &bytes);
+    wrapped.map_err(ServiceError::fault)
+}

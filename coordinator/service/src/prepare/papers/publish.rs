@@ -5,8 +5,6 @@
 //! receives the sealed paper, and the two keys wrapped under the cluster key. Only a release stores the paper's key in
 //! the state in plain form.
 
-use std::collections::BTreeMap;
-
 use bytes::Bytes;
 use cluster::{
     keys::{
@@ -28,10 +26,10 @@ use ops_api::{
         papers::{ImportPaper, ListPapers},
     },
 };
-use papers::{ItemKey, KeySet, seal};
+use papers::{KeySet, seal};
 use protocol::{
     hash::Hash,
-    ids::{ItemNo, PaperId, PaperRef},
+    ids::{PaperId, PaperRef},
     limits::BLOB_CHUNK_BYTES,
     outline::Outline,
     paper::Paper,
@@ -44,7 +42,9 @@ use state::{
 };
 
 use super::{
-    answer_key, sides,
+    answer_key,
+    corrections::Corrections,
+    sides,
     tags::{self, Notes},
 };
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
@@ -215,14 +215,14 @@ pub(crate) async fn copy(
     source: PaperRef,
     sealing: &Sealing,
 ) -> Result<PaperRef, ServiceError> {
-    copy_with_keys(service, caller, (source, BTreeMap::new()), sealing).await
+    copy_with_keys(service, caller, (source, Corrections::default()), sealing).await
 }
 
-/// Like [`copy`], except that the questions in `corrected` get those keys.
+/// Like [`copy`], except that the copy has these corrections.
 pub(crate) async fn copy_with_keys(
     service: &Service,
     caller: &Caller,
-    (source, corrected): (PaperRef, BTreeMap<ItemNo, ItemKey>),
+    (source, corrected): (PaperRef, Corrections),
     sealing: &Sealing,
 ) -> Result<PaperRef, ServiceError> {
     let side = service
@@ -234,11 +234,8 @@ pub(crate) async fn copy_with_keys(
         let content = (opened(&worker, source)?, answer_key::newest(&worker, source)?);
         Ok::<_, ServiceError>((content, Notes::read(&worker, source)?))
     };
-    let (mut content, notes) = blocking::run(read).await??;
-    let keys = &mut content.1;
-    for key in keys.mediums.values_mut().chain([&mut keys.common]) {
-        key.items.extend(corrected.clone());
-    }
+    let (mut content, mut notes) = blocking::run(read).await??;
+    corrected.apply(&mut content, &mut notes);
     let sealing = Sealing {
         notes,
         side,

@@ -1,5 +1,5 @@
 //! Versions of a paper that have the same questions, such as a class test and its make-up. Each has its own answer key,
-//! so a correction to one must be offered for the others.
+//! so a correction to one must be offered for the others. That is only for the board's exams: tests have rulings.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ pub(crate) fn older_keys(
     let corrected_at: BTreeMap<PaperRef, _> = service.centre.read(|state| {
         let open = state
             .sittings_in(Some(exam))
-            .filter(|one| state.sealed_by_exam(one.paper).is_none());
+            .filter(|one| state.test(exam).is_none() && state.sealed_by_exam(one.paper).is_none());
         let last_correction = |paper| {
             let version =
                 Some(state.paper(paper)?.key_version).filter(|version| *version != KeyVersion(1))?;

@@ -3,7 +3,7 @@
 
 use papers::{
     ItemKey, Key, Marks,
-    answer_key::{NamedKey, PairsKey},
+    answer_key::{ItemStatus, NamedKey, PairsKey},
 };
 use protocol::{
     ids::OptionId,
@@ -66,6 +66,10 @@ impl Correction {
             key: key.clone(),
             options: Options::new(paper, item),
         }
+    }
+
+    pub(super) fn status(&self) -> ItemStatus {
+        self.key.standing
     }
 
     /// Returns the key `own` of `item` with the corrected answers. Its marks and negative marks remain.

@@ -1,5 +1,6 @@
 //! Reads what the board decided about questions from the key corrections of all papers, whether they were drawn,
-//! uploaded or part of a bank. A paper's decision is the difference between its first key and its latest.
+//! uploaded or part of a bank. A paper's decision is the difference between its first key and its latest. In an
+//! examiner's pool it is the last key that no ruling made, because her rulings are stored.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
@@ -94,11 +95,15 @@ fn corrected_papers(state: &State, pool: Pool, now: Instant) -> Vec<CorrectedPap
     pool.papers(state)
         .into_iter()
         .filter_map(|paper| {
-            let row = state.paper(paper).filter(|row| row.key_version != FIRST_KEY)?;
+            let version = match pool {
+                Pool::Examiner(_) => state.unruled_key_version(paper)?,
+                Pool::Board | Pool::Shared => state.paper(paper)?.key_version,
+            };
+            let version = Some(version).filter(|version| *version != FIRST_KEY)?;
             Some(CorrectedPaper {
                 paper,
-                version: row.key_version,
-                since: state.answer_key(paper, row.key_version)?.since,
+                version,
+                since: state.answer_key(paper, version)?.since,
                 is_key_open: known::is_key_open(state, paper, now),
                 may_be_source: state.check_sources(&BTreeSet::from([paper])).is_ok(),
             })

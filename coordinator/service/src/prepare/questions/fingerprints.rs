@@ -45,6 +45,22 @@ pub(crate) fn of_question(paper: &Paper, item: &Item) -> Fingerprints {
         .collect()
 }
 
+/// Like [`of_question`], except that capitals and punctuation count.
+pub(super) fn of_exact_words(paper: &Paper, item: &Item) -> Fingerprints {
+    let each = paper.languages.iter().filter_map(|language| {
+        let content = Content {
+            reduce: typed::comparable,
+            ..Content::new(paper, language)
+        };
+        content.of_item(item)
+    });
+    each.collect()
+}
+
+pub(super) fn share_any(one: &[u64], other: &[u64]) -> bool {
+    one.iter().any(|print| other.contains(print))
+}
+
 /// Returns the fingerprints of a key's right answers, based on the options' text rather than their positions. No API
 /// response may depend on them while the key is sealed.
 pub(crate) fn of_key(paper: &Paper, item: &Item, key: &ItemKey) -> Fingerprints {
@@ -96,22 +112,7 @@ pub(super) fn of_options<P>(paper: &Paper, kind: &KindOf<P>) -> [Vec<OptionPrint
 }
 
 pub(super) fn in_language(paper: &Paper, item: &Item, language: &str) -> Option<u64> {
-    let mut content = Content::new(paper, language);
-    content.add(&item.stem, &item.body);
-    if let Some(passage) = item
-        .stimulus
-        .and_then(|index| paper.stimuli.get(usize::from(index)))
-    {
-        content.add(&Text::new(), passage);
-    }
-    content.add_options(&item.kind);
-    if let KindOf::Parts(parts) = &item.kind {
-        for part in parts {
-            content.add(&part.label, &part.body);
-            content.add_options(&part.kind);
-        }
-    }
-    content.finish()
+    Content::new(paper, language).of_item(item)
 }
 
 fn hash(value: &impl Hash) -> u64 {
@@ -134,6 +135,22 @@ impl<'a> Content<'a> {
             reduce: spelling::essence,
             pieces: Vec::new(),
         }
+    }
+
+    fn of_item(mut self, item: &Item) -> Option<u64> {
+        self.add(&item.stem, &item.body);
+        let stimuli = &self.paper.stimuli;
+        if let Some(passage) = item.stimulus.and_then(|index| stimuli.get(usize::from(index))) {
+            self.add(&Text::new(), passage);
+        }
+        self.add_options(&item.kind);
+        if let KindOf::Parts(parts) = &item.kind {
+            for part in parts {
+                self.add(&part.label, &part.body);
+                self.add_options(&part.kind);
+            }
+        }
+        self.finish()
     }
 
     fn finish(self) -> Option<u64> {

@@ -5,12 +5,18 @@
 
 use std::{
     collections::{BTreeMap, HashSet},
+    ops::Range,
     sync::{Arc, Mutex, PoisonError},
 };
 
+use papers::answer_key::ItemStatus;
 use protocol::ids::{ItemNo, KeyVersion, PaperRef};
 
-use super::{decisions::Decision, fingerprints};
+use super::{
+    decisions::Decision,
+    fingerprints::{self, Fingerprints},
+    ruled::RuledQuestion,
+};
 use crate::{
     Service, ServiceError,
     prepare::{
@@ -24,6 +30,18 @@ pub(crate) struct Index {
     papers: Memo<PaperRef, [Print]>,
     deals: Memo<u32, Dealt>,
     pub(super) decisions: Memo<(PaperRef, KeyVersion), [Arc<Decision>]>,
+    /// Keyed by the ruling's number.
+    pub(super) rulings: Memo<u32, [Arc<RuledQuestion>]>,
+    pub(super) keys: Memo<(PaperRef, KeyVersion), [KeyedPrints]>,
+}
+
+/// The fingerprints of one question of a paper, and of its right answers.
+pub(super) struct KeyedPrints {
+    pub(super) item: ItemNo,
+    pub(super) prints: Fingerprints,
+    pub(super) exact: Fingerprints,
+    pub(super) answer: Fingerprints,
+    pub(super) status: ItemStatus,
 }
 
 /// One fingerprint of a paper's question.
@@ -53,6 +71,12 @@ impl<K, V: ?Sized> Default for Memo<K, V> {
 }
 
 impl<K: Ord, V: ?Sized> Memo<K, V> {
+    /// Frees values that nobody will ask for again.
+    pub(super) fn forget(&self, keys: Range<K>) {
+        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        slots.extract_if(keys, |_, _| true).for_each(drop);
+    }
+
     pub(super) fn get(
         &self,
         key: K,
@@ -95,6 +119,15 @@ pub(super) fn of_paper(service: &Service, paper: PaperRef) -> Arc<[Print]> {
             tracing::warn!(%error, %paper, "a paper is not checked for repeated questions");
             Arc::default()
         })
+}
+
+/// Returns each question's fingerprints, one for each of its languages.
+pub(crate) fn prints_by_item(service: &Service, paper: PaperRef) -> BTreeMap<ItemNo, Vec<u64>> {
+    let mut all = BTreeMap::<_, Vec<_>>::new();
+    for print in of_paper(service, paper).iter() {
+        all.entry(print.item).or_default().push(print.hash);
+    }
+    all
 }
 
 /// Returns the fingerprints of a draw's questions, or none while it has no deal. They are taken from its sources,

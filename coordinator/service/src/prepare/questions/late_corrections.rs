@@ -8,7 +8,11 @@ use crate::prepare::pools::Pool;
 
 /// Warns if a source of the drawn `paper`, or another version of a source, was corrected after the draw.
 pub(crate) fn since_draw_of(state: &State, paper: PaperRef) -> Option<String> {
-    let draw = state.paper_draw(state.draw_of(paper)?)?;
+    // Rulings reach a test's papers whenever they were drawn.
+    let number = state
+        .draw_of(paper)
+        .filter(|_| state.closed_test_of(paper).is_none())?;
+    let draw = state.paper_draw(number)?;
     let is_late = |source: &PaperRef| {
         let version = state.paper(*source).map(|row| row.key_version);
         version

@@ -10,18 +10,12 @@ use papers::{
 };
 use protocol::paper::{Paper, Text};
 
+use super::rewording;
 use crate::prepare::{
     banks::{Bank, Question},
     deals::Origin,
     papers::tags::Notes,
 };
-
-/// The share of their words that two questions must have in common for one to be the other reworded.
-const COMMON_PERCENT_MIN: usize = 75;
-
-/// The most bytes that are read to compare each new question with each vanished one. That is about 1,000 of each, of the usual
-/// length. With more, no question counts as reworded.
-const COMPARED_BYTES_MAX: usize = 300_000_000;
 
 /// One file of a bank, sealed or not.
 pub(super) struct Contents {
@@ -53,45 +47,9 @@ pub(super) fn pair<'a>(old: &'a Bank, new: &Bank) -> Pairs<'a> {
     let gone: Vec<_> = gone.into_iter().flatten().collect();
     let before: Vec<_> = gone.iter().map(|one| wording(old, one)).collect();
     let after: Vec<_> = added.iter().map(|one| wording(new, one)).collect();
-    // A short text counts as 50 bytes, which bounds the number of pairs too.
-    let bytes = |texts: &[String]| texts.iter().map(|text| text.len().max(50)).sum::<usize>();
-    if bytes(&before) * after.len() + bytes(&after) * before.len() <= COMPARED_BYTES_MAX {
-        let reworded = alike(&before, &after).into_iter();
-        pairs.extend(reworded.map(|(from, to)| (added[to].origin, gone[from])));
-    }
+    let reworded = rewording::pair(&before, &after).into_iter();
+    pairs.extend(reworded.map(|(from, to)| (added[to].origin, gone[from])));
     pairs
-}
-
-/// Pairs the indices of texts that have nearly the same words, the most alike first. No text is in two pairs.
-fn alike(before: &[String], after: &[String]) -> Vec<(usize, usize)> {
-    let [before, after] =
-        [before, after].map(|texts| texts.iter().map(|text| word_set(text)).collect::<Vec<_>>());
-    let mut candidates = Vec::new();
-    for (from, old) in before.iter().enumerate() {
-        for (to, new) in after.iter().enumerate() {
-            let percent = 200 * old.intersection(new).count() / (old.len() + new.len()).max(1);
-            if percent >= COMMON_PERCENT_MIN {
-                candidates.push((100 - percent, from, to));
-            }
-        }
-    }
-    candidates.sort_unstable();
-    let (mut pairs, mut taken) = (BTreeMap::new(), BTreeSet::new());
-    for (_, from, to) in candidates {
-        if !pairs.contains_key(&from) && taken.insert(to) {
-            pairs.insert(from, to);
-        }
-    }
-    pairs.into_iter().collect()
-}
-
-fn word_set(text: &str) -> BTreeSet<String> {
-    let each = text
-        .split_whitespace()
-        .map(|word| word.trim_matches(|sign: char| sign.is_ascii_punctuation()));
-    each.filter(|word| !word.is_empty())
-        .map(str::to_lowercase)
-        .collect()
 }
 
 /// Lists what is new, changed and gone. The caller sets `is_same`.
@@ -190,33 +148,4 @@ pub(super) fn shown_tags(one: &Question) -> Vec<(String, String)> {
         .filter(|(kind, _)| kind != "paper")
         .cloned()
         .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_mended_word_leaves_the_same_question_but_other_numbers_make_another() {
-        let before = [
-            "What is 5 + 5? | 11 | 10",
-            "Captial of France? | Paris | Rome",
-            "",
-        ]
-        .map(String::from);
-        let after = [
-            "",
-            "Capital of France? | Paris | Rome",
-            "What is 7 + 7? | 15 | 14",
-        ]
-        .map(String::from);
-        assert_eq!(alike(&before, &after), [(1, 1)]);
-    }
-
-    #[test]
-    fn a_question_is_reworded_into_the_closest_one_alone() {
-        let before = ["a b c d e f g h".to_owned()];
-        let after = ["a b c d e f x y", "a b c d e f g x"].map(String::from);
-        assert_eq!(alike(&before, &after), [(0, 1)]);
-    }
 }

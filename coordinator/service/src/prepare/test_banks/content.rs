@@ -1,15 +1,10 @@
 //! Lists a bank's questions for somebody who may read it. The keys and uses are those of the reader's own tests.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use ops_api::prepare::test_banks::{BankContent, BankQuestion, GetBank, LeftOut};
 use papers::{ItemKey, Key, answer_key::words};
-use protocol::{
-    exam::ExamId,
-    ids::{ItemNo, PaperRef},
-    paper::Item,
-    sitting::Sitting,
-};
+use protocol::{exam::ExamId, ids::PaperRef, paper::Item, sitting::Sitting};
 use state::{
     State,
     examiners::{ExaminerId, Side},
@@ -20,6 +15,7 @@ use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
     prepare::{
         banks::{Bank, Question},
+        papers::corrections::Corrections,
         pools::Pool,
         questions::{self, History, accept_the_same},
     },
@@ -54,32 +50,42 @@ impl Handler for GetBank {
     }
 }
 
-/// Returns the keys that the tests of `owner` have corrected in `source`, if that is part of a bank. A test that takes the
-/// whole bank gets them, as a drawn one does.
-pub(crate) async fn corrected_keys(
+/// Returns what the tests of `owner` have decided about `source`, if that is part of a bank. A test that takes the whole
+/// bank gets the corrected keys and lacks the faulty questions, as a drawn one does.
+pub(crate) async fn corrections(
     service: &Service,
     owner: ExaminerId,
     source: PaperRef,
-) -> Result<BTreeMap<ItemNo, ItemKey>, ServiceError> {
+) -> Result<Corrections, ServiceError> {
     if service.centre.read(|state| state.test_bank_of(source).is_none()) {
-        return Ok(BTreeMap::new());
+        return Ok(Corrections::default());
     }
     let service = service.clone();
     blocking::run(move || {
         let bank = Bank::open(&service, Some(owner), &[source].into())?;
         let history = History::visible(&service, Pool::of_owner(Some(owner)), &bank.prints)?;
-        let each = bank.in_order().into_iter();
-        Ok(each
-            .map(|one| (one.item.no, bank.ruling(&history, one)))
-            .filter_map(|(item, ruling)| Some((item, ruling.key.filter(|_| !ruling.is_disputed)?)))
-            .collect())
+        let mut found = Corrections::default();
+        for one in bank.in_order() {
+            let decided = bank.decided(&history, one);
+            if decided.is_faulty && decided.is_corrected {
+                found.faulty.insert(one.item.no);
+            } else {
+                found.keys.extend(decided.key.map(|key| (one.item.no, key)));
+            }
+        }
+        if found.faulty.len() == bank.questions() {
+            return Err(ServiceError::conflict(
+                "your tests have dropped every question of this bank; take other questions",
+            ));
+        }
+        Ok(found)
     })
     .await?
 }
 
 fn describe(bank: &Bank, history: &History, one: &Question) -> BankQuestion {
-    let (source, ruling) = (bank.source(one), bank.ruling(history, one));
-    let key = ruling.key.as_ref().unwrap_or(&one.key);
+    let (source, decided) = (bank.source(one), bank.decided(history, one));
+    let key = decided.key.as_ref().unwrap_or(&one.key);
     let in_words = |key| words(&one.item, key, &source.languages);
     BankQuestion {
         paper: source.paper.to_string(),
@@ -91,8 +97,7 @@ fn describe(bank: &Bank, history: &History, one: &Question) -> BankQuestion {
         tags: shown_tags(one),
         left_out: match () {
             () if bank.is_duplicate(one) => Some(LeftOut::Duplicate),
-            () if ruling.is_faulty => Some(LeftOut::Faulty),
-            () => ruling.is_disputed.then_some(LeftOut::Disputed),
+            () => decided.is_faulty.then_some(LeftOut::Faulty),
         },
         ..BankQuestion::default()
     }
@@ -116,7 +121,11 @@ fn letters(item: &Item, key: &ItemKey) -> String {
 }
 
 /// Returns, for each of the `asked` fingerprints, the pool's tests that have it. Blocks the thread.
-fn tests_by_print(service: &Service, pool: Pool, asked: &HashSet<u64>) -> HashMap<u64, Vec<ExamId>> {
+pub(super) fn tests_by_print(
+    service: &Service,
+    pool: Pool,
+    asked: &HashSet<u64>,
+) -> HashMap<u64, Vec<ExamId>> {
     let planned: Vec<_> = service.centre.read(|state| {
         let papers = pool.papers(state).into_iter();
         papers

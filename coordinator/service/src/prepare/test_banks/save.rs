@@ -10,7 +10,8 @@ use papers::plural::counted;
 use protocol::ids::PaperRef;
 use state::{
     Act, Command, SubjectCommand,
-    examiners::{Side, TESTS_LEVEL},
+    examiners::Side,
+    rulings::RULINGS_LEVEL,
     test_banks::{BankFile, TestBankCommand},
 };
 
@@ -23,7 +24,7 @@ use crate::{
 
 impl Handler for SaveBank {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        service.require_level(TESTS_LEVEL, "a bank for tests")?;
+        service.require_level(RULINGS_LEVEL, "a bank for tests")?;
         let _turn = if self.confirmed {
             Some(service.caches.saving_bank.lock().await)
         } else {
@@ -63,7 +64,7 @@ async fn carry_out(
         owner,
         held,
         reworded,
-        overruled,
+        ruled,
     } = plan;
     let is_same = reply.changes.as_ref().is_some_and(|changes| changes.is_same);
     let papers: Vec<PaperRef> = if is_same {
@@ -82,19 +83,23 @@ async fn carry_out(
     let file = Box::new(BankFile {
         title: reply.title.clone(),
         papers: BTreeSet::from_iter(papers.clone()),
-        reworded: reworded.collect(),
-        overruled,
+        reworded: if is_same {
+            held.reworded.clone()
+        } else {
+            reworded.collect()
+        },
+        overruled: held.overruled.clone(),
     });
     reply.papers = papers.iter().map(ToString::to_string).collect();
-    if *file == held {
-        return Ok(reply);
-    }
     if let Some(owner) = owner {
-        let keep = TestBankCommand::Keep(owner, file, reply.bank);
-        service
-            .propose(caller, Command::Subject(SubjectCommand::TestBanks(keep)))
-            .await?;
-    } else {
+        if *file != held {
+            let keep = TestBankCommand::Keep(owner, file, reply.bank);
+            service
+                .propose(caller, Command::Subject(SubjectCommand::TestBanks(keep)))
+                .await?;
+        }
+        doubts::rule_for_file(service, caller, (owner, &papers), &ruled).await?;
+    } else if *file != held {
         let share = Act::Subject(SubjectCommand::TestBanks(TestBankCommand::Share(
             file, reply.bank,
         )));

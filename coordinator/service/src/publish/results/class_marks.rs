@@ -215,6 +215,7 @@ async fn prepare(service: &Service, name: &str, showing: &Showing) -> Result<Exa
         .read(|state| state.originals_in(exam).map(|one| one.id).collect());
     deliveries::await_confirmations(service, |id, _| own.contains(&id)).await;
     super::held_marks::keeper::store(service, exam).await?;
+    questions::rulings::write_keys(service, exam).await?;
     Ok(exam)
 }
 
@@ -225,6 +226,7 @@ fn marks_blockers(service: &Service, view: &View) -> Result<Vec<String>, Service
         .centre
         .read(|state| publish::unfinished(state, exam, next_stage(state, exam).0));
     found.extend(view.summary(service)?.blockers);
+    found.extend(publish::doubted_keys(service, exam)?);
     Ok(found)
 }
 

@@ -22,12 +22,18 @@ use state::{
 };
 
 use super::{sheets::Sheets, stored};
-use crate::{Service, ServiceError, lookup, mark::scoring::scripts::Scripts, query::CANDIDATES_AT_ONCE};
+use crate::{
+    Service, ServiceError, lookup, mark::scoring::scripts::Scripts, prepare::questions,
+    query::CANDIDATES_AT_ONCE,
+};
 
 type Rulings = BTreeMap<(CandidateId, SittingId, ItemNo), Ruling>;
 
-/// Returns the current inputs. If `instead` is given, it replaces its paper's answer key, and manual marks are scaled
-/// to it.
+/// The version number of a key that the state does not have. No publication may contain one.
+pub(super) const UNSTORED: u16 = u16::MAX;
+
+/// Returns the current inputs, with the rulings that are not written into a test's keys yet. If `instead` is given, it
+/// replaces its paper's answer key, and manual marks are scaled to it.
 pub(crate) fn current(
     service: &Service,
     sheets: &Sheets,
@@ -42,13 +48,16 @@ pub(crate) fn current(
             .collect()
     });
     let previous = stored::last(service, exam)?;
+    // These are read before the stored keys, so that a key which the leader writes in between is not missed.
+    let ruled = questions::rulings::unwritten(service, exam)?.into_iter();
     inputs.keys = key_versions(service, sheets, previous.as_ref().map(|one| &one.inputs))?;
-    inputs.keys.extend(instead.map(|set| keys::KeyVersion {
+    let unstored = ruled.map(|one| one.keys).chain(instead.cloned());
+    inputs.keys.extend(unstored.map(|set| keys::KeyVersion {
         paper: set.common.paper.to_string(),
-        version: u16::MAX,
+        version: UNSTORED,
         at: service.now(),
         line: String::new(),
-        set: set.clone(),
+        set,
     }));
     let mut rulings = Rulings::new();
     for (sitting, facts) in &inputs.decisions.sittings {

@@ -11,6 +11,7 @@ mod mark_list;
 mod marks;
 mod own_banks;
 mod reports;
+mod rulings;
 mod samples;
 mod scope;
 mod targets;

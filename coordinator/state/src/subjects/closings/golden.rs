@@ -153,3 +153,43 @@ const ROWS: &[&str] = &[
     "5b, 01c8",
     "cc27bb492e108bf5e900000003 00x8, 010164",
 ];
+
+impl crate::State {
+    /// Gives an exam a signed closing without sheets, for the golden commands of other subjects.
+    pub(crate) fn close_golden_exam(&mut self, exam: ExamId) {
+        let sittings: std::collections::BTreeSet<_> =
+            self.sittings_in(Some(exam)).map(|one| one.id).collect();
+        let edition = Edition {
+            number: 1,
+            at: Instant(1),
+            by: "ops".into(),
+            sittings: sittings.clone(),
+            exception: None,
+            heads: Heads::default(),
+            audit_entries: 0,
+            audit_hash: Hash::ZERO,
+        };
+        let signature = Signature {
+            proof: "p".into(),
+            root: Hash::ZERO,
+            mac: Hash::ZERO,
+        };
+        let row = super::EditionRow {
+            edition,
+            stage: super::Stage::Signed(signature, protocol::ids::Revision(1)),
+            writes: 0,
+            candidates: roaring::RoaringBitmap::new(),
+        };
+        let (closings, changes) = (
+            &mut self.subjects.closings,
+            &mut crate::model::effects::Changes::default(),
+        );
+        closings
+            .editions
+            .put(changes, (exam, crate::storage::row::Offset(1)), row);
+        for sitting in &sittings {
+            closings.sittings.put(changes, *sitting, (exam, 1));
+        }
+        self.open_keys_of(exam, &sittings, Instant(1), changes);
+    }
+}

@@ -177,9 +177,11 @@ impl Rules for ExaminerCommand {
             }
             Self::Give(exam, to) => {
                 let mut test = known_test(state, *exam)?.clone();
+                state.note_former_owner(*exam, test.owner, changes);
                 (test.owner, test.colleagues) = (*to, BTreeSet::new());
                 state.subjects.examiners.tests.hold(*exam, test);
                 state.send_test(*exam, at, changes);
+                state.queue_for_rulings(*exam, at, changes);
             }
         }
         Ok(Outcome::Done)

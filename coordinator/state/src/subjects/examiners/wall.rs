@@ -34,6 +34,7 @@ use crate::{
         plans::PlanCommand,
         portal::PortalCommand,
         results::ResultCommand,
+        rulings::{Reach, Ruling, RulingCommand},
         slips::SlipCommand,
     },
 };
@@ -351,6 +352,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
             | ResultCommand::Publish(exam, _),
         )
         | S::Portal(PortalCommand::Schedule(exam, ..)) => vec![Exam(*exam)],
+        S::Rulings(RulingCommand::Rule(ruling, _)) => things_of_ruling(ruling),
         S::ShownMarks(command) => vec![command.subject(Exam, Thing::Paper)],
         S::HeldMarks(command) => vec![command.examiners_test().map_or(Forbidden, Exam)],
         S::ClassLists(command) => [Exam(command.exam())]
@@ -384,6 +386,20 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
             things
         }
         _ => vec![Forbidden],
+    }
+}
+
+/// Only the owner herself makes a ruling for all her tests.
+fn things_of_ruling(ruling: &Ruling) -> Vec<Thing<'static>> {
+    match &ruling.reach {
+        Reach::AllBut(_) => vec![
+            Thing::New(Side::Examiner(ruling.owner)),
+            Thing::Source(ruling.paper),
+        ],
+        Reach::Only(tests) => {
+            let tests = tests.iter().copied().map(Thing::Exam);
+            tests.chain([Thing::Paper(ruling.paper)]).collect()
+        }
     }
 }
 

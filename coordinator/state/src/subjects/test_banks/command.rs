@@ -30,8 +30,8 @@ const FORMER_MAX: usize = 1_000;
 /// The bytes that the titles of a bank's papers need for their ending, such as `, part 2 of 3`.
 const PART_BYTES: usize = 20;
 
-/// The maximum number of a bank's former wordings, and of its overruled key corrections.
-pub const LINKS_MAX: usize = 10_000;
+/// The maximum number of one file's rewordings, and of its overruled key corrections. A file has fewer questions.
+const LINKS_MAX: usize = 10_000;
 
 /// The commands about banks of tests. Where one has a bank's number, its file replaces that bank's.
 #[numbered]

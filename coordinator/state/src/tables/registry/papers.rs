@@ -105,6 +105,19 @@ impl Registry {
             held.key_version.0.into(),
             KEY_VERSIONS_MAX.into(),
         )?;
+        self.add_key_version(paper, wrapped, at, changes)
+            .map(Outcome::Key)
+    }
+
+    /// Stores the next version of a paper's key. The caller has checked the bounds.
+    pub(crate) fn add_key_version(
+        &mut self,
+        paper: PaperRef,
+        wrapped: &[u8],
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<KeyVersion, Rejection> {
+        let held = self.known_paper(paper)?;
         let version = KeyVersion(held.key_version.0 + 1);
         let row = PaperRow {
             key_version: version,
@@ -112,7 +125,7 @@ impl Registry {
         };
         self.papers.put(changes, paper, row);
         self.put_key(paper, version, wrapped, at, changes);
-        Ok(Outcome::Key(version))
+        Ok(version)
     }
 
     fn put_key(

@@ -117,6 +117,5 @@ fn why_left_out(one: &BankQuestion) -> Option<Text> {
     one.left_out.map(|why| match why {
         LeftOut::Duplicate => t("banks.duplicate"),
         LeftOut::Faulty => t("banks.faulty"),
-        LeftOut::Disputed => t("banks.disputed"),
     })
 }

@@ -342,6 +342,7 @@ pub(crate) async fn correct(cx: Context) -> PageResult {
             .call(PreviewKey {
                 paper,
                 columns: None,
+                leave_out: crate::pages::mark::key_form::left_out(form),
                 body,
             })
             .await?;
@@ -356,6 +357,7 @@ pub(crate) async fn correct(cx: Context) -> PageResult {
             .call(CorrectKey {
                 paper,
                 columns: None,
+                leave_out: crate::pages::mark::key_form::left_out(form),
                 body,
             })
             .await?

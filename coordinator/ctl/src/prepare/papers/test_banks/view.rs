@@ -35,7 +35,6 @@ pub(super) fn questions(bank: &BankContent) -> String {
         let remark = match one.left_out {
             Some(LeftOut::Duplicate) => "not drawn: a duplicate",
             Some(LeftOut::Faulty) => "not drawn: faulty",
-            Some(LeftOut::Disputed) => "not drawn: disputed",
             None if one.file_key.is_some() => "corrected in a test",
             None => "",
         };
@@ -111,15 +110,18 @@ pub(super) fn changes(found: &BankSaved) -> Vec<String> {
 pub(super) fn doubts(found: &BankSaved) -> impl Iterator<Item = String> {
     found.doubts.iter().map(|doubt| {
         let corrected = doubt.corrected_key.as_ref();
+        let reached = (!doubt.tests.is_empty())
+            .then(|| format!("; the file's key would also hold in {}", doubt.tests.join(", ")));
         format!(
-            "question {} ({}) has the key {} in the file, but {}",
+            "question {} ({}) has the key {} in the file, but {}{}",
             doubt.number,
             doubt.text,
             doubt.file_key,
             corrected.map_or(
                 "its key corrections keep it out of draws".to_owned(),
                 |key| format!("was corrected to {key}")
-            )
+            ),
+            reached.unwrap_or_default()
         )
     })
 }

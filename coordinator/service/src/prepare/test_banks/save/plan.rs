@@ -1,6 +1,6 @@
 //! Works out all that saving a bank's file would do. Whatever can be refused is refused here, so that a mistake seals nothing.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use exams::blueprint::Blueprint;
 use import::bank::Part;
@@ -11,7 +11,7 @@ use ops_api::{
 use protocol::{ids::PaperRef, paper::Paper};
 use state::{
     examiners::ExaminerId,
-    test_banks::{BankFile, CorrectionId, LINKS_MAX, SealedQuestion},
+    test_banks::{BankFile, SealedQuestion},
 };
 
 use super::target;
@@ -22,7 +22,7 @@ use crate::{
         deals::Origin,
         papers::{answer_key, publish, tags::Notes},
         pools::Pool,
-        questions::History,
+        questions::{History, fingerprints::Fingerprints},
         test_banks::{
             comparison::{self, Contents, Pairs},
             doubts,
@@ -37,7 +37,8 @@ pub(super) struct Plan {
     /// The file that is replaced. It is empty for a new bank.
     pub(super) held: BankFile,
     pub(super) reworded: Vec<(Origin, SealedQuestion)>,
-    pub(super) overruled: BTreeSet<CorrectionId>,
+    /// The questions whose key in the file is right, although a test corrected it.
+    pub(super) ruled: Vec<Origin>,
 }
 
 impl Plan {
@@ -65,14 +66,14 @@ impl Plan {
         if let Some(changes) = &mut changes {
             changes.is_same = is_sealed_as(service, &parts, &held.papers)?;
         }
-        let reworded = former_wordings((&old.bank, &held), &new.bank, &pairs);
-        new.bank.add_former_wordings(service, &reworded);
-        new.bank.overruled.clone_from(&held.overruled);
+        let (reworded, prints): (Vec<_>, Vec<_>) = former_wordings(&old.bank, &new.bank, &pairs).unzip();
+        new.bank
+            .follow_test_banks(service, &number.into_iter().collect(), &prints);
         // A shared bank has no past of its own. The board's would tell one officer of its sealed papers.
         let pool = owner.map_or(Pool::Shared, |_| Pool::of_owner(owner));
         let history = History::visible(service, pool, &new.bank.prints)?;
-        let (doubts, overruled) = doubts::find((&new.bank, &pairs), &history, asked)?;
-        new.bank.overruled.extend(overruled);
+        let (doubts, ruled) = doubts::find(service, (&new.bank, &pairs), (pool, &history), asked)?;
+        new.bank.kept_keys.extend(&ruled);
         if let Some(json) = &asked.blueprint {
             let blueprint: Blueprint = serde_json::from_str(json)
                 .map_err(|error| ServiceError::bad_request(format!("blueprint: {error}")))?;
@@ -97,7 +98,7 @@ impl Plan {
             owner,
             held,
             reworded,
-            overruled: new.bank.overruled,
+            ruled,
         })
     }
 }
@@ -106,31 +107,19 @@ fn notes_of(part: &Part) -> Notes {
     Notes::new(part.tags.clone(), part.explanations.clone(), &part.imported.key)
 }
 
-/// Pairs the file's questions with the other wordings that they have had in the bank. The newest [`LINKS_MAX`] are kept.
-fn former_wordings(
-    (old, held): (&Bank, &BankFile),
-    new: &Bank,
-    pairs: &Pairs<'_>,
-) -> Vec<(Origin, SealedQuestion)> {
-    let mut earlier = BTreeMap::<_, Vec<_>>::new();
-    for (question, former) in &held.reworded {
-        earlier.entry(*question).or_default().push(*former);
-    }
-    let mut all = Vec::new();
-    for one in new.in_order() {
-        let Some(before) = pairs.get(&one.origin) else {
-            continue;
-        };
+/// Pairs each question that the file rewords with its wording in the bank, and their fingerprints likewise.
+fn former_wordings<'a>(
+    old: &'a Bank,
+    new: &'a Bank,
+    pairs: &'a Pairs<'_>,
+) -> impl Iterator<Item = ((Origin, SealedQuestion), (Fingerprints, Fingerprints))> {
+    new.in_order().into_iter().filter_map(|one| {
+        let before = pairs
+            .get(&one.origin)
+            .filter(|before| before.prints != one.prints)?;
         let sealed = (old.source(before).paper, before.item.no);
-        let own = earlier.remove(&sealed).into_iter().flatten();
-        all.extend(
-            own.chain((before.prints != one.prints).then_some(sealed))
-                .map(|former| (one.origin, former)),
-        );
-    }
-    all.sort_by_key(|(_, former)| std::cmp::Reverse(*former));
-    all.truncate(LINKS_MAX);
-    all
+        Some(((one.origin, sealed), (one.prints.clone(), before.prints.clone())))
+    })
 }
 
 /// Whether sealing `parts` would give `papers` again, but for their numbers and titles.

@@ -20,7 +20,7 @@ use crate::{
     APPLIED_WITHIN, Caller, Handler, Service, ServiceError,
     access::approvals,
     blocking, lookup,
-    prepare::questions::late_corrections,
+    prepare::questions::{disagreements, late_corrections},
     publish::{
         objections,
         results::{
@@ -272,6 +272,15 @@ pub(in crate::publish::results) fn blockers(
     let exam = view.sheets.exam;
     let mut found = service.centre.read(|state| unfinished(state, exam, stage));
     found.extend(answers_refusal(service, view));
+    if view.inputs.keys.iter().any(|key| key.version == inputs::UNSTORED) {
+        found.push("a correction is still being applied to this test; try again in a moment".into());
+    }
+    if service
+        .centre
+        .read(|state| state.publications(exam).next().is_none())
+    {
+        found.extend(doubted_keys(service, exam)?);
+    }
     if stage.has_results() {
         found.extend(view.summary(service)?.blockers);
     }
@@ -290,6 +299,21 @@ pub(in crate::publish::results) fn blockers(
         }
     }
     Ok(found)
+}
+
+/// Returns why a test's marks must wait: its owner has yet to say which key of a question is right.
+pub(in crate::publish::results) fn doubted_keys(
+    service: &Service,
+    exam: ExamId,
+) -> Result<Option<String>, ServiceError> {
+    let items = disagreements::in_test(service, exam)?;
+    let numbers: Vec<_> = items.iter().map(ToString::to_string).collect();
+    Ok((!items.is_empty()).then(|| {
+        format!(
+            "another test or a bank has another key for question {}; the test's own examiner chooses the right one under Corrections",
+            numbers.join(", ")
+        )
+    }))
 }
 
 /// Returns why a test can have no publication: it would contain questions of a shared bank, which other tests use.

@@ -71,7 +71,7 @@ fn stage(operation: &str) -> Stage {
         "GetMarkedQuestion" | "GetMarkingStatus" | "GetScript" | "GiveMark" => Stage::Essays,
         "DecideHeldMarks" => Stage::Late,
         "DecideReview" | "ListReviews" => Stage::Disputed,
-        "PreviewSharedKey" | "ShareKey" => Stage::MadeUp,
+        "ChooseKey" | "GetCorrectionProgress" | "ListDisagreements" | "PreviewKeyChoice" => Stage::Closed,
         other => panic!("examiners may call {other}: give it a stage here, and a query or a body if it needs one"),
     }
 }
@@ -104,6 +104,7 @@ fn bodies(operation: &str, own: &Target, named: &Target) -> Vec<Value> {
             json!({ "change": { "kind": "paper", "paper": named.spare }, "reason": "A wrong file" })
         }
         "CorrectKey" | "PreviewKey" => json!("item,key\n1,B\n"),
+        "ChooseKey" | "PreviewKeyChoice" => json!({ "paper": named.test.paper, "item": 1 }),
         "CorrectRegistration" => json!({ "exam": named.test.name, "patch": { "name": "Other Name" } }),
         "CreateTestFromFile" => {
             let (people, opens) = (json!({ "earlier": named.test.name }), later() + 86_400_000);

@@ -39,8 +39,6 @@ pub(super) enum Stage {
     Essays,
     /// It is closed, and one answer is under review.
     Disputed,
-    /// Its make-up is closed too, and the first paper's key was corrected since. The target's paper is the make-up's.
-    MadeUp,
 }
 
 /// A test or an exam that a request names.
@@ -186,9 +184,6 @@ impl Board {
             Stage::Disputed => read("review").await[0]["answers"][0]["id"].clone(),
             _ => Value::Null,
         };
-        if stage == Stage::MadeUp {
-            target.test.paper = Box::pin(self.make_up_and_correct(&target.test)).await;
-        }
         target
     }
 
@@ -213,21 +208,5 @@ impl Board {
             events.push(submitted());
             self.record(0, (test.sitting, *id), events).await;
         }
-    }
-
-    /// Returns the make-up's paper.
-    async fn make_up_and_correct(&self, test: &Held) -> String {
-        let body = json!({ "candidates": [test.people[1]], "opens": Self::now() });
-        self.post(test.owner, &test.path("make-ups"), body).await.unwrap();
-        let released = |state: &state::State| {
-            let last = state.sittings_in(Some(test.id())).max_by_key(|one| one.id)?;
-            (last.id.0 != test.sitting && state.is_released(last.paper)).then_some((last.id, last.paper))
-        };
-        let (sitting, paper) = self.cluster.until(released).await;
-        self.sit(sitting.0, test.people[1], RIGHT).await;
-        self.close_test(test).await;
-        let key = format!("papers/{}/key", test.paper);
-        self.send(test.owner, &key, "item,key\n1,B\n").await.unwrap();
-        paper.to_string()
     }
 }

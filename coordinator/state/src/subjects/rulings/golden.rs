@@ -1,0 +1,64 @@
+//! The golden commands and rows of this subject.
+
+use protocol::{
+    exam::ExamId,
+    hash::Hash,
+    ids::{ItemNo, KeyVersion},
+    time::Instant,
+};
+
+use super::{
+    CorrectedKey, RULINGS_LEVEL, Reach, Ruling,
+    RulingCommand::{Finish, Queue, Rule, Write},
+};
+use crate::{
+    Command, State, SubjectCommand::Rulings, examiners::ExaminerId, model::effects::Changes, tests::Golden,
+};
+
+/// Takes a state in which `g` is a test, and opens its key. Returns the command that raises the level.
+pub(crate) fn prepare_golden(state: &mut State) -> Command {
+    let (exam, changes) = (ExamId::of("g"), &mut Changes::default());
+    state.close_golden_exam(exam);
+    let owners = &mut state.subjects.rulings.former_owners;
+    owners.put(changes, exam, [(ExaminerId(4), 9)].into());
+    Command::FinishUpgrade { level: RULINGS_LEVEL }
+}
+
+pub(crate) fn golden() -> Golden {
+    let (exam, paper) = (ExamId::of("g"), "4v1".parse().unwrap());
+    let ruling = |before, after, reach| Ruling {
+        owner: ExaminerId::OFFICER,
+        paper,
+        before: KeyVersion(before),
+        after: KeyVersion(after),
+        answers: [ItemNo(1)].into(),
+        statuses: [].into(),
+        reach,
+    };
+    let key = CorrectedKey {
+        file: Hash::ZERO,
+        wrapped: vec![7],
+    };
+    Golden {
+        commands: vec![
+            (
+                "20 00",
+                Rulings(Rule(ruling(1, 2, Reach::AllBut([].into())).into(), Some(key))),
+                "",
+            ),
+            (
+                "20 00",
+                Rulings(Rule(ruling(2, 2, Reach::Only([exam].into())).into(), None)),
+                "",
+            ),
+            (
+                "20 01",
+                Rulings(Queue(ExaminerId::OFFICER, 1, [exam].into())),
+                "level 13",
+            ),
+            ("20 02", Rulings(Write(paper, KeyVersion(2), vec![8])), ""),
+            ("20 03", Rulings(Finish(exam, Instant(1))), "level 13"),
+        ],
+        rows: &["98, 00", "99, 00", "9a, 00", "9b, 00", "9c, 00"],
+    }
+}

@@ -76,9 +76,8 @@ pub use storage::{
 pub use subjects::{
     access, banks, cases, class_lists, closings, countersigned, debarments, deliveries, departures,
     differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities, joint_draws,
-    keys, lan, languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, shares,
-    shifts, shown_marks, sites, slips, test_banks, venues, zone,
-rulings,
+    keys, lan, languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, rulings,
+    shares, shifts, shown_marks, sites, slips, test_banks, venues, zone,
 };
 pub use tables::{
     cohorts::{Cohort, Group},

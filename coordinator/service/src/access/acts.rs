@@ -17,8 +17,8 @@ use protocol::{
 use state::{
     AccessChange, Act, Command, Profile, State, SubjectCommand, banks::BankCommand, cases::CaseCommand,
     closings::ClosingCommand, deliveries::DeliveryCommand, departures::DepartureCommand,
-    examiners::ExaminerCommand, held_marks::HeldMarksCommand, locks::LockCommand, results::ResultCommand, rulings::RulingCommand,
-    shares::ShareCommand, shifts::ShiftCommand, zone::ZoneCommand,
+    examiners::ExaminerCommand, held_marks::HeldMarksCommand, locks::LockCommand, results::ResultCommand,
+    rulings::RulingCommand, shares::ShareCommand, shifts::ShiftCommand, zone::ZoneCommand,
 };
 
 use crate::{

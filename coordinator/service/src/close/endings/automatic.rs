@@ -103,9 +103,13 @@ fn edition_to_show(state: &State, exam: ExamId, now: Instant) -> Option<u32> {
     (shown_at < Some(last.at) && !was_changed_since(state, exam, since)).then_some(last.number)
 }
 
-/// Whether a person has changed the rules, given an order or made an exception after `since`.
+/// Whether a person has changed the rules, given an order or made an exception after `since`. Whoever counts late answers
+/// wants the marks to follow, so that is no such change.
 fn was_changed_since(state: &State, exam: ExamId, since: Instant) -> bool {
-    let exceptions = state.editions(exam).filter(|row| row.edition.exception.as_ref().is_some_and(|one: &Exception| !matches!(one.scope, Scope::LateAnswers(_))));
+    let is_other = |one: &Exception| !matches!(one.scope, Scope::LateAnswers(_));
+    let exceptions = state
+        .editions(exam)
+        .filter(|row| row.edition.exception.as_ref().is_some_and(is_other));
     exceptions
         .map(|row| row.edition.at)
         .chain(state.rules_of(exam).map(|one| one.at))

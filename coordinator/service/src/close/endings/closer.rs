@@ -6,16 +6,16 @@ use std::{collections::BTreeMap, time::Duration};
 use cluster::clock::Confidence;
 use daemon::{CancellationToken, Clock as _};
 use futures::{StreamExt as _, stream::FuturesUnordered};
-use ops_api::close::endings::{CloseTest, TestClosing};
+use ops_api::{
+    close::endings::{CloseTest, TestClosing},
+    publish::class_marks::{ShowMarks, Showing},
+};
 use protocol::{exam::ExamId, time::Instant};
 use state::State;
 use tokio::time::MissedTickBehavior;
 
 use super::automatic::{self, Step};
-use crate::{
-    Caller, Handler as _, Service, ServiceError, close::closings::conditions,
-    publish::results::class_marks::show_marks_only,
-};
+use crate::{Caller, Handler as _, Service, ServiceError, close::closings::conditions};
 
 /// How often the watched tests are looked at.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -33,6 +33,7 @@ const RETRY_MS_MAX: u64 = 5 * 60_000;
 struct Watch {
     tests: BTreeMap<ExamId, Watched>,
     next_search_ms: u64,
+    last_ruling: u32,
 }
 
 #[derive(Default)]
@@ -74,6 +75,13 @@ impl Watch {
         if self.next_search_ms <= now_ms {
             self.next_search_ms = now_ms + SEARCH_EVERY_MS;
             service.centre.read(|state| self.search(state, now));
+        }
+        // A test whose keys disagree tries again as soon as its owner may have chosen.
+        let last_ruling = service.centre.read(State::last_ruling);
+        if std::mem::replace(&mut self.last_ruling, last_ruling) != last_ruling {
+            for watched in self.tests.values_mut() {
+                (watched.pause_ms, watched.next_try_ms) = (0, 0);
+            }
         }
         let mut due = Vec::new();
         let idle = self.tests.iter_mut().filter(|(_, one)| one.running.is_none());
@@ -159,7 +167,11 @@ async fn take(service: &Service, exam: ExamId, step: Step, owner: Caller) -> Res
         }
         Step::Show(_) if automatic::has_essays(service, exam) => {}
         Step::Show(_) => {
-            show_marks_only(service, &owner, &name).await?;
+            let body = Showing {
+                marks_only: true,
+                ..Showing::default()
+            };
+            ShowMarks { exam: name, body }.run(service.clone(), owner).await?;
         }
     }
     Ok(())

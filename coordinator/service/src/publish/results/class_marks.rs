@@ -30,6 +30,7 @@ use crate::{
 };
 
 const DAY_MS: i64 = 24 * 3_600_000;
+const SHOW_TRIES_MAX: usize = 3;
 const OBJECTION_DAYS_MAX: u16 = 60;
 const NO_PORTAL: &str =
     "there is no portal on which candidates could see their marks; invite one under Machines";
@@ -89,73 +90,74 @@ impl Handler for GetShownMarks {
 
 impl Handler for ShowMarks {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        if self.body.marks_only {
-            return decide_marks_only(&service, &caller, &self.exam, self.body).await;
-        }
-        let (exam, days) = (
-            prepare(&service, &self.exam, &self.body).await?,
-            self.body.objection_days,
-        );
-        let published = on_exam(&service, &self.exam, |service, exam| {
-            published_as(service, &View::of(service, exam, None)?)
-        });
-        if published.await?.is_none() {
-            let (stage, note) = service.centre.read(|state| next_stage(state, exam));
-            let body = NewPublication {
-                stage,
-                note: note.into(),
-                code: self.body.code,
-            };
-            let decided = Publish {
-                exam: self.exam.clone(),
-                body,
-            }
-            .run(service.clone(), caller.clone())
-            .await?;
-            if !decided.done {
-                return Ok(Some(decided));
+        // The leader makes only those marks follow a ruling that were shown before it, so one in between is made up for.
+        let mut tries = 1..SHOW_TRIES_MAX;
+        loop {
+            let last_ruling = service.centre.read(State::last_ruling);
+            let waits = Box::pin(show(self.clone(), service.clone(), caller.clone())).await?;
+            let is_settled = service.centre.read(State::last_ruling) == last_ruling;
+            if is_settled || waits.is_some() || tries.next().is_none() {
+                return Ok(waits);
             }
         }
-        let now = service.now();
-        let (number, promised) = service.centre.read(|state| {
-            (
-                state.next_publication(exam) - 1,
-                state
-                    .timings_at(exam, now)
-                    .filter_map(|(_, one)| one.objections_until)
-                    .max(),
-            )
-        });
-        let until = promised.unwrap_or(now).max(now.plus_ms(i64::from(days) * DAY_MS));
-        let body = NewTiming {
-            live_at: Some(now.0),
-            objections_until: (now < until).then_some(until.0),
+    }
+}
+
+async fn show(asked: ShowMarks, service: Service, caller: Caller) -> Result<Option<Decided>, ServiceError> {
+    if asked.body.marks_only {
+        return decide_marks_only(&service, &caller, &asked.exam, asked.body).await;
+    }
+    let (exam, days) = (
+        prepare(&service, &asked.exam, &asked.body).await?,
+        asked.body.objection_days,
+    );
+    let published = on_exam(&service, &asked.exam, |service, exam| {
+        published_as(service, &View::of(service, exam, None)?)
+    });
+    if published.await?.is_none() {
+        let (stage, note) = service.centre.read(|state| next_stage(state, exam));
+        let body = NewPublication {
+            stage,
+            note: note.into(),
+            code: asked.body.code,
         };
-        SchedulePublication {
-            exam: self.exam,
-            number,
+        let decided = Publish {
+            exam: asked.exam.clone(),
             body,
         }
-        .run(service, caller)
+        .run(service.clone(), caller.clone())
         .await?;
-        Ok(None)
+        if !decided.done {
+            return Ok(Some(decided));
+        }
     }
+    let now = service.now();
+    let (number, promised) = service.centre.read(|state| {
+        (
+            state.next_publication(exam) - 1,
+            state
+                .timings_at(exam, now)
+                .filter_map(|(_, one)| one.objections_until)
+                .max(),
+        )
+    });
+    let until = promised.unwrap_or(now).max(now.plus_ms(i64::from(days) * DAY_MS));
+    let body = NewTiming {
+        live_at: Some(now.0),
+        objections_until: (now < until).then_some(until.0),
+    };
+    SchedulePublication {
+        exam: asked.exam,
+        number,
+        body,
+    }
+    .run(service, caller)
+    .await?;
+    Ok(None)
 }
 
 /// Shows a closed test's present marks without the answers. Returns the request if a second officer must approve it.
 /// It does nothing if the candidates see these marks already.
-pub(crate) async fn show_marks_only(
-    service: &Service,
-    caller: &Caller,
-    exam: &str,
-) -> Result<Option<Decided>, ServiceError> {
-    let showing = Showing {
-        marks_only: true,
-        ..Showing::default()
-    };
-    decide_marks_only(service, caller, exam, showing).await
-}
-
 async fn decide_marks_only(
     service: &Service,
     caller: &Caller,

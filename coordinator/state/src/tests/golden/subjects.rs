@@ -107,7 +107,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             let state = founding.insert(with_a_test());
             must_apply(state, Command::FinishUpgrade { level: 13 });
             crate::held_marks::prepare_golden(state);
-}
+        }
         if matches!(golden.commands[0].1, SubjectCommand::Rulings(_)) {
             let state = founding.insert(with_a_test());
             let upgrade = crate::rulings::prepare_golden(state);

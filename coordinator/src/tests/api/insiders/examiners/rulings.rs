@@ -55,7 +55,7 @@ impl Board {
         )
     }
 
-    async fn show(&self, test: &Held, marks_only: bool) -> Result<Value, String> {
+    async fn show_test(&self, test: &Held, marks_only: bool) -> Result<Value, String> {
         let body = json!({ "marks_only": marks_only });
         self.post(test.owner, &test.path("shown-marks"), body).await
     }
@@ -85,8 +85,8 @@ async fn a_correction_reaches_closed_planned_and_future_tests_and_the_last_one_w
     let kept = board.closed(ESHA, ("Kept", QUIZ), CORRECTED).await;
     let foreign = board.closed(FARID, ("Foreign", QUIZ), CORRECTED).await;
     let post = board.hold(ESHA, "Post", QUIZ).await;
-    board.show(&pre, true).await.unwrap();
-    board.show(&other, false).await.unwrap();
+    board.show_test(&pre, true).await.unwrap();
+    board.show_test(&other, false).await.unwrap();
 
     let (query, rows) = (format!("leave_out={}", kept.name), "item,key\n1,B\n");
     let path = |query: &str| format!("papers/{}/key/preview?{query}", pre.paper);
@@ -181,12 +181,12 @@ async fn marks_wait_while_keys_disagree_or_a_correction_does_not_fit() {
     let board = Board::with_examiners().await;
     board.add_uncalled_portal().await;
     let first = board.closed(ESHA, ("First", QUIZ), CORRECTED).await;
-    board.show(&first, true).await.unwrap();
+    board.show_test(&first, true).await.unwrap();
     let mended = QUIZ.replace("C,QUIZ", "B,QUIZ");
     let mended = board.closed(ESHA, ("Mended", &mended), CORRECTED).await;
     for marks_only in [true, false] {
         refused(
-            board.show(&mended, marks_only).await,
+            board.show_test(&mended, marks_only).await,
             "another key for question 1",
         );
     }
@@ -203,7 +203,7 @@ async fn marks_wait_while_keys_disagree_or_a_correction_does_not_fit() {
     board.settled().await;
     assert_eq!(board.first_total(&first).await, "3 of 3");
     assert_eq!(board.shown(&first).await, json!([true, false]));
-    board.show(&mended, true).await.unwrap();
+    board.show_test(&mended, true).await.unwrap();
 
     // Both files spell question 2 otherwise. Only the one that also has its key is surely the same question.
     let retyped = QUIZ
@@ -220,10 +220,10 @@ async fn marks_wait_while_keys_disagree_or_a_correction_does_not_fit() {
     board.rule(ESHA, &first, "", rows).await;
     assert_eq!(board.first_total(&alike).await, "3 of 3");
     assert_eq!(board.first_total(&unsure).await, "3 of 3");
-    refused(board.show(&unsure, true).await, "another key for question 2");
+    refused(board.show_test(&unsure, true).await, "another key for question 2");
     let choice = json!({ "paper": unsure.paper, "item": 2 });
     board.post(ESHA, "corrections", choice).await.unwrap();
-    board.show(&unsure, true).await.unwrap();
+    board.show_test(&unsure, true).await.unwrap();
     assert_eq!(board.first_total(&alike).await, "3 of 3");
     assert_eq!(board.doubted(ESHA).await, json!([]));
     board.stop().await;

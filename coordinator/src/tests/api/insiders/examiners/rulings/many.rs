@@ -20,7 +20,7 @@ async fn hold_and_show(board: &Board, count: usize) -> Vec<Held> {
     }
     let shown = stream::iter(&tests).for_each_concurrent(16, async |test| {
         board.close_test(test).await;
-        board.show(test, true).await.unwrap();
+        board.show_test(test, true).await.unwrap();
     });
     shown.await;
     tests

@@ -42,22 +42,30 @@ pub(crate) fn golden() -> Golden {
     Golden {
         commands: vec![
             (
-                "20 00",
+                "21 00 00 0401 01 02 0101 00 0000 01 00x32 0107",
                 Rulings(Rule(ruling(1, 2, Reach::AllBut([].into())).into(), Some(key))),
                 "",
             ),
             (
-                "20 00",
+                "21 00 00 0401 02 02 0101 00 01 01 fdd3a0a2e1de315a80 00",
                 Rulings(Rule(ruling(2, 2, Reach::Only([exam].into())).into(), None)),
                 "",
             ),
             (
-                "20 01",
+                "21 01 00 01 01 fdd3a0a2e1de315a80",
                 Rulings(Queue(ExaminerId::OFFICER, 1, [exam].into())),
                 "level 13",
             ),
-            ("20 02", Rulings(Write(paper, KeyVersion(2), vec![8])), ""),
-            ("20 03", Rulings(Finish(exam, Instant(1))), "level 13"),
+            (
+                "21 02 0401 02 0108",
+                Rulings(Write(paper, KeyVersion(2), vec![8])),
+                "",
+            ),
+            (
+                "21 03 fdd3a0a2e1de315a80 02",
+                Rulings(Finish(exam, Instant(1))),
+                "level 13",
+            ),
         ],
         rows: &["98, 00", "99, 00", "9a, 00", "9b, 00", "9c, 00"],
     }

@@ -18,20 +18,20 @@ const REORDERED: &str = "key,stem,a,b,c,d\nD,QUIZ twice three?,Three,Four,Five,S
 
 impl Board {
     /// Holds and closes a test in which the first person gives `given`, and the second `RIGHT`.
-    async fn closed(&self, owner: &'static str, (title, paper): (&str, &str), given: [u8; 3]) -> Held {
+    async fn closed_test(&self, owner: &'static str, (title, paper): (&str, &str), given: [u8; 3]) -> Held {
         let test = Box::pin(self.hold(owner, title, paper)).await;
         self.answer(&test, &[given, RIGHT]).await;
         self.close_test(&test).await;
         test
     }
 
-    async fn rule(&self, who: &str, test: &Held, query: &str, rows: &str) {
+    async fn rule_in(&self, who: &str, test: &Held, query: &str, rows: &str) {
         let path = format!("papers/{}/key?{query}", test.paper);
         self.send(who, &path, rows).await.unwrap();
-        self.settled().await;
+        self.rulings_written().await;
     }
 
-    async fn settled(&self) {
+    async fn rulings_written(&self) {
         let is_idle = |state: &state::State| {
             state.ruling_queue().next().is_none()
                 && state.ruling_passes().all(|(_, pass)| pass.unsearched.is_none())
@@ -60,7 +60,7 @@ impl Board {
         self.post(test.owner, &test.path("shown-marks"), body).await
     }
 
-    async fn shown(&self, test: &Held) -> Value {
+    async fn shown_state(&self, test: &Held) -> Value {
         let shown = self.get(test.owner, &test.path("shown-marks")).await.unwrap();
         json!([shown["is_current"], shown["are_answers_shown"]])
     }
@@ -80,10 +80,10 @@ fn effects(preview: &Value) -> Vec<String> {
 async fn a_correction_reaches_closed_planned_and_future_tests_and_the_last_one_wins() {
     let board = Board::with_examiners().await;
     board.add_uncalled_portal().await;
-    let pre = board.closed(ESHA, ("Pre", QUIZ), CORRECTED).await;
-    let other = board.closed(ESHA, ("Other", REORDERED), [4, 1, 3]).await;
-    let kept = board.closed(ESHA, ("Kept", QUIZ), CORRECTED).await;
-    let foreign = board.closed(FARID, ("Foreign", QUIZ), CORRECTED).await;
+    let pre = board.closed_test(ESHA, ("Pre", QUIZ), CORRECTED).await;
+    let other = board.closed_test(ESHA, ("Other", REORDERED), [4, 1, 3]).await;
+    let kept = board.closed_test(ESHA, ("Kept", QUIZ), CORRECTED).await;
+    let foreign = board.closed_test(FARID, ("Foreign", QUIZ), CORRECTED).await;
     let post = board.hold(ESHA, "Post", QUIZ).await;
     board.show_test(&pre, true).await.unwrap();
     board.show_test(&other, false).await.unwrap();
@@ -101,10 +101,10 @@ async fn a_correction_reaches_closed_planned_and_future_tests_and_the_last_one_w
             .await,
         "there is no exam",
     );
-    board.rule(ESHA, &pre, &query, rows).await;
+    board.rule_in(ESHA, &pre, &query, rows).await;
     board.answer(&post, &[CORRECTED, RIGHT]).await;
     board.close_test(&post).await;
-    let future = board.closed(ESHA, ("Future", QUIZ), CORRECTED).await;
+    let future = board.closed_test(ESHA, ("Future", QUIZ), CORRECTED).await;
     let totals = async || {
         let mut all = Vec::new();
         for test in [&pre, &other, &post, &future, &kept, &foreign] {
@@ -113,19 +113,19 @@ async fn a_correction_reaches_closed_planned_and_future_tests_and_the_last_one_w
         all.join(", ")
     };
     assert_eq!(totals().await, "3 of 3, 3 of 3, 3 of 3, 3 of 3, 2 of 3, 2 of 3");
-    assert_eq!(board.shown(&pre).await, json!([true, false]));
-    assert_eq!(board.shown(&other).await, json!([true, true]));
+    assert_eq!(board.shown_state(&pre).await, json!([true, false]));
+    assert_eq!(board.shown_state(&other).await, json!([true, true]));
     assert_eq!(board.read(|state| state.publications(other.id()).count()), 2);
     assert_eq!(board.doubted(ESHA).await, json!([]));
 
     // A drop leaves the keys as they are, also in the test that was left out.
-    board.rule(ESHA, &post, "", "item,dropped\n2,yes\n").await;
+    board.rule_in(ESHA, &post, "", "item,dropped\n2,yes\n").await;
     assert_eq!(totals().await, "2 of 2, 2 of 2, 2 of 2, 2 of 2, 1 of 2, 2 of 3");
     board
-        .rule(ESHA, &future, "", "item,key,dropped\n1,C,\n2,,no\n")
+        .rule_in(ESHA, &future, "", "item,key,dropped\n1,C,\n2,,no\n")
         .await;
     assert_eq!(totals().await, "2 of 3, 2 of 3, 2 of 3, 2 of 3, 2 of 3, 2 of 3");
-    assert_eq!(board.shown(&pre).await, json!([true, false]));
+    assert_eq!(board.shown_state(&pre).await, json!([true, false]));
     assert_eq!(board.read(state::State::last_ruling), 3);
     board.stop().await;
 }
@@ -133,8 +133,8 @@ async fn a_correction_reaches_closed_planned_and_future_tests_and_the_last_one_w
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_colleague_corrects_only_where_she_helps_and_a_given_test_keeps_its_corrections() {
     let board = Board::with_examiners().await;
-    let helped = board.closed(ESHA, ("Helped", QUIZ), CORRECTED).await;
-    let private = board.closed(ESHA, ("Private", QUIZ), CORRECTED).await;
+    let helped = board.closed_test(ESHA, ("Helped", QUIZ), CORRECTED).await;
+    let private = board.closed_test(ESHA, ("Private", QUIZ), CORRECTED).await;
     let colleagues = json!({ "names": [FARID] });
     board
         .post(ESHA, &helped.path("colleagues"), colleagues)
@@ -149,7 +149,7 @@ async fn a_colleague_corrects_only_where_she_helps_and_a_given_test_keeps_its_co
             .to_string()
             .contains("Private")
     );
-    board.rule(FARID, &helped, "", rows).await;
+    board.rule_in(FARID, &helped, "", rows).await;
     assert_eq!(board.first_total(&helped).await, "3 of 3");
     assert_eq!(board.first_total(&private).await, "2 of 3");
     assert_eq!(board.doubted(FARID).await, json!([]));
@@ -165,7 +165,7 @@ async fn a_colleague_corrects_only_where_she_helps_and_a_given_test_keeps_its_co
     let owner = json!({ "examiner": FARID });
     board.post("asha", &given.path("owner"), owner).await.unwrap();
     board.approve().await;
-    board.rule(ESHA, &private, "", "item,dropped\n3,yes\n").await;
+    board.rule_in(ESHA, &private, "", "item,dropped\n3,yes\n").await;
     let given = Held {
         owner: FARID,
         ..given
@@ -180,10 +180,10 @@ async fn a_colleague_corrects_only_where_she_helps_and_a_given_test_keeps_its_co
 async fn marks_wait_while_keys_disagree_or_a_correction_does_not_fit() {
     let board = Board::with_examiners().await;
     board.add_uncalled_portal().await;
-    let first = board.closed(ESHA, ("First", QUIZ), CORRECTED).await;
+    let first = board.closed_test(ESHA, ("First", QUIZ), CORRECTED).await;
     board.show_test(&first, true).await.unwrap();
     let mended = QUIZ.replace("C,QUIZ", "B,QUIZ");
-    let mended = board.closed(ESHA, ("Mended", &mended), CORRECTED).await;
+    let mended = board.closed_test(ESHA, ("Mended", &mended), CORRECTED).await;
     for marks_only in [true, false] {
         refused(
             board.show_test(&mended, marks_only).await,
@@ -200,24 +200,24 @@ async fn marks_wait_while_keys_disagree_or_a_correction_does_not_fit() {
     let preview = board.post(ESHA, "corrections/preview", choice.clone()).await;
     assert_eq!(effects(&preview.unwrap()), ["First changes [1,1]"]);
     board.post(ESHA, "corrections", choice).await.unwrap();
-    board.settled().await;
+    board.rulings_written().await;
     assert_eq!(board.first_total(&first).await, "3 of 3");
-    assert_eq!(board.shown(&first).await, json!([true, false]));
+    assert_eq!(board.shown_state(&first).await, json!([true, false]));
     board.show_test(&mended, true).await.unwrap();
 
     // Both files spell question 2 otherwise. Only the one that also has its key is surely the same question.
     let retyped = QUIZ
         .replace("C,QUIZ", "B,QUIZ")
         .replace("half of two?", "HALF of two");
-    let alike = board.closed(ESHA, ("Alike", &retyped), [2, 2, 4]).await;
+    let alike = board.closed_test(ESHA, ("Alike", &retyped), [2, 2, 4]).await;
     let retyped = retyped.replace("A,QUIZ HALF of two", "D,QUIZ Half Of Two");
-    let unsure = board.closed(ESHA, ("Unsure", &retyped), [2, 4, 4]).await;
+    let unsure = board.closed_test(ESHA, ("Unsure", &retyped), [2, 4, 4]).await;
     let (path, rows) = (format!("papers/{}/key/preview", first.paper), "item,key\n2,B\n");
     assert_eq!(
         effects(&board.send(ESHA, &path, rows).await.unwrap())[0],
         "Unsure unfit null"
     );
-    board.rule(ESHA, &first, "", rows).await;
+    board.rule_in(ESHA, &first, "", rows).await;
     assert_eq!(board.first_total(&alike).await, "3 of 3");
     assert_eq!(board.first_total(&unsure).await, "3 of 3");
     refused(board.show_test(&unsure, true).await, "another key for question 2");
@@ -265,7 +265,7 @@ async fn corrections_follow_a_question_through_the_files_of_its_bank() {
     let also_planned = whole("bank=1", "Which").await;
     assert_eq!(sit(&first).await, "0 of 3");
     board
-        .rule(
+        .rule_in(
             ESHA,
             &first,
             "",

@@ -93,7 +93,7 @@ async fn a_correction_reaches_many_papers_through_a_change_of_leader() {
     assert!(done.is_sorted());
     for test in &tests {
         assert_eq!(board.first_total(test).await, "3 of 3");
-        assert_eq!(board.shown(test).await, json!([true, false]));
+        assert_eq!(board.shown_state(test).await, json!([true, false]));
         let version = |state: &state::State| state.paper(test.paper.parse().unwrap()).unwrap().key_version;
         assert_eq!(second.centre().read(version), KeyVersion(2));
     }

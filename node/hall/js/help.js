@@ -61,7 +61,7 @@ function unsentNote({ state, since, unsent }, { last_answer: last }) {
 /** @param {Seat} seat @param {import("./hall.js").Detail} detail */
 export const handIn = (seat, detail) => show(() => ({
   title: t("hand-in.title", seat),
-  body: [h("p.note", {}, h("b", {}, t("hand-in.count", { n: detail.answered })), " ", t("hand-in.final")),
+  body: [h("p.note", {}, h("b", {}, t("hand-in.count", { n: detail.answered })), " ", t(hall.is_test ? "hand-in.final.test" : "hand-in.final")),
     hall.servers.some((server) => !server.answers) && h("b.bad", {}, t("hand-in.alone")),
     unsentNote(seatOf(seat) ?? seat, detail)],
   confirm: t("hand-in.yes"),

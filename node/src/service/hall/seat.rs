@@ -90,20 +90,33 @@ pub(super) struct SeatView {
 /// The numbers of a candidate's answers that are stored, and do not count by themselves.
 #[derive(Debug, Clone, Default, Hash, Serialize)]
 struct Uncounted {
-    /// Answers that arrived after the time. The board or the examiner decides, and a node never learns the decision.
+    /// Answers that arrived after the time, or in a test after an invigilator's hand-in. The board or the examiner
+    /// decides, and a node never learns the decision.
     late: usize,
-    /// Answers that arrived after a person's hand-in. They can count only once the attempt is reopened.
+    /// Answers that arrived after any other hand-in by a person. They can count only once the attempt is reopened.
     set_aside: usize,
 }
 
 impl Uncounted {
-    fn new(state: &AttemptState) -> Self {
+    fn new(state: &AttemptState, catalogue: &Catalogue, sitting: &Sitting) -> Self {
         let late = state.answers.late_count();
-        if late > 0 && is_closed_by_person(&state.merged) {
-            let set_aside = state.unpack().set_aside().after.len();
-            return Self { late: 0, set_aside };
+        if late == 0 || !is_closed_by_person(&state.merged) {
+            return Self { late, set_aside: 0 };
         }
-        Self { late, set_aside: 0 }
+        let after = state.unpack().set_aside().after.len();
+        let is_test = sitting.exam().is_some_and(|exam| catalogue.test(exam).is_some());
+        let by = state.merged.submission().map(|one| one.submission.by);
+        if is_test && by == Some(SubmittedBy::Invigilator) {
+            Self {
+                late: after,
+                set_aside: 0,
+            }
+        } else {
+            Self {
+                late: 0,
+                set_aside: after,
+            }
+        }
     }
 }
 
@@ -299,7 +312,7 @@ impl<'a> Exam<'a> {
         if let Some(slot) = slot(sitting.id) {
             slot.with_presence(|state, presence| {
                 self.after_the_start(&mut view, state, presence);
-                view.uncounted = Uncounted::new(state);
+                view.uncounted = Uncounted::new(state, catalogue, sitting);
                 view.signs.read(state, presence, self.now);
                 if state.merged.started.is_some() {
                     view.time = TimeParts::of(sitting, board, extra_permille, Some(&state.merged));

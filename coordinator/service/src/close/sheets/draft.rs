@@ -26,11 +26,7 @@ use state::{
     closings::{SheetPart, StoredSheet},
 };
 
-use super::{
-    SHEETS_AT_ONCE, SheetError, Sheets,
-    corrections::NewCorrections,
-    records::{Attempts, with_later_answers},
-};
+use super::{SHEETS_AT_ONCE, SheetError, Sheets, corrections::NewCorrections, records::Attempts};
 
 const READ_AT_ONCE: usize = 32;
 const THREADS: usize = 2;
@@ -213,7 +209,7 @@ impl Sheets {
     ) -> Result<Attempts, SheetError> {
         let folded = self.admitted_attempts(sitting, basis, who)?;
         let merged = who.iter().map(|id| (*id, folded.get(*id)));
-        with_later_answers(
+        self.with_later_answers(
             sitting,
             merged,
             |id| basis.policy(id),

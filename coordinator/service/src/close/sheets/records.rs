@@ -8,7 +8,8 @@ use exams::sheet::{SheetAttempt, may_have_later_answer};
 use protocol::{
     ids::{CandidateId, LogId, NodeId, Sequence, SittingId},
     merge::{LatePolicy, MergedAttempt},
-    record::{Event, Record},
+    record::{Event, Record, SubmittedBy},
+    sitting::Sitting,
 };
 
 use super::{SheetError, Sheets};
@@ -29,7 +30,7 @@ impl Sheets {
     ) -> Result<Attempts, SheetError> {
         let sitting = loaded.sitting();
         let merged = |id| (id, loaded.read(|_, attempts| attempts.get(id)));
-        with_later_answers(sitting, who.into_iter().map(merged), policy, |doubtful| {
+        self.with_later_answers(sitting, who.into_iter().map(merged), policy, |doubtful| {
             let nodes = loaded.read(|_, attempts| {
                 let of_each = doubtful.iter().flat_map(|id| attempts.answering_nodes(*id));
                 of_each.collect()
@@ -71,31 +72,49 @@ impl Sheets {
         }
         Ok(found)
     }
+
+    /// Converts merged attempts for their sheets. It calls `read` only if some of them may have a later answer, and then
+    /// once for all those candidates.
+    pub(super) fn with_later_answers(
+        &self,
+        sitting: SittingId,
+        merged: impl Iterator<Item = (CandidateId, Option<MergedAttempt>)>,
+        policy: impl Fn(CandidateId) -> LatePolicy,
+        read: impl FnOnce(&BTreeSet<CandidateId>) -> Result<AnswerRecords, SheetError>,
+    ) -> Result<Attempts, SheetError> {
+        let (mut all, mut doubtful) = (Attempts::new(), BTreeMap::new());
+        let is_test = self.centre.read(|state| {
+            let exam = state.original_of(sitting).ok().and_then(Sitting::exam);
+            exam.is_some_and(|exam| state.test(exam).is_some())
+        });
+        for (id, mut attempt) in merged {
+            if is_test && policy(id) == LatePolicy::CountLate {
+                attempt.iter_mut().for_each(undo_invigilators_hand_in);
+            }
+            let on_sheet = attempt
+                .as_ref()
+                .and_then(|attempt| SheetAttempt::new(sitting, attempt, policy(id)));
+            all.insert(id, on_sheet);
+            doubtful.extend(attempt.filter(may_have_later_answer).map(|attempt| (id, attempt)));
+        }
+        if doubtful.is_empty() {
+            return Ok(all);
+        }
+        for (id, records) in read(&doubtful.keys().copied().collect())? {
+            if let (Some(Some(on_sheet)), Some(attempt)) = (all.get_mut(&id), doubtful.get(&id)) {
+                on_sheet.add_later_answers(attempt, &records);
+            }
+        }
+        Ok(all)
+    }
 }
 
-/// Converts merged attempts for their sheets. It calls `read` only if some of them may have a later answer, and then
-/// once for all those candidates.
-pub(super) fn with_later_answers(
-    sitting: SittingId,
-    merged: impl Iterator<Item = (CandidateId, Option<MergedAttempt>)>,
-    policy: impl Fn(CandidateId) -> LatePolicy,
-    read: impl FnOnce(&BTreeSet<CandidateId>) -> Result<AnswerRecords, SheetError>,
-) -> Result<Attempts, SheetError> {
-    let (mut all, mut doubtful) = (Attempts::new(), BTreeMap::new());
-    for (id, attempt) in merged {
-        let on_sheet = attempt
-            .as_ref()
-            .and_then(|attempt| SheetAttempt::new(sitting, attempt, policy(id)));
-        all.insert(id, on_sheet);
-        doubtful.extend(attempt.filter(may_have_later_answer).map(|attempt| (id, attempt)));
+/// Lets the answers count that a computer delivered after an invigilator had handed in. In a test they are late answers like
+/// any others, because the candidate did not choose to stop.
+fn undo_invigilators_hand_in(attempt: &mut MergedAttempt) {
+    let by = attempt.submission().map(|one| one.submission.by);
+    if by == Some(SubmittedBy::Invigilator) && attempt.items.values().any(|item| item.latest != item.in_time)
+    {
+        attempt.handed_in.clear();
     }
-    if doubtful.is_empty() {
-        return Ok(all);
-    }
-    for (id, records) in read(&doubtful.keys().copied().collect())? {
-        if let (Some(Some(on_sheet)), Some(attempt)) = (all.get_mut(&id), doubtful.get(&id)) {
-            on_sheet.add_later_answers(attempt, &records);
-        }
-    }
-    Ok(all)
 }

@@ -17,7 +17,7 @@ use state::{
 
 use super::file::QuestionFile;
 use crate::{
-    Caller, Service, ServiceError, lookup,
+    Caller, Service, ServiceError, blocking, lookup,
     prepare::{banks, papers::publish, pools, test_banks},
 };
 
@@ -214,7 +214,8 @@ async fn own_copy(
         side: Side::Examiner(owner),
         ..publish::Sealing::default()
     };
-    let corrected = test_banks::corrections(service, owner, source).await?;
+    let worker = service.clone();
+    let corrected = blocking::run(move || test_banks::corrections(&worker, owner, source)).await??;
     Box::pin(publish::copy_with_keys(
         service,
         caller,

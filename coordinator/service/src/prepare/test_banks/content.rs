@@ -51,36 +51,32 @@ impl Handler for GetBank {
 }
 
 /// Returns what the tests of `owner` have decided about `source`, if that is part of a bank. A test that takes the whole
-/// bank gets the corrected keys and lacks the faulty questions, as a drawn one does.
-pub(crate) async fn corrections(
+/// bank gets the corrected keys and lacks the faulty questions, as a drawn one does. Blocks the thread.
+pub(crate) fn corrections(
     service: &Service,
     owner: ExaminerId,
     source: PaperRef,
 ) -> Result<Corrections, ServiceError> {
+    let mut found = Corrections::default();
     if service.centre.read(|state| state.test_bank_of(source).is_none()) {
-        return Ok(Corrections::default());
+        return Ok(found);
     }
-    let service = service.clone();
-    blocking::run(move || {
-        let bank = Bank::open(&service, Some(owner), &[source].into())?;
-        let history = History::visible(&service, Pool::of_owner(Some(owner)), &bank.prints)?;
-        let mut found = Corrections::default();
-        for one in bank.in_order() {
-            let decided = bank.decided(&history, one);
-            if decided.is_faulty && decided.is_corrected {
-                found.faulty.insert(one.item.no);
-            } else {
-                found.keys.extend(decided.key.map(|key| (one.item.no, key)));
-            }
+    let bank = Bank::open(service, Some(owner), &[source].into())?;
+    let history = History::visible(service, Pool::of_owner(Some(owner)), &bank.prints)?;
+    for one in bank.in_order() {
+        let decided = bank.decided(&history, one);
+        if decided.is_faulty && decided.is_corrected {
+            found.faulty.insert(one.item.no);
+        } else {
+            found.keys.extend(decided.key.map(|key| (one.item.no, key)));
         }
-        if found.faulty.len() == bank.questions() {
-            return Err(ServiceError::conflict(
-                "your tests have dropped every question of this bank; take other questions",
-            ));
-        }
-        Ok(found)
-    })
-    .await?
+    }
+    if found.faulty.len() == bank.questions() {
+        return Err(ServiceError::conflict(
+            "your tests have dropped every question of this bank; take other questions",
+        ));
+    }
+    Ok(found)
 }
 
 fn describe(bank: &Bank, history: &History, one: &Question) -> BankQuestion {

@@ -14,6 +14,7 @@ use crate::{
         class_tests::{file::have_same_texts, plan::Plan, questions::Questions},
         papers::{answer_key, publish, unsealed},
         pools::Pool,
+        test_banks,
     },
 };
 
@@ -43,9 +44,9 @@ pub(in crate::prepare::class_tests) fn compare_questions(
         },
         (Questions::Whole(sources), None) => {
             let pairs: BTreeSet<_> = papers().zip(sources.iter().copied().cycle()).collect();
-            let each = pairs
-                .into_iter()
-                .map(|(held, source)| Ok(held == source || (is_own && is_copy(service, held, source)?)));
+            let each = pairs.into_iter().map(|(held, source)| {
+                Ok(held == source || (is_own && is_copy(service, plan, held, source)?))
+            });
             !each.collect::<Result<Vec<_>, ServiceError>>()?.contains(&false)
         }
         (questions, None) => are_sources(service, questions, &papers().collect(), is_own)?,
@@ -128,15 +129,21 @@ fn are_sources(
     }
 }
 
-/// Whether `held` has the questions of `source`. Corrections reach the copies of a bank or of an earlier test at different
-/// times, so the keys count only for a paper that was uploaded for this request.
-fn is_copy(service: &Service, held: PaperRef, source: PaperRef) -> Result<bool, ServiceError> {
+/// Whether `held` has the questions of `source`, apart from those that the owner has dropped. Corrections reach the copies of
+/// a bank or of an earlier test at different times, so the keys count only for a paper that was uploaded for this request.
+fn is_copy(service: &Service, plan: &Plan, held: PaperRef, source: PaperRef) -> Result<bool, ServiceError> {
+    let corrected = plan
+        .owner
+        .map(|owner| test_banks::corrections(service, owner, source));
+    let dropped = corrected.transpose()?.unwrap_or_default().faulty;
+    let texts = |paper| {
+        let mut opened = publish::opened(service, paper)?;
+        opened.items.retain(|item| !dropped.contains(&item.no));
+        Ok::<_, ServiceError>(opened)
+    };
     let is_upload = service
         .centre
         .read(|state| state.test_bank_of(source).is_none() && state.sittings_on(source).next().is_none());
     let keys = |paper| answer_key::newest(service, paper).map(|set| set.common.items);
-    Ok(have_same_texts(
-        &publish::opened(service, held)?,
-        publish::opened(service, source)?,
-    ) && (!is_upload || keys(held)? == keys(source)?))
+    Ok(have_same_texts(&texts(held)?, texts(source)?) && (!is_upload || keys(held)? == keys(source)?))
 }

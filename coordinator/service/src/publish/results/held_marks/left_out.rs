@@ -10,6 +10,7 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, SittingId},
     merge::{LatePolicy, MergedAttempt},
+    record::SubmittedBy,
     time::Instant,
 };
 use state::irregularities::{Kind, is_material};
@@ -68,7 +69,7 @@ pub(in crate::publish::results) fn of(
     })
 }
 
-/// Returns, for each sitting, the candidates whose sheets leave late answers out or have no name.
+/// Returns, for each sitting, the candidates whose sheets may leave late answers out or have no name.
 fn doubtful_on_sheets(
     service: &Service,
     sheets: &Sheets,
@@ -76,7 +77,10 @@ fn doubtful_on_sheets(
     let mut all = BTreeMap::<_, BTreeSet<_>>::new();
     for (entry, person) in sheets.table.entries().iter().zip(&sheets.names) {
         for attempt in sheets.sheet(service, entry.candidate)?.attempts {
-            if person.name.is_empty() || (attempt.late_items > 0 && !attempt.counts_late) {
+            // A sheet does not tell whether answers came after an invigilator's hand-in.
+            let by = attempt.receipt.as_ref().map(|receipt| receipt.by);
+            let may_lack_some = attempt.late_items > 0 || by == Some(SubmittedBy::Invigilator);
+            if person.name.is_empty() || (may_lack_some && !attempt.counts_late) {
                 all.entry(attempt.sitting).or_default().insert(entry.candidate);
             }
         }

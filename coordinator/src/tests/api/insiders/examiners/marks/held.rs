@@ -2,10 +2,11 @@
 //! single people until its examiner decides.
 
 use protocol::{
+    digest,
     hash::Hash,
     history::{History, HistoryId},
     ids::{CandidateId, SittingId},
-    record::{Event, Submission, SubmittedBy},
+    record::{Event, HandedInPart, Submission, SubmittedBy},
     time::Instant,
 };
 use results::verify::{self, Evidence};
@@ -264,6 +265,48 @@ async fn answers_that_come_after_the_marks_withdraw_them_until_each_decision() {
         verifies(&board, &test, publication).await;
     }
     site.stop().await;
+    board.stop().await;
+}
+
+/// Delivers an attempt that `by` handed in before its computer had sent any answer, and then those answers.
+async fn hand_in_too_soon(board: &Board, attempt: (u32, u32), by: SubmittedBy) {
+    let (id, digest) = (rand::random(), digest::of_responses([]));
+    let nothing = HandedInPart {
+        submission: id,
+        digest,
+        at: Instant(Board::now()),
+        heard: Vec::new(),
+        answers: Vec::new(),
+    };
+    let submission = Submission {
+        id,
+        by,
+        digest,
+        answered: 0,
+    };
+    let events = vec![
+        board.started(attempt.0),
+        Event::HandedIn(nothing),
+        Event::Submitted(submission),
+    ];
+    board.record(0, attempt, events).await;
+    board.answer_late(attempt.0, attempt.1, RIGHT).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn answers_after_an_invigilators_hand_in_are_late_but_not_those_after_the_candidates_own() {
+    let board = Board::with_examiners().await;
+    let test = board.hold(ESHA, "Quiz", QUIZ).await;
+    hand_in_too_soon(&board, (test.sitting, test.people[0]), SubmittedBy::Invigilator).await;
+    hand_in_too_soon(&board, (test.sitting, test.people[1]), SubmittedBy::Candidate).await;
+    confirm(&board, &test).await;
+    board.close_test(&test).await;
+    assert_eq!(totals(&board, &test).await, ["withheld", "0"]);
+    decide(&board, &test, json!({ "counts": true })).await;
+    assert_eq!(totals(&board, &test).await, ["3", "0"]);
+    let shown = board.post(ESHA, &test.path("shown-marks"), json!({})).await;
+    shown.unwrap();
+    verifies(&board, &test, 1).await;
     board.stop().await;
 }
 

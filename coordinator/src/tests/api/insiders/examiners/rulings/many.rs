@@ -99,7 +99,7 @@ async fn a_correction_reaches_many_papers_through_a_change_of_leader() {
     }
     for other in others {
         other.shutdown.cancel();
-        other.running.join().await;
+        drop(other.running.join().await);
     }
     board.stop().await;
 }

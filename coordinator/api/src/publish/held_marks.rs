@@ -30,6 +30,8 @@ pub struct HeldMarks {
     pub reason: HoldReason,
     /// What has happened, in English.
     pub text: String,
+    /// Whether answers came after an invigilator's hand-in, or after the right answers were shown. `text` says which.
+    pub has_warning: bool,
 }
 
 /// Why somebody's marks are held back.
@@ -58,4 +60,8 @@ pub struct HeldMarksDecision {
     /// The name of the one candidate, if the list lacks them and their answers are to count.
     #[serde(default)]
     pub name: Option<String>,
+    /// Counts answers even if they have a warning. Without it such a decision is refused, so that nobody counts answers
+    /// which came after she had looked.
+    #[serde(default)]
+    pub despite_warning: bool,
 }

@@ -109,7 +109,7 @@ pub(crate) async fn remind(client: &Client, output: &Output) {
 
 fn disagreements(found: &Disagreements) -> String {
     let Some(first) = found.questions.first().and_then(|one| one.keys.first()) else {
-        return "no question has different keys in your tests and banks".to_owned();
+        return "no question of a closed test waits for you to choose its key".to_owned();
     };
     let mut lines = Vec::new();
     for question in &found.questions {

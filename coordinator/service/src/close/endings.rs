@@ -134,7 +134,9 @@ async fn after_closing(
     });
     let is_automatic = would_show && doubts.is_empty() && !automatic::has_essays(service, exam);
     waits.extend(doubts.into_iter().filter(|_| would_show));
-    let next = if is_automatic {
+    let next = if is_automatic && !shown.blockers.is_empty() {
+        "No marks are shown until you have settled what the test waits for."
+    } else if is_automatic {
         "The marks are shown next, without the answers."
     } else {
         "The candidates cannot see the present marks until you show them."

@@ -72,7 +72,7 @@ fn a_store_that_lacks_a_frame_is_noticed() {
 #[test]
 fn rows_of_a_newer_program_or_damaged_ones_are_refused() {
     let refused = |key: Vec<u8>, value: Vec<u8>| State::restore([(key, value)]).unwrap_err().to_string();
-    assert!(refused(vec![u8::MAX], vec![1]).contains("newer program"));
+    assert!(refused(vec![158], vec![1]).contains("newer program"));
     assert!(refused(vec![3, 0], vec![1]).contains("key that is damaged"));
     assert!(refused(vec![3, 0, 1], vec![9]).contains("version 9"));
 }

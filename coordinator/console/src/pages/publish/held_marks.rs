@@ -17,16 +17,19 @@ struct Held<'a> {
 }
 
 impl Held<'_> {
-    /// Returns the people of each form. Somebody whom the list lacks has a form of their own, for their name.
+    /// Returns the people of each form. Somebody with a warning, or whom the list lacks, has a form of their own.
     fn forms(&self) -> Vec<(HoldReason, Vec<&HeldMarks>)> {
-        let with = |reason| self.all.iter().filter(move |one| one.reason == reason);
+        let (alone, others): (Vec<_>, Vec<_>) = self
+            .all
+            .iter()
+            .partition(|one| one.has_warning || one.reason == HoldReason::Unlisted);
+        let with = |reason| others.iter().copied().filter(move |one| one.reason == reason);
         let groups = [HoldReason::LateAnswers, HoldReason::MissingAnswers]
             .map(|reason| (reason, Vec::from_iter(with(reason))));
-        let unlisted = with(HoldReason::Unlisted).map(|one| (one.reason, vec![one]));
         groups
             .into_iter()
             .filter(|(_, people)| !people.is_empty())
-            .chain(unlisted)
+            .chain(alone.into_iter().map(|one| (one.reason, vec![one])))
             .collect()
     }
 }
@@ -61,6 +64,7 @@ pub(crate) async fn decide(cx: Context) -> PageResult {
         counts: cx.form.text("decision") == "count",
         candidates,
         name: cx.form.has("name").then(|| cx.form.text("name")),
+        despite_warning: cx.form.has("warned"),
     };
     let exam = cx.form.text("exam");
     Ok(if cx.call(DecideHeldMarks { exam, body }).await?.done {

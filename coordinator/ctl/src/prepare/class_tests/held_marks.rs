@@ -18,6 +18,7 @@ pub(super) async fn decide(options: DecideOptions, client: &Client, output: &Out
         counts: options.count,
         candidates: options.candidates.into_iter().collect(),
         name: options.name,
+        despite_warning: options.despite_warning,
     };
     let exam = options.test;
     let work = client.call(DecideHeldMarks {
@@ -32,6 +33,7 @@ pub(super) async fn decide(options: DecideOptions, client: &Client, output: &Out
 /// Says why somebody has no marks, and with which command the examiner decides.
 pub(super) fn line(test: &str, one: &HeldMarks) -> String {
     let choices = match one.reason {
+        HoldReason::LateAnswers if one.has_warning => "--count --despite-warning, or --ignore",
         HoldReason::LateAnswers => "--count, or --ignore",
         HoldReason::Unlisted => "--count --name NAME, or --ignore",
         HoldReason::MissingAnswers => "--ignore",

@@ -70,10 +70,16 @@ pub(super) async fn show(
     if asks_marks_only && client.call(GetShownMarks { exam }).await?.are_answers_shown {
         output.warn("the answers were shown before, and that cannot be taken back");
     }
+    let answers = if asks_marks_only {
+        ""
+    } else {
+        ", with the questions and the right answers"
+    };
     output.show(&waiting, |waiting| {
-        waiting
-            .as_ref()
-            .map_or_else(|| "candidates see their marks on the portal".into(), summary)
+        waiting.as_ref().map_or_else(
+            || format!("candidates see their marks on the portal{answers}"),
+            summary,
+        )
     })
 }
 

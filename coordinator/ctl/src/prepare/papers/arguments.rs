@@ -192,7 +192,7 @@ pub(crate) enum KeyCommand {
     /// Write pairs in words (Pune -> Mutha;Nashik -> Godavari), or by their places in the paper's file (1-2;2-1). The key `none` gives an
     /// essay back to its markers. In a closed exam, the column mediums (Urdu, kn) limits a row to candidates of these mediums.
     ///
-    /// In a test, its examiner corrects alone, and the correction holds in all her tests that have the question.
+    /// In a test, its examiner corrects alone, and that holds in all her tests that have the question.
     Correct {
         /// The paper's version, e.g. 1v1
         paper: String,

@@ -54,7 +54,7 @@ pub(super) fn for_late_answers(
         .filter_map(|(_, own)| until(&own).filter(|until| now < *until || own.handed_in.is_none()))
         .collect();
     let text = format!(
-        "{} not hand in, so the test waits until {} for answers that may still be on their computer.",
+        "{} not hand in before the time ended, so the test waits until {} for answers that may still be on their computer.",
         counted(awaited.len(), "candidate did", "candidates did"),
         moment(state.zone(), now.max(*awaited.iter().max()?))
     );
@@ -72,7 +72,7 @@ pub(crate) fn for_examiner(state: &State, exam: ExamId) -> Vec<TestWait> {
     let cut_off = cut_off(state, exam).len();
     let outage = (cut_off > 0).then(|| {
         format!(
-            "The exam server seems to have been off when the time of {} ended. Give the lost time back before you close the test.",
+            "The exam server seems to have been off when the time of {} ended. Unless you have done so, give their batch more time before you close the test.",
             counted(cut_off, "candidate", "candidates")
         )
     });

@@ -73,7 +73,7 @@ impl Waits {
     /// Returns why the test cannot be closed by hand, not even without its absentees and missing exam servers.
     pub(super) fn refusal(&self) -> Option<String> {
         let is_early = self.has(WaitKind::Batch) && !self.was_sat && !self.has(WaitKind::ExamServer);
-        let early = is_early.then(|| "Nobody has begun it yet. Wait for them, or cancel it.".to_owned());
+        let early = is_early.then(|| "No exam server has reported yet that anybody has begun it. Try again in a moment, or cancel it if nobody comes.".to_owned());
         self.obstacle.clone().or(early)
     }
 

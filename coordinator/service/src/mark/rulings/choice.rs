@@ -28,7 +28,21 @@ use crate::{
 impl Handler for ListDisagreements {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         blocking::run(move || {
-            let all = disagreements::of_owner(&service, reader(&caller))?;
+            let mut all = disagreements::of_owner(&service, reader(&caller))?;
+            // An examiner who has lost a district no longer reads her tests there.
+            service.centre.read(|state| {
+                let is_hers = |copy: &QuestionCopy| {
+                    caller
+                        .examiner()
+                        .zip(copy.test)
+                        .is_none_or(|(her, exam)| state.runs_test(her, exam))
+                };
+                for one in &mut all {
+                    one.keys.iter_mut().for_each(|copies| copies.retain(is_hers));
+                    one.keys.retain(|copies| !copies.is_empty());
+                }
+            });
+            all.retain(|one| !one.keys.is_empty());
             let mut questions = Vec::new();
             for one in all.iter().take(DISAGREEMENTS_LISTED_MAX) {
                 let keys = one.keys.iter().map(|copies| key_in_use(&service, copies));

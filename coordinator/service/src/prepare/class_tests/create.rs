@@ -15,7 +15,9 @@ use protocol::{exam::ExamId, ids::PaperRef, sitting::Sitting, time::Instant};
 use state::{Act, State};
 
 use super::{check_decides, plan::Plan, questions::Questions, release_at};
-use crate::{Caller, Handler, Service, ServiceError, access::approvals, prepare::exams::class_list};
+use crate::{
+    Caller, Handler, Service, ServiceError, access::approvals, blocking, prepare::exams::class_list,
+};
 
 impl Handler for CreateClassTest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -35,6 +37,9 @@ impl Handler for CreateTestFromFile {
             warnings = file.warnings();
             if let Some(blueprint) = plan.owner.and(plan.questions.blueprint(&plan.reply)) {
                 bank = Some(Box::pin(file.as_bank(&blueprint)?.run(service, caller)).await?);
+            } else if let Some(owner) = plan.owner {
+                let file = file.clone();
+                warnings.extend(blocking::run(move || file.check_rulings(&service, owner)).await??);
             }
         }
         Ok(CreatedClassTest {

@@ -12,6 +12,7 @@ use ops_api::{
     },
 };
 use protocol::{choices::Electives, ids::PaperRef, paper::Paper};
+use state::examiners::ExaminerId;
 
 use crate::{
     Caller, Handler, Service, ServiceError, lookup,
@@ -19,7 +20,7 @@ use crate::{
         banks::{self, Bank},
         papers::publish,
         pools::Pool,
-        questions::History,
+        questions::{History, rulings},
         test_banks,
     },
 };
@@ -46,6 +47,15 @@ impl QuestionFile {
             .iter()
             .flat_map(|part| part.imported.key.electives.0.keys());
         each.cloned().collect()
+    }
+
+    /// Refuses keys that contradict the rulings of `owner`, and warns of those that they replace. Blocks the thread.
+    pub(super) fn check_rulings(
+        &self,
+        service: &Service,
+        owner: ExaminerId,
+    ) -> Result<Vec<InputError>, ServiceError> {
+        rulings::check_file(service, owner, &self.parts)
     }
 
     pub(super) fn warnings(&self) -> Vec<InputError> {

@@ -37,6 +37,7 @@ use protocol::{
 use state::{
     Command, Outcome, Rejection, State, SubjectCommand,
     banks::BankCommand,
+    examiners::ExaminerId,
     examiners::{ExaminerCommand, Side},
     languages::LanguageCommand,
 };
@@ -47,7 +48,7 @@ use super::{
     sides,
     tags::{self, Notes},
 };
-use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
+use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, prepare::questions::rulings, query};
 
 /// The maximum number of attempts to publish a paper. Another coordinator may take the next number between the lookup
 /// and the proposal, and the paper is then sealed again.
@@ -125,24 +126,32 @@ impl Handler for ImportPaper {
         let side = owner
             .filter(|_| self.for_test == Some(true))
             .map_or(Side::Board, Side::Examiner);
-        import(&service, &caller, self, side).await
+        let owner = owner.filter(|_| side != Side::Board || caller.examiner().is_some());
+        import(&service, &caller, self, (side, owner)).await
     }
 }
 
-/// Seals a file as one paper, or as several if it has more than 1,000 questions.
+/// Seals a file as one paper, or as several if it has more than 1,000 questions. Its keys are compared with the rulings of
+/// `owner`. A bank has none here, because its own preview asks about them.
 pub(crate) async fn import(
     service: &Service,
     caller: &Caller,
     file: ImportPaper,
-    side: Side,
+    (side, owner): (Side, Option<ExaminerId>),
 ) -> Result<PaperImported, ServiceError> {
     service.has_room()?;
     let (title, version_of) = (
         file.title.clone().unwrap_or_default(),
         file.version_of.map(PaperId),
     );
-    let (parts, skipped) = blocking::run(move || read_parts(&file)).await??;
-    let (count, mut sealed, mut warnings) = (parts.len(), Vec::new(), Vec::new());
+    let worker = service.clone();
+    let read = move || {
+        let (parts, skipped) = read_parts(&file)?;
+        let replaced = owner.map(|owner| rulings::check_file(&worker, owner, &parts));
+        Ok::<_, ServiceError>((replaced.transpose()?.unwrap_or_default(), parts, skipped))
+    };
+    let (mut warnings, parts, skipped) = blocking::run(read).await??;
+    let (count, mut sealed) = (parts.len(), Vec::new());
     if count > 1 {
         service.require_level(11, "a file of more than 1,000 questions")?;
         if version_of.is_some() {

@@ -6,7 +6,9 @@ use std::{
     sync::Arc,
 };
 
-use papers::KeySet;
+use import::bank::Part;
+use ops_api::InputError;
+use papers::{AnswerKey, KeySet, answer_key::words};
 use protocol::{
     exam::ExamId,
     ids::{ItemNo, KeyVersion, PaperRef},
@@ -15,7 +17,7 @@ use protocol::{
 use state::{
     Command, State, SubjectCommand,
     examiners::ExaminerId,
-    rulings::{Ruling, RulingCommand},
+    rulings::{Reach, Ruling, RulingCommand},
 };
 
 pub(crate) use super::ruled::RuledQuestion;
@@ -168,6 +170,38 @@ impl Rulings {
         })
     }
 
+    /// Says which keys of a new file these rulings replace. Refuses a key that no ruling has seen, because the file is
+    /// then newer than they are, and may well be right.
+    pub(crate) fn check_file(&self, paper: &Paper, key: &AnswerKey) -> Result<Vec<String>, ServiceError> {
+        let (mut keys, mut replaced) = (KeySet::from(key.clone()), Vec::new());
+        for item in paper.items.iter().filter(|_| !self.questions.is_empty()) {
+            let exact = fingerprints::of_exact_words(paper, item);
+            let mut ruled = self.on_question(&fingerprints::of_question(paper, item));
+            ruled.retain(|one| {
+                matches!(*one.reach, Reach::AllBut(_)) && fingerprints::share_any(&one.exact, &exact)
+            });
+            ruled.retain(|one| one.apply(paper, item, &mut keys).is_some());
+            let Some((own, new)) = key.items.get(&item.no).zip(keys.common.items.get(&item.no)) else {
+                continue;
+            };
+            if own.standing == new.standing && accept_the_same(own, new) {
+                continue;
+            }
+            let [in_file, corrected] = [own, new].map(|one| words(item, one, &paper.languages));
+            let told = format!(
+                "question {} has the key {in_file} in the file, and your correction makes it {corrected}",
+                item.no
+            );
+            if !ruled.iter().any(|one| one.had_key_of((paper, item, own))) {
+                return Err(ServiceError::conflict(format!(
+                    "{told}; if the file is right, first correct the key in the earlier test, and otherwise mend the file"
+                )));
+            }
+            replaced.push(told);
+        }
+        Ok(replaced)
+    }
+
     /// Returns the questions to which no ruling could be applied.
     fn fold(
         &self,
@@ -202,6 +236,24 @@ impl Rulings {
         }
         &concerned - &applied
     }
+}
+
+/// Returns the warnings of [`Rulings::check_file`] for a file that is to be a whole paper of one of `owner`'s tests.
+pub(crate) fn check_file(
+    service: &Service,
+    owner: ExaminerId,
+    parts: &[Part],
+) -> Result<Vec<InputError>, ServiceError> {
+    let (rulings, mut warnings) = (Rulings::of_owner(service, owner, |_| true)?, Vec::new());
+    for Part { imported, .. } in parts {
+        warnings.extend(rulings.check_file(&imported.paper, &imported.key)?);
+    }
+    let warning = |problem| InputError {
+        line: 0,
+        column: String::new(),
+        problem,
+    };
+    Ok(warnings.into_iter().map(warning).collect())
 }
 
 /// Reads the questions of a ruling whose key is stored.

@@ -71,7 +71,7 @@ async fn carry_out(
         held.papers.iter().copied().collect()
     } else {
         let side = owner.map_or(Side::Shared, Side::Examiner);
-        let imported = publish::import(service, caller, asked.import(&reply.title), side).await?;
+        let imported = publish::import(service, caller, asked.import(&reply.title), (side, None)).await?;
         reply.warnings = imported.warnings;
         let rows = std::iter::once(imported.row).chain(imported.further);
         rows.map(|row| lookup::paper_ref(&row.paper))

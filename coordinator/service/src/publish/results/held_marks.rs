@@ -35,6 +35,8 @@ pub(super) struct Hold {
     answers: usize,
     /// When an exam server took the last answer.
     last: Option<Instant>,
+    /// Why the answers may not be honest, as a sentence.
+    warning: Option<&'static str>,
 }
 
 impl Hold {
@@ -44,6 +46,7 @@ impl Hold {
             attempts: Vec::new(),
             answers: 0,
             last: None,
+            warning: None,
         }
     }
 
@@ -57,7 +60,7 @@ impl Hold {
         format!("being checked: {why}")
     }
 
-    fn text(&self, state: &State, exam: ExamId) -> String {
+    fn text(&self, state: &State) -> String {
         let what = match (self.reason, self.answers) {
             (HoldReason::MissingAnswers, _) => {
                 return "Did not hand in, and an exam server that may have their last answers has not delivered.".into();
@@ -71,11 +74,7 @@ impl Hold {
         let Some(last) = self.last else {
             return format!("{what}.");
         };
-        let warning = if state.timings(exam).any(|(_, one)| one.live_at < last) {
-            " The right answers had been shown by then."
-        } else {
-            ""
-        };
+        let warning = self.warning.map(|text| format!(" {text}")).unwrap_or_default();
         let when = state.zone().format(last, "%-d %b %Y, %H:%M");
         format!("{what}. The last answer reached an exam server on {when}.{warning}")
     }
@@ -99,7 +98,8 @@ pub(crate) fn listed(service: &Service, exam: ExamId) -> Result<Vec<HeldMarks>, 
                 .unwrap_or_default()
                 .name,
             reason: hold.reason,
-            text: hold.text(state, exam),
+            text: hold.text(state),
+            has_warning: hold.warning.is_some(),
         };
         all.into_iter().map(row).collect()
     }))
@@ -156,6 +156,14 @@ fn find(service: &Service, view: &View) -> Result<Holds, ServiceError> {
                 let hold = all.entry(id).or_insert_with(|| Hold::new(reason));
                 hold.attempts.push((sitting, one.hash));
                 (hold.answers, hold.last) = (hold.answers + one.answers, hold.last.max(one.last));
+                if state
+                    .timings(exam)
+                    .any(|(_, shown)| Some(shown.live_at) < hold.last)
+                {
+                    hold.warning = Some("The right answers had been shown by then.");
+                } else if one.is_handed_in_by_invigilator && !is_unlisted {
+                    hold.warning = Some("The invigilator had handed in for them by then.");
+                }
             }
         }
         for &id in &decisions.incomplete {
@@ -167,7 +175,7 @@ fn find(service: &Service, view: &View) -> Result<Holds, ServiceError> {
             let open = attempt
                 .filter(|one| !one.is_handed_in_by_person)
                 .map(|one| one.sitting);
-            if let Some(sitting) = open.filter(|one| was_closed_without_answers(state, exam, *one))
+            if let Some(sitting) = open.filter(|one| lacks_answers(state, exam, *one))
                 && state.kept_sheet(sitting, id).is_none()
             {
                 all.entry(id).or_insert_with(|| Hold {
@@ -189,14 +197,15 @@ fn would_count(decisions: &Decisions, entry: &Entry, sitting: SittingId) -> bool
             .is_none_or(|one| order(one.sitting) <= order(sitting))
 }
 
-/// Whether a sitting was closed before its exam servers had delivered. A late answer also makes a node confirm the
-/// sitting anew, and that moment must not hold back the marks of others.
-fn was_closed_without_answers(state: &State, exam: ExamId, sitting: SittingId) -> bool {
-    let original = state.original_of(sitting).map_or(sitting, |one| one.id);
-    state.closing_of(sitting).is_some_and(|row| {
-        let (_, undelivered) = state.edition_format(exam, row.edition.number);
-        undelivered.iter().any(|one| one.sitting == original)
-    })
+/// Whether a sitting was closed before its exam servers had delivered, and one still has not. A late answer also makes a
+/// node confirm the sitting anew, and after an ordinary closing that moment must not hold back the marks of others.
+fn lacks_answers(state: &State, exam: ExamId, sitting: SittingId) -> bool {
+    let (Ok(original), Some(closing)) = (state.original_of(sitting), state.closing_of(sitting)) else {
+        return false;
+    };
+    let (_, undelivered) = state.edition_format(exam, closing.edition.number);
+    undelivered.iter().any(|one| one.sitting == original.id)
+        && !state.shortfalls(original, |_| true).is_empty()
 }
 
 /// Replaces the marks of everybody whom the state holds back, for the portals' marks file. They get a row even if the

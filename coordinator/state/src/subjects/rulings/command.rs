@@ -30,7 +30,7 @@ use crate::{
     subjects::examiners::ExaminerId,
 };
 
-/// The maximum number of one owner's rulings.
+/// The maximum number of one owner's rulings. Her colleagues have as many together, so that they cannot use hers up.
 const RULINGS_MAX: usize = 20_000;
 
 /// The maximum number of tests that a ruling names.
@@ -139,7 +139,12 @@ impl Rules for RulingCommand {
                 if questions.is_empty() {
                     return key;
                 }
-                format!("{key}, whose questions {} hold in {reach}", list(&questions))
+                let noun = if questions.len() == 1 {
+                    "question"
+                } else {
+                    "questions"
+                };
+                format!("{key}: {noun} {}, in {reach}", list(&questions))
             }
             Self::Write(paper, follows, _) => {
                 format!("version {} of the key of paper {paper}", follows.0 + 1)
@@ -240,7 +245,11 @@ fn check_ruling(state: &State, ruling: &Ruling, key: Option<&CorrectedKey>) -> R
         ));
     }
     count_within("tests that a correction names", tests.len(), NAMED_MAX)?;
-    room("corrections", state.rulings_of(owner).count(), RULINGS_MAX)
+    let is_colleagues = |one: &Ruling| matches!(one.reach, Reach::Only(_));
+    let alike = state
+        .rulings_of(owner)
+        .filter(|(_, one)| is_colleagues(one) == is_colleagues(ruling));
+    room("corrections", alike.count(), RULINGS_MAX)
 }
 
 fn check_key(state: &State, paper: PaperRef, follows: KeyVersion, wrapped: &[u8]) -> Result<(), Rejection> {

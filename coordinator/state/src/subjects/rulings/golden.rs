@@ -44,12 +44,12 @@ pub(crate) fn golden() -> Golden {
             (
                 "21 00 00 0401 01 02 0101 00 0000 01 00x32 0107",
                 Rulings(Rule(ruling(1, 2, Reach::AllBut([].into())).into(), Some(key))),
-                "",
+                "level 13|correct answer key|version 2 of the key of paper 4v1: question 1, in all tests of the officer||asked by  Asha",
             ),
             (
                 "21 00 00 0401 02 02 0101 00 01 01 fdd3a0a2e1de315a80 00",
                 Rulings(Rule(ruling(2, 2, Reach::Only([exam].into())).into(), None)),
-                "",
+                "level 13|correct answer key|version 2 of the key of paper 4v1: question 1, in g||asked by  Asha",
             ),
             (
                 "21 01 00 01 01 fdd3a0a2e1de315a80",
@@ -59,7 +59,7 @@ pub(crate) fn golden() -> Golden {
             (
                 "21 02 0401 02 0108",
                 Rulings(Write(paper, KeyVersion(2), vec![8])),
-                "",
+                "level 13|apply corrections|version 3 of the key of paper 4v1||",
             ),
             (
                 "21 03 fdd3a0a2e1de315a80 02",
@@ -67,6 +67,12 @@ pub(crate) fn golden() -> Golden {
                 "level 13",
             ),
         ],
-        rows: &["98, 00", "99, 00", "9a, 00", "9b, 00", "9c, 00"],
+        rows: &[
+            "98 00x11 01, 01 00 0401 01 02 0101 00 0000",
+            "99 00x8, 01 0102 01",
+            "9a 805a31dee1a2a0d3, 01 cc",
+            "9b 000000040001, 01 01",
+            "9c 805a31dee1a2a0d3, 01 01 0409",
+        ],
     }
 }

@@ -43,6 +43,12 @@ pub(crate) fn golden_papers(state: &mut State) -> Vec<Command> {
         .registry
         .count(changes, |counters| counters.paper = PaperId(19));
     state.index_owned_draw(ExaminerId(7), 3, changes);
+    let reworded = [((paper(5), ItemNo(1)), (paper(4), ItemNo(2)))].into();
+    state
+        .subjects
+        .test_banks
+        .former_rewordings
+        .put(changes, paper(5), reworded);
     let examiner = Profile {
         name: "Esha".into(),
         ..Profile::default()
@@ -103,6 +109,7 @@ pub(crate) fn golden() -> Golden {
             "d4 00000002, 01 0104 0176 01 1601 01 160102 050103 01 060104 02 00",
             "d8 000000160001, 01 02",
             "d5 00x7 04 000000160001, 01",
+            "9d 000000050001, 01 01 050101 040102",
             "db 00x7 07 00000003, 01",
         ],
     }

@@ -110,8 +110,12 @@ pub(super) fn changes(found: &BankSaved) -> Vec<String> {
 pub(super) fn doubts(found: &BankSaved) -> impl Iterator<Item = String> {
     found.doubts.iter().map(|doubt| {
         let corrected = doubt.corrected_key.as_ref();
-        let reached = (!doubt.tests.is_empty())
-            .then(|| format!("; the file's key would also hold in {}", doubt.tests.join(", ")));
+        let reached = (!doubt.tests.is_empty()).then(|| {
+            format!(
+                "; taking the file's key also changes the key and the marks in {}",
+                doubt.tests.join(", ")
+            )
+        });
         format!(
             "question {} ({}) has the key {} in the file, but {}{}",
             doubt.number,

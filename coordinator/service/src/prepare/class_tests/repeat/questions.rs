@@ -54,12 +54,7 @@ pub(in crate::prepare::class_tests) fn compare_questions(
     if is_same && !is_own && matches!(plan.questions, Questions::File(..)) {
         plan.reply.warnings.push(KEY_NOT_COMPARED.into());
     }
-    Ok((!is_same).then(|| {
-        Difference(
-            "its questions or their keys are others".into(),
-            "replace its paper",
-        )
-    }))
+    Ok((!is_same).then(|| Difference("it has other questions or keys".into(), "replace its paper")))
 }
 
 /// Returns the first paper of a draw that an interrupted request made for this test. Drawing again would use more questions up.

@@ -63,6 +63,12 @@ fn chosen(mut all: Holds, asked: &HeldMarksDecision) -> Result<Holds, ServiceErr
             .map(|(id, _)| id)
     };
     let has_name = asked.name.as_ref().is_some_and(|name| !name.trim().is_empty());
+    let warned = all.iter().find_map(|(id, hold)| Some((id, hold.warning?)));
+    if let Some((id, warning)) = warned.filter(|_| asked.counts && !asked.despite_warning) {
+        return Err(ServiceError::conflict(format!(
+            "nothing was counted, because the last answer of candidate {id} has a warning: {warning} Look at it again; the command line counts it with --despite-warning"
+        )));
+    }
     let why = match (with(HoldReason::MissingAnswers), with(HoldReason::Unlisted)) {
         _ if all.is_empty() => {
             return Err(ServiceError::conflict(

@@ -29,6 +29,7 @@ pub(in crate::publish::results) struct LeftOut {
     pub(super) last: Option<Instant>,
     /// Whether its sheet has no name. Up to 0.8.0, a closing wrote such a sheet for somebody whom the list lacked.
     pub(super) is_nameless: bool,
+    pub(super) is_handed_in_by_invigilator: bool,
 }
 
 pub(in crate::publish::results) fn of(
@@ -99,9 +100,13 @@ fn compare(
         .sheets()
         .recorded_attempts(&loaded, who, |_| LatePolicy::CountLate)?
     {
-        let Some(recorded) = recorded.as_ref().map(SheetAttempt::answers) else {
+        let Some(recorded) = recorded else {
             continue;
         };
+        let (by, recorded) = (
+            recorded.receipt.as_ref().map(|receipt| receipt.by),
+            recorded.answers(),
+        );
         let place = sheets.table.place_of(id);
         let is_nameless = place.is_some_and(|place| sheets.names[place].name.is_empty());
         let sheet = place
@@ -122,6 +127,7 @@ fn compare(
                 .count(),
             last: loaded.read(|_, attempts| last_answer(&attempts.get(id)?)),
             is_nameless,
+            is_handed_in_by_invigilator: by == Some(SubmittedBy::Invigilator),
         };
         found.insert((sitting, id), one);
     }

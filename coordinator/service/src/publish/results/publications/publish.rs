@@ -310,7 +310,7 @@ pub(in crate::publish::results) fn doubted_keys(
     let numbers: Vec<_> = items.iter().map(ToString::to_string).collect();
     Ok((!items.is_empty()).then(|| {
         format!(
-            "another test or a bank has another key for question {}; the test's own examiner chooses the right one under Corrections",
+            "another test or a bank has another key for question {}; the test's own examiner chooses the right one from her list of tests, or with `test corrections`",
             numbers.join(", ")
         )
     }))

@@ -79,16 +79,17 @@ async fn a_test_and_its_make_up_doubt_a_key_together_and_a_typed_spelling_is_acc
         json!({ "answer": "color", "candidates": 3, "also": "color" })
     );
 
-    // Accepting the asterisk accepts nothing else, and the corrected paper is no longer counted with the other.
+    // Accepting the asterisk accepts nothing else, and both papers get the correction.
     let file = format!("item,key,also\n1,,{}\n2,A,\n", typed[1]["also"].as_str().unwrap());
     board
         .send(ESHA, &format!("papers/{paper}/key"), &file)
         .await
         .unwrap();
+    board.rulings_written().await;
     let report = board.get(ESHA, &path).await.unwrap();
     assert_eq!(
         report["typed_answers"]["1"],
-        json!([{ "answer": "color", "candidates": 1, "also": "color" }])
+        json!([{ "answer": "color", "candidates": 3, "also": "color" }])
     );
     assert!(doubtful_keys(&board, &test).await.is_empty());
     board.stop().await;

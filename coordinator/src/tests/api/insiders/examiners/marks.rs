@@ -130,15 +130,12 @@ async fn the_portal_follows_the_rank_the_marks_that_are_shown_again_and_a_renewe
 
     let key = format!("papers/{}/key", test.paper);
     board.send(ESHA, &key, "item,key\n1,B\n").await.unwrap();
-    let shown = board.get(ESHA, &test.path("shown-marks")).await.unwrap();
-    assert_eq!(shown["is_current"], false);
+    site.until(&slip, |reply| marks(reply)["counted"]["total"] == "2")
+        .await;
     let ranks = json!({ "shows_rank": true });
     board.post(ESHA, &test.path("options"), ranks).await.unwrap();
     let mine = site.until(&slip, |reply| marks(reply)["rank"] == 1).await;
-    assert_eq!(marks(&mine)["counted"]["total"], "3");
-    show_marks_only(&board, &test).await;
-    site.until(&slip, |reply| marks(reply)["counted"]["total"] == "2")
-        .await;
+    assert_eq!(marks(&mine)["counted"]["total"], "2");
 
     let renewal = format!("candidates/{}/slip", slip.0);
     let renewed = (
@@ -252,7 +249,12 @@ async fn a_drawn_paper_takes_the_topics_and_explanations_of_its_bank() {
         let own = all
             .find(|one| one["question"].as_str().unwrap().contains(stem))
             .unwrap();
-        assert_eq!(own["text"]["en"], format!("BECAUSE of {word}"));
+        assert!(
+            own["text"]["en"]
+                .as_str()
+                .unwrap()
+                .ends_with(&format!("BECAUSE of {word}"))
+        );
         assert_eq!(own["is_outdated"], false);
     }
     show_marks_only(&board, &test).await;

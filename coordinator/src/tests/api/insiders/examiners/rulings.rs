@@ -31,7 +31,7 @@ impl Board {
         self.rulings_written().await;
     }
 
-    async fn rulings_written(&self) {
+    pub(super) async fn rulings_written(&self) {
         let is_idle = |state: &state::State| {
             state.ruling_queue().next().is_none()
                 && state.ruling_passes().all(|(_, pass)| pass.unsearched.is_none())
@@ -127,6 +127,35 @@ async fn a_correction_reaches_closed_planned_and_future_tests_and_the_last_one_w
     assert_eq!(totals().await, "2 of 3, 2 of 3, 2 of 3, 2 of 3, 2 of 3, 2 of 3");
     assert_eq!(board.shown_state(&pre).await, json!([true, false]));
     assert_eq!(board.read(state::State::last_ruling), 3);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_file_is_told_of_a_correction_and_refused_if_it_has_a_third_key() {
+    let board = Board::with_examiners().await;
+    let test = board.closed_test(ESHA, ("Pre", QUIZ), CORRECTED).await;
+    board.rule_in(ESHA, &test, "", "item,key\n1,B\n").await;
+    let upload = async |who, key: &str| {
+        let file = QUIZ.replace("\nC,", &format!("\n{key},"));
+        board.send(who, "papers?title=Post", &file).await
+    };
+    let warnings = upload(ESHA, "C").await.unwrap()["warnings"].to_string();
+    assert!(
+        warnings.contains("Four (1 mark) in the file, and your correction makes it Three"),
+        "{warnings}"
+    );
+    assert!(
+        !upload(ESHA, "B")
+            .await
+            .unwrap()
+            .to_string()
+            .contains("your correction")
+    );
+    refused(
+        upload(ESHA, "D").await,
+        "first correct the key in the earlier test",
+    );
+    upload(FARID, "D").await.unwrap();
     board.stop().await;
 }
 

@@ -243,15 +243,19 @@ impl World {
         };
         if let Some(one) = with("unlisted") {
             let name = counts.then(|| format!("Student {LATECOMER}"));
-            let body = json!({ "counts": counts, "candidates": [one["candidate"]], "name": name });
+            let body = json!({ "counts": counts, "candidates": [one["candidate"]], "name": name, "despite_warning": true });
             self.ask(who, &path, &body.to_string()).await?;
             if !counts {
                 self.model.tests.get_mut(&no)?.slips.remove(&LATECOMER);
             }
         }
         if with("late-answers").is_some() {
-            self.ask(who, &path, &json!({ "counts": counts }).to_string())
-                .await?;
+            self.ask(
+                who,
+                &path,
+                &json!({ "counts": counts, "despite_warning": true }).to_string(),
+            )
+            .await?;
         }
         let sittings = self.model.tests.get_mut(&no)?.sittings.iter_mut();
         let attempts = sittings

@@ -58,7 +58,11 @@ impl World {
             Right::Older => "corrected_keys",
             Right::Newer => "file_keys",
         };
-        let path = format!("banks?{target}&confirmed=true&{settled}={}", doubts.join(","));
+        let gone = preview["changes"]["gone"].as_array().map_or(0, Vec::len);
+        let path = format!(
+            "banks?{target}&confirmed=true&gone={gone}&{settled}={}",
+            doubts.join(",")
+        );
         let paper = self.ask(who, &path, &file.csv()).await?["papers"][0].clone();
         if bank == Bank::Shared {
             self.board.approve().await;

@@ -254,7 +254,11 @@ async fn answers_that_come_after_the_marks_withdraw_them_until_each_decision() {
         .await;
     confirm(&board, &test).await;
     is_being_checked(&site, &lata).await;
-    decide(&board, &test, count).await;
+    refused(
+        board.post(ESHA, &test.path("held-marks"), count).await,
+        "right answers had been shown",
+    );
+    decide(&board, &test, json!({ "counts": true, "despite_warning": true })).await;
     // The marks of the first publication never come back.
     let mine = site.until(&lata, |reply| !marks(reply).is_null()).await;
     assert_eq!(
@@ -296,17 +300,23 @@ async fn hand_in_too_soon(board: &Board, attempt: (u32, u32), by: SubmittedBy) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn answers_after_an_invigilators_hand_in_are_late_but_not_those_after_the_candidates_own() {
     let board = Board::with_examiners().await;
-    let test = board.hold(ESHA, "Quiz", QUIZ).await;
+    let (site, test) = (
+        Site::invited_by(&board).await,
+        board.hold(ESHA, "Quiz", QUIZ).await,
+    );
     hand_in_too_soon(&board, (test.sitting, test.people[0]), SubmittedBy::Invigilator).await;
     hand_in_too_soon(&board, (test.sitting, test.people[1]), SubmittedBy::Candidate).await;
     confirm(&board, &test).await;
     board.close_test(&test).await;
     assert_eq!(totals(&board, &test).await, ["withheld", "0"]);
-    decide(&board, &test, json!({ "counts": true })).await;
+    let unwarned = board.post(ESHA, &test.path("held-marks"), json!({ "counts": true }));
+    refused(unwarned.await, "invigilator had handed in");
+    decide(&board, &test, json!({ "counts": true, "despite_warning": true })).await;
     assert_eq!(totals(&board, &test).await, ["3", "0"]);
     let shown = board.post(ESHA, &test.path("shown-marks"), json!({})).await;
     shown.unwrap();
     verifies(&board, &test, 1).await;
+    site.stop().await;
     board.stop().await;
 }
 
@@ -372,7 +382,13 @@ async fn after_a_restore_a_test_waits_and_admits_those_whom_its_list_lacks() {
     assert_eq!(reasons(&board, &test).await, json!([]));
     let mine = sees(&site, &slip_of(&board, &test, after).await, "1").await;
     assert_eq!(mine[0]["person"]["name"], format!("Late Comer {after}"));
-    verifies(&board, &test, 3).await;
+    // Whoever verifies the publication learns of the two who got their sheets after the closing.
+    let set = board.audit_set_of(&test.name, 3).await;
+    let faults = verify::audit_set(&set, &Evidence::default()).unwrap().faults;
+    assert_eq!(
+        Vec::from_iter(faults.iter().map(|one| one.kind)),
+        [verify::FaultKind::AddedCandidate; 2]
+    );
 
     let slips = board.get(FARID, &later.path("slips")).await.unwrap();
     let stranger = (taken, code_in(&slips[0]["access_code"]));

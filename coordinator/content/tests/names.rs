@@ -241,10 +241,4 @@ use content::{
 };
 
 #[test]
-fn a_renamed_enum_has_its_variants_under_its_former_name() {
-    use content::import::Kept::Sections as Former;
-    assert_eq!(Former, import::KeepOrder::Sections);
-}
-
-#[test]
 fn every_name_of_the_first_release_is_there() {}

@@ -42,7 +42,7 @@ pub(super) fn read_input(path: &Path) -> Result<Vec<u8>, Failure> {
 /// Returns the marks in a marker's file, by answer script. The file may be as `marks export` wrote it, or resaved with
 /// other separators, in UTF-16, or without its header. The map is empty for any other file.
 fn marks_in(path: &Path) -> BTreeMap<String, String> {
-    let text = text_of(&read_input(path).unwrap_or_default());
+    let text = import::decode(&read_input(path).unwrap_or_default()).into_owned();
     let read = |separator| {
         let mut csv = csv::ReaderBuilder::new()
             .flexible(true)
@@ -80,22 +80,6 @@ fn marks_in(path: &Path) -> BTreeMap<String, String> {
 /// The indices of the script and marks columns in a file from `marks export`.
 const SCRIPT_COLUMN: usize = 3;
 const MARKS_COLUMN: usize = 4;
-
-/// Decodes `bytes` as UTF-8, or as UTF-16 if they start with its byte order mark. Spreadsheets call the latter "Unicode
-/// text".
-pub(super) fn text_of(bytes: &[u8]) -> String {
-    let units = |read: fn([u8; 2]) -> u16| -> Vec<u16> {
-        bytes[2..]
-            .chunks_exact(2)
-            .map(|pair| read([pair[0], pair[1]]))
-            .collect()
-    };
-    match bytes {
-        [0xff, 0xfe, ..] => String::from_utf16_lossy(&units(u16::from_le_bytes)),
-        [0xfe, 0xff, ..] => String::from_utf16_lossy(&units(u16::from_be_bytes)),
-        _ => String::from_utf8_lossy(bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes)).into_owned(),
-    }
-}
 
 /// The first bytes of a workbook, which is a ZIP file.
 const WORKBOOK: &[u8] = b"PK\x03\x04";

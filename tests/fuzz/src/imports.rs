@@ -25,19 +25,16 @@ pub fn csv(bytes: &[u8]) {
     let drafts = csv_file::drafts(bytes);
     let partly = csv_file::paper_partly(bytes, "fuzz");
     if let Ok(partly) = &partly {
-        // A draft with a formula that is not understood is left out, and each has its error.
-        let all = drafts.drafts.iter();
-        let deliverable = all.filter(|draft| item_of(draft, ItemNo(1)).is_ok());
-        assert_eq!(partly.imported.paper.items.len(), deliverable.clone().count());
+        // A draft that cannot be delivered, or that the checks stop, is left out, and each has its error.
         let left_out = drafts.drafts.len() - partly.imported.paper.items.len();
         assert!(partly.errors.errors.len() + partly.errors.more >= left_out);
         assert_eq!(
             partly.imported.key.check(&partly.imported.paper.outline()),
             Ok(())
         );
-        for (draft, item) in deliverable.zip(&partly.imported.paper.items) {
-            let (made, _) = item_of(draft, item.no).expect("what CSV says can be delivered");
-            assert_eq!(&made, item);
+        let mut rest = drafts.drafts.iter();
+        for item in &partly.imported.paper.items {
+            assert!(rest.any(|draft| item_of(draft, item.no).is_ok_and(|(made, _)| &made == item)));
         }
     }
     look(Ok(drafts));

@@ -371,11 +371,17 @@ fn letters(item: &Item, key: &ItemKey) -> String {
     }
 }
 
-/// Formats the correct pairs by their positions in the paper's source file, as a key correction writes them. The
+/// Formats the correct pairs or order by their positions in the paper's source file, as a key correction writes them. The
 /// question itself lists the answers in another order, because the file's order would give the solution away.
 fn pair_places(lines: &[PairLine], key: &ItemKey) -> String {
-    let Key::Pairs(right) = &key.key else {
-        return String::new();
+    let right = match &key.key {
+        Key::Pairs(right) => right,
+        Key::Order(right) => {
+            let letter = |id| ('A'..='Z').zip(lines).find(|(_, line)| line.column == id);
+            let letters: String = right.iter().filter_map(|id| Some(letter(*id)?.0)).collect();
+            return format!("in the file: {letters}");
+        }
+        _ => return String::new(),
     };
     let places = right.pairs.iter().filter_map(|(row, column)| {
         let left = lines.iter().position(|line| line.row == Some(*row))?;

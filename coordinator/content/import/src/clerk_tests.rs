@@ -4,12 +4,14 @@ mod banks;
 mod class_lists;
 mod doubts;
 mod explanations;
+mod generated;
 mod keys_and_marks;
 mod questions;
 mod real_shapes;
 mod rosters;
 mod rules;
 mod setters;
+mod signs;
 mod tables;
 mod variants;
 

@@ -158,8 +158,6 @@ pub(crate) enum Problem {
     FileTooLarge { bytes: usize, max: usize },
     #[error("the file is empty; nothing to import")]
     Empty,
-    #[error("the file begins as UTF-16 text and is none; save it as `CSV UTF-8 (comma delimited)`")]
-    Utf16,
     #[error(
         "the workbook has a password; take it off (File, Info, Protect Workbook) and save the file again"
     )]
@@ -254,6 +252,14 @@ pub(crate) enum Problem {
     )]
     DateInstead(String),
     #[error(
+        "`{0}` has a `?` where a sign such as π or ≤ may have been lost when the file was saved; save it as `CSV UTF-8`, which also keeps a `?` that is meant"
+    )]
+    LostSign(String),
+    #[error(
+        "shows `{0}`, but its value is {1}; show all its decimal places, or type the number that is meant"
+    )]
+    Rounded(String, String),
+    #[error(
         "the spreadsheet program shortened the number to `{0}`; format the column as Text and type the number again"
     )]
     ShortenedNumber(String),
@@ -263,8 +269,10 @@ pub(crate) enum Problem {
         "is a formula without its result, because the program that made the file did not compute it; open the file in Excel or LibreOffice and save it"
     )]
     FormulaWithoutResult,
-    #[error("the text is not UTF-8; save the file as `CSV UTF-8 (comma delimited)`")]
-    NotUtf8,
+    #[error(
+        "has bytes that are no letters in the file's encoding; type the text again, and save the file as `CSV UTF-8`"
+    )]
+    Undecoded,
     #[error("the row cannot be read as CSV ({0}); check its commas and quotes")]
     Csv(String),
     #[error(
@@ -316,13 +324,15 @@ pub(crate) enum Problem {
     #[error("{0}")]
     Marks(#[from] qti::marks::NotMarks),
     // Faults of questions and keys.
-    #[error("option {0} is empty but option {1} is not; options follow each other without a gap from A")]
+    #[error(
+        "option {0} is empty but option {1} is not; fill it in, or move the later options up and correct the key"
+    )]
     OptionGap(char, char),
     #[error(
         "a question of this kind has at least two options; fill columns a and b, or write another kind, such as `essay`, into a column `kind`"
     )]
     TooFewOptions,
-    #[error("a question of kind number has no options; empty this column or change the kind")]
+    #[error("a question that is answered by typing has no options; empty this column or change the kind")]
     OptionOfNumber,
     #[error(
         "is empty, but the paper is given in `{0}`; give this text too or remove the columns of that language"
@@ -358,6 +368,10 @@ pub(crate) enum Problem {
     OneText(String),
     #[error("a candidate must type `{0}` with all its places; write a range, e.g. 0.33..0.34")]
     ManyPlaces(String),
+    #[error(
+        "`*` in `{0}` can be a sign that candidates type, or stand for any text; write the key between backticks for the sign, or {1}|{0} for any text"
+    )]
+    Star(String, String),
     #[error("this question has no section, and others have one; write it into every row, or `same`")]
     NoSection,
     #[error("the numbers begin again in each section; the questions are counted through")]
@@ -372,9 +386,7 @@ pub(crate) enum Problem {
     KeyNotOneOption(String),
     #[error("`{0}` is not a list of options; write their letters with semicolons between, e.g. A;C")]
     KeyNotOptions(String),
-    #[error(
-        "`{0}` is not a number or a range; write it with a decimal point and without a unit, e.g. 3.5 or 3.4..3.6"
-    )]
+    #[error("`{0}` is not a number or a range; write it without a unit, e.g. 3.5 or 3.4..3.6")]
     KeyNotNumber(String),
     #[error("the range `{0}` is empty; write the smaller number first")]
     KeyRangeEmpty(String),
@@ -422,8 +434,6 @@ pub(crate) enum Problem {
     MinimumWithoutSection,
     #[error("{0}")]
     Message(String),
-    #[error("options {0} and {1} say the same; check that the question is meant so")]
-    SameOptions(char, char),
     // Faults of rosters and other lists.
     #[error("the district `{given}` is not known; known are: {known}. Add it first or correct its name")]
     UnknownDistrict { given: String, known: String },
@@ -471,7 +481,7 @@ impl Problem {
 /// Merges the repeats of a file-wide fault into one error, on the first affected line. A fault is file-wide if it is a
 /// wrong encoding, or if most rows have it. `good_rows` is the number of rows without an error.
 pub fn condensed(errors: Vec<RowError>, good_rows: usize) -> Vec<RowError> {
-    let encoding = [Problem::NotUtf8, Problem::WrongLetters].map(|problem| problem.to_string());
+    let encoding = [Problem::Undecoded, Problem::WrongLetters].map(|problem| problem.to_string());
     let rows = good_rows
         + errors
             .iter()

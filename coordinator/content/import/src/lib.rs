@@ -47,11 +47,12 @@ pub use files::{beside, folder, text_file::TEXT_BYTES_MAX};
 pub use intake::{bank, format, paper, report, review, summary, survey, tagged};
 pub use markup::{formula, sanitise};
 pub use options::Options;
+pub use qti::text::decode;
 pub use question::{
     check, draft, drafts,
     drafts::{Drafts, Refusal},
     explanation,
-    keep_order::{KeepOrder, Kept, NotKept, UnknownKeepOrder},
+    keep_order::{KeepOrder, UnknownKeepOrder},
 };
 pub use question_table::{csv, key_correction};
 pub use tables::{mapping, spreadsheet, table::IMPORT_BYTES_MAX};

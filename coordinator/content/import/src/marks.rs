@@ -91,7 +91,8 @@ pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
                 sitting: row.number(sitting),
                 item: row.number(item),
                 script: row.cell(script).to_owned(),
-                marks: row.number(marks),
+                marks: crate::text::numbers::marks(&row.number(marks))
+                    .map_or_else(|_| row.number(marks), |marks| marks.to_string()),
                 max: max.map(|place| row.number(place)).unwrap_or_default(),
                 marker: marker
                     .map(|place| readable_name(row.cell(place)))

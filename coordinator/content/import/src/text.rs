@@ -3,4 +3,7 @@
 
 pub mod digits;
 pub(crate) mod numbering;
+pub(crate) mod numbers;
 pub(crate) mod order;
+pub(crate) mod spaces;
+pub(crate) mod typed_keys;

@@ -8,7 +8,7 @@
 //! Programs contain correct responses, so they stay at the coordinators.
 //!
 //! As the lowest of the content crates, this one also has what every importer of questions needs: [`archive`],
-//! [`mod@xml`], the elements that a text may have ([`html`]), the meaning of its styles ([`markup`]), [`picture`]s,
+//! [`text`], [`mod@xml`], the elements that a text may have ([`html`]), the meaning of its styles ([`markup`]), [`picture`]s,
 //! [`marks`], [`number`]s, and the comparison of typed texts ([`typed`]).
 
 #![warn(missing_docs)]
@@ -42,6 +42,7 @@ mod responses;
 mod shape;
 mod tag;
 mod test_query;
+pub mod text;
 pub mod typed;
 pub mod value;
 pub mod xml;

@@ -5,6 +5,10 @@ use std::{cmp::Ordering, fmt, str::FromStr};
 
 use protocol::response::is_number;
 
+mod written;
+
+pub use self::written::DecimalSign;
+
 /// A decimal number in canonical form: no leading zeros, no trailing zeros in the fraction, and no negative zero.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Number {

@@ -4,6 +4,7 @@
 //! Keyboards and programs encode one word in several ways: a vowel sign in two pieces, with or without a joiner, curly
 //! quotes, digits of another script. Words that look different stay different. Case is left to the caller.
 
+use serde::{Deserialize, Serialize};
 use unicode_normalization::{UnicodeNormalization as _, char::decompose_compatible};
 
 const RA: char = 'र';
@@ -26,6 +27,44 @@ pub fn comparable(text: &str) -> String {
         whole_letters(&plain(text))
     };
     text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// How capitals are ignored when a typed text is compared. Each key stores its rule, so a sealed paper keeps its marks.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum CaseFolding {
+    /// Both texts are put in lower case. Papers that were sealed before 0.9.0 have this rule.
+    #[default]
+    Lower,
+    /// Unicode's full case folding, in which `STRASSE` equals `Straße`.
+    Unicode,
+    /// Unicode's folding for Turkish and Azerbaijani, in which `İ` is the capital of `i`, and `I` that of `ı`.
+    Turkic,
+}
+
+impl CaseFolding {
+    /// Returns the rule for a new question in the language with this code.
+    pub fn of_language(code: &str) -> Self {
+        if matches!(code, "tr" | "az") {
+            Self::Turkic
+        } else {
+            Self::Unicode
+        }
+    }
+
+    /// Whether this is the rule of a stored key that names none.
+    pub fn is_lower(&self) -> bool {
+        *self == Self::Lower
+    }
+
+    /// Returns `text` in a form that is equal for all its capitalisations.
+    pub fn fold(self, text: &str) -> String {
+        match self {
+            Self::Lower => text.to_lowercase(),
+            Self::Unicode => caseless::default_case_fold_str(text).nfc().collect(),
+            Self::Turkic => Self::Unicode.fold(&text.replace('İ', "i").replace('I', "ı")),
+        }
+    }
 }
 
 /// Converts a number's digits and separators to ASCII, and removes direction marks. All other characters are kept.

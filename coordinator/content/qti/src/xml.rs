@@ -9,7 +9,6 @@
 //! }
 //! ```
 
-mod encoding;
 mod fault;
 mod limits;
 mod reader;

@@ -39,7 +39,7 @@ fn read_decisions(path: &str) -> Result<Decisions, Box<dyn std::error::Error + S
     let file = std::fs::File::open(path)?;
     file.take(DECISIONS_BYTES_MAX as u64 + 1)
         .read_to_end(&mut bytes)?;
-    Ok(String::from_utf8_lossy(&bytes).parse()?)
+    Ok(import::decode(&bytes).parse()?)
 }
 
 impl ColumnFlags {

@@ -104,7 +104,7 @@ fn together(path: &Path, input: &Input, flags: &PaperFlags) -> Result<Checked, F
         exists: &|_| false,
     };
     let (bytes, length) = (input.bytes.as_slice(), input.bytes.len() as u64);
-    let mut files = report::files::check_with_decisions(
+    let mut files = report::files::check(
         path,
         bytes,
         length,
@@ -140,7 +140,7 @@ fn check(entry: Entry, flags: &PaperFlags) -> Result<Vec<CheckedFile>, Failure> 
     };
     File::open(&path)
         .and_then(|file| {
-            report::files::check_with_decisions(
+            report::files::check(
                 &path,
                 &file,
                 file.metadata()?.len(),

@@ -52,7 +52,7 @@ async fn invite(options: InviteOptions, client: &Client, output: &Output) -> Res
     let ca = options.ca.as_deref().map(files::read_input).transpose()?;
     let body = NewPortal {
         url: options.url,
-        ca_certificate: files::text_of(&ca.unwrap_or_default()),
+        ca_certificate: import::decode(&ca.unwrap_or_default()).into_owned(),
         is_offline: options.offline,
         takes_objections: options.objections.then_some(true),
     };

@@ -195,7 +195,7 @@ function plainQuestion({ item, place, say, paper, language, give, name = "respon
   };
   // A paper that is not rich has no others.
   const field = /** @type {Field} */ (firstField({
-    name, kind: item.kind, say, give,
+    name, kind: item.kind, say, give, paper, language,
     list: (options) => place.options.flatMap((id) => options.filter((option) => option.id === id)),
     show: (option) => said("span", {}, option.text),
   }));

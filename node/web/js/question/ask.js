@@ -28,6 +28,8 @@
  * @typedef {object} FirstAsk
  * @property {string} name its own within the page
  * @property {Kind} kind
+ * @property {Paper} paper
+ * @property {string} language
  * @property {Say} say
  * @property {string} [label] what a part's field is called
  * @property {boolean} [isInline] whether it stands within a line of text
@@ -40,7 +42,7 @@
  * What the further kinds need beside: `plain` gives an option's spoken words, `entry` a line for a list of options.
  * @template {ItemKind} [Kind=ItemKind]
  * @typedef {FirstAsk<Kind> & {
- *   paper: Paper, language: string, place: Required<Place>, plain: (option: Offer) => string,
+ *   place: Required<Place>, plain: (option: Offer) => string,
  *   entry: (option: Offer, props?: Record<string, Prop>) => HTMLOptionElement,
  *   announce: (text: string, lang?: string) => void, remaining: () => number | null, placed?: Set<number>,
  * }} Ask

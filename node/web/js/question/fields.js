@@ -104,7 +104,7 @@ export function optionsField({ name, list, show, give }, options, { kind, prompt
 }
 
 /**
- * @param {Pick<FirstAsk, "name" | "say" | "label" | "isInline" | "give">} ask
+ * @param {Pick<FirstAsk, "name" | "say" | "label" | "isInline" | "give" | "paper" | "language">} ask
  * @returns {Field}
  */
 function numberField(ask) {

@@ -7,56 +7,66 @@ import { NUMBER_CHARS_MAX, plainDigits } from "./response.js";
 /** What stood so long is an answer; what stood shorter was on the way to another. */
 const SETTLED_MS = 2_000;
 
-/** Digits in groups as in India (1,00,000) or elsewhere (100,000), with commas or spaces; within spaces the decimal sign may be a comma. */
-const GROUPED = [
-  /^[1-9]\d?(?:,\d\d)*,\d{3}(?:\.\d*)?$/u, /^[1-9]\d{0,2}(?:,\d{3})+(?:\.\d*)?$/u,
-  /^[1-9]\d?(?: \d\d)* \d{3}(?:[.,]\d*)?$/u, /^[1-9]\d{0,2}(?: \d{3})+(?:[.,]\d*)?$/u,
-];
+/** The languages that write a decimal comma. tests/numbers.json keeps this grammar equal to the importer's. */
+export const COMMA_LANGUAGES = "af az be bg bs ca cs da de el es et eu fi fr gl hr hu hy id is it ka kk lt lv mk nb nl nn no pl pt ro ru sk sl sq sr sv tr uk uz vi";
+
+/** @param {string} language */
+export const signOf = (language) => (COMMA_LANGUAGES.split(" ").includes(language) ? "," : ".");
+
+/** @param {string} sign */
+const otherThan = (sign) => (sign === "." ? "," : ".");
+
+/** Digits in groups as in India (1 00 000) or elsewhere (100 000), or in none. */
+const WHOLE = /^(\d*|[1-9]\d?( \d\d)* \d{3}|[1-9]\d{0,2}( \d{3})+)$/u;
 
 /**
- * What digits with points, commas and spaces mean; undefined where that is no number. Where a comma can part groups, it does: 12,500 is 12500.
+ * What digits mean if only `sign` may stand before decimal places; undefined where that is no number.
  * @param {string} digits
+ * @param {string} sign
  */
-function reading(digits) {
-  if (/^(\d+\.?\d*|\.\d+)$/u.test(digits)) return digits;
-  const isGrouped = GROUPED.some((each) => each.test(digits));
-  if (isGrouped) return digits.includes(" ") ? digits.replace(/ /gu, "").replace(",", ".") : digits.replace(/,/gu, "");
-  return /^(\d+,\d*|,\d+)$/u.test(digits) ? digits.replace(",", ".") : undefined;
+function reading(digits, sign) {
+  const [whole, ...places] = digits.split(sign);
+  const spaced = whole.includes(" ") ? whole : whole.replaceAll(otherThan(sign), " ");
+  const plain = [spaced.replaceAll(" ", ""), ...places].join(".");
+  return WHOLE.test(spaced) && /^(\d+\.?\d*|\.\d+)$/u.test(plain) ? plain : undefined;
 }
 
 /**
  * A typed number: {response} (null where nothing stands), or {invalid: true}. Digits of every medium, a typographic minus, a decimal comma and digits
- * in groups are taken.
+ * in groups are taken. The decimal `sign` decides only where there are two readings, as for 3,142.
  * @param {string} typed
  * @returns {{response?: {number: string} | null, invalid?: true}}
  */
-export function number(typed) {
+export function number(typed, sign = ".") {
   // An Urdu keyboard has its own point and comma, and may add invisible direction marks.
   const latin = plainDigits(typed).replace(/[\u066b\u06d4]/gu, ".").replace(/[\u066c\u060c]/gu, ",").replace(/\p{Cf}/gu, "");
   const plain = latin.replace(/[−–]/gu, "-").replace(/\s+/gu, " ").trim();
   if (plain === "") return { response: null };
-  const [, sign, digits] = /** @type {RegExpExecArray} */ (/^([+-]?) ?(.*)$/u.exec(plain));
-  const found = reading(digits);
-  return found && (sign + found).length <= NUMBER_CHARS_MAX ? { response: { number: sign + found } } : { invalid: true };
+  const [, minus, digits] = /** @type {RegExpExecArray} */ (/^([+-]?) ?(.*)$/u.exec(plain));
+  const found = reading(digits, sign) ?? reading(digits, otherThan(sign));
+  return found && (minus + found).length <= NUMBER_CHARS_MAX ? { response: { number: minus + found } } : { invalid: true };
 }
 
 /**
- * Says how `typed` was understood, if somebody could expect another number. Where a point separates thousands, 10.000 means 10000.
+ * Says how `typed` was understood, if somebody could expect another number. If it has a second reading, that is named too.
  * @param {string} typed
  * @param {string} meant
  * @param {import("./ask.js").Say} say
  */
-export function understoodAs(typed, meant, say) {
-  if (/^[+-]?[1-9]\d{0,2}\.\d{3}$/u.test(meant)) return say("numberWithPoint", { number: String(Number(meant)) });
-  return meant === typed.trim() ? "" : say("numberAs", { number: meant });
+export function understoodAs(typed, meant, say, sign = ".") {
+  const other = number(typed, otherThan(sign)).response?.number ?? meant;
+  const shown = (/** @type {string} */ one) => one.replace(".", sign);
+  if (other !== meant) return say("numberOr", { number: shown(String(Number(meant))), other: shown(String(Number(other))) });
+  return shown(meant) === typed.trim() ? "" : say("numberAs", { number: shown(meant) });
 }
 
 /**
  * The field. What is no number, or not one that is asked for, leaves the answer that stood before it.
- * @param {{name: string, say: import("./ask.js").Say, give: import("./ask.js").Give}} ask
+ * @param {Pick<import("./ask.js").FirstAsk, "name" | "say" | "give" | "paper" | "language">} ask
  * @param {(number: string) => string} [objection] why a number is not one that is asked for; empty where it is
  */
-export function numberInput({ name, say, give }, objection = () => "") {
+export function numberInput({ name, say, give, paper: { languages }, language }, objection = () => "") {
+  const sign = signOf(languages.includes(language) ? language : languages[0]);
   /** @type {ItemResponse | null} what counts where no number follows */
   let settled = null;
   /** @type {ItemResponse | null} */
@@ -71,11 +81,11 @@ export function numberInput({ name, say, give }, objection = () => "") {
   }
 
   function look() {
-    const meant = number(input.value);
+    const meant = number(input.value, sign);
     const words = wordsOf(meant);
     const { response = null } = meant;
     isDraft = words !== "";
-    const understood = response === null ? "" : understoodAs(input.value, response.number, say);
+    const understood = response === null ? "" : understoodAs(input.value, response.number, say, sign);
     setText(told, words || understood);
     told.hidden = !isDraft && understood === "";
     told.className = isDraft ? "error" : "hint";
@@ -103,7 +113,7 @@ export function numberInput({ name, say, give }, objection = () => "") {
 
   /** @param {ItemResponse | null} response */
   function show(response) {
-    input.value = response?.number ?? "";
+    input.value = response?.number.replace(".", sign) ?? "";
     given = response;
     settled = response;
     look();

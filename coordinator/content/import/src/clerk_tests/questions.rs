@@ -16,7 +16,7 @@ const SECTIONS: &str =
     "Algebra: How much is a and a? [2a / a2] = 2a\nGeometry: How many corners has a square? [4 / 5] = 4\n";
 
 /// Files that are accepted, each with the expected output of `message`.
-const PAPERS: [(&str, &str); 51] = [
+const PAPERS: [(&str, &str); 49] = [
     (
         "names-with-initials.csv",
         "Who wrote the draft of the Constitution? [A. P. J. Abdul Kalam / B. R. Ambedkar / C. V. Raman / D. K. Karve] = B. R. Ambedkar\n\
@@ -29,12 +29,6 @@ const PAPERS: [(&str, &str); 51] = [
          Which rivers flow through Nashik? [(1) Godavari / (2) Darna / (3) Tapi / (4) Option 1 and 2] in this order = (4) Option 1 and 2\n\
          Which of these is right? [Mula / Mutha / Tapi / Only 3] in this order = Only 3\n\
          line 3: the same text stands in line 2 with other answers; check that both are meant\n",
-    ),
-    (
-        "rounded-key.xlsx",
-        "How many metres are 1.25 km? [] = 1250\nWhat is 10 lakh? [] = 1000000\nHow much is pi to 2 places? [] = 3.14\n\
-         How much is a third? [] = 0.333333333333333\nWhich PIN code has Pune? [] = 411001\nHow much is a third to 2 places? [] = 0.33\n\
-         Sheet \"Sheet\", D5, column key: a candidate must type `0.333333333333333` with all its places; write a range, e.g. 0.33..0.34\n",
     ),
     (
         "another-question.gift",
@@ -142,12 +136,6 @@ const PAPERS: [(&str, &str); 51] = [
         "What part of 80 pupils are 20 pupils? [20% / 25% / 40%] = 25%\n",
     ),
     (
-        "picture-on-the-sheet.xlsx",
-        "How many sides has the figure?<br>image<p1035ac31f943f7d5>alt<> [5 / 4 / 3] = 3\n\
-         line 2: stem: the image `picture-1-on-F2.png` has no text for those who do not see it; write what it shows as its alternative \
-         text\n",
-    ),
-    (
         "rupees.xlsx",
         "A school buys five chairs at 2,500 rupees each. What does it pay? [₹ 1,250 / ₹ 12,500 / ₹ 25,000] = ₹ 12,500\n",
     ),
@@ -204,7 +192,11 @@ const PAPERS: [(&str, &str); 51] = [
 ];
 
 /// Files that are refused, each with one expected substring for every line of the error message.
-const REFUSED: [(&str, &[&str]); 11] = [
+const REFUSED: [(&str, &[&str]); 13] = [
+    (
+        "picture-on-the-sheet.xlsx",
+        &["row 2: stem: the image `picture-1-on-F2.png` has no text for those who do not see it"],
+    ),
     (
         "formulas-without-results.xlsx",
         &[
@@ -227,12 +219,15 @@ const REFUSED: [(&str, &[&str]); 11] = [
     (
         "fractions-became-dates.csv",
         &[
-            "line 2, column a: the spreadsheet program made a date of it (`01-Feb`)",
-            "line 2, column b",
-            "line 2, column c",
-            "line 3, column a",
-            "line 3, column b",
-            "line 3, column c",
+            "option A: the spreadsheet program made a date of it (`01-Feb`)",
+            "line 3: question `Which part of an hour are 45 minutes?`: option A",
+        ],
+    ),
+    (
+        "rounded-key.xlsx",
+        &[
+            "D4, column key: shows `3.14`, but its value is 3.14159265",
+            "D7, column key: shows `0.33`, but its value is 0.333333333333333",
         ],
     ),
     (

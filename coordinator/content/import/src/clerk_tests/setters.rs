@@ -97,7 +97,16 @@ fn passes_check(name: &str, bytes: &[u8]) -> bool {
         read: &|_| None,
         exists: &|_| false,
     };
-    let files = check(Path::new(name), bytes, bytes.len() as u64, "en", alone).unwrap();
+    let files = check(
+        Path::new(name),
+        bytes,
+        bytes.len() as u64,
+        "en",
+        alone,
+        &<_>::default(),
+        &<_>::default(),
+    )
+    .unwrap();
     files.iter().all(|file| file.report.is_good()) && files.iter().any(|file| file.report.items > 0)
 }
 

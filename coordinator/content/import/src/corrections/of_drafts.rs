@@ -16,7 +16,7 @@ use crate::{
     question::{
         explanation,
         questions::{Collected, Questions},
-        remains::{Remains, letters, listed_key, missing, pair},
+        remains::{Remains, letters, listed_key, missing, number_key, pair, text_key},
         tags,
     },
 };
@@ -175,7 +175,7 @@ fn add_answers(draft: &Draft, parts: &mut Remains) {
         Interaction::Number(accepted) => (
             "number",
             Vec::new(),
-            listed_key("number", accepted.iter().map(range)),
+            listed_key("number", accepted.iter().map(|one| range(one, &language))),
         ),
         Interaction::ShortText {
             accepted,
@@ -184,7 +184,7 @@ fn add_answers(draft: &Draft, parts: &mut Remains) {
             parts.set("Case", is_case_sensitive.then(|| "yes".to_owned()));
             let texts = accepted
                 .iter()
-                .map(|one| (one.text.text(), one.fraction.percent()));
+                .map(|one| (text_key(&one.text.text()), one.fraction.percent()));
             ("text", Vec::new(), listed_key("text", texts))
         }
         Interaction::Matching(pairs) => {
@@ -217,10 +217,9 @@ fn shares(options: &[DraftOption]) -> Vec<(String, Decimal)> {
         .collect()
 }
 
-fn range(number: &AcceptedNumber) -> (String, Decimal) {
+fn range(number: &AcceptedNumber, language: &str) -> (String, Decimal) {
     let range = match number.range.bounds() {
-        Some((from, to)) if from == to => from.to_string(),
-        Some((from, to)) => format!("{from}..{to}"),
+        Some((from, to)) => number_key(&from.to_string(), &to.to_string(), language),
         None => missing("a number with too many digits"),
     };
     (range, number.fraction.percent())

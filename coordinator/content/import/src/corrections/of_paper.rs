@@ -115,7 +115,7 @@ fn entry(item: &Item, key: &ItemKey, imported: &Imported, files: &[AttachedFile]
         .enumerate()
         .filter(|(_, one)| one.is_fixed);
     parts.set_fixed(item.is_fixed, fixed.map(|(place, _)| place));
-    if add_answers(item, key, &mut parts).is_none() {
+    if add_answers(item, key, &paper.languages, &mut parts).is_none() {
         hold_back(item, key, paper, &mut parts);
     }
     let expected = Question {
@@ -158,15 +158,16 @@ fn passages(text: &Text, body: &Flow) -> Passages {
 }
 
 /// Fills in the kind and the nearest key that a table can say. `None` if a table has no such kind.
-fn add_answers(item: &Item, key: &ItemKey, parts: &mut Remains) -> Option<()> {
+fn add_answers(item: &Item, key: &ItemKey, languages: &[String], parts: &mut Remains) -> Option<()> {
+    let language = languages.first().map_or("", String::as_str);
     let name = |id: &OptionId| remains::letters([usize::from(id.0.saturating_sub(1))]);
     let letters = |ids: Vec<&OptionId>| ids.into_iter().map(name).collect::<Vec<_>>().join(";");
     let right = right_answers(item, key);
     let typed = right.iter().filter_map(|one| {
         let share = one.percent.as_ref().and_then(|percent| percent.parse().ok());
         let text = match (&one.response, &one.up_to) {
-            (Response::Number(from), Some(to)) => format!("{from}..{to}"),
-            (Response::Number(text) | Response::Text(text), _) => text.clone(),
+            (Response::Number(from), to) => remains::number_key(from, to.as_ref().unwrap_or(from), language),
+            (Response::Text(text), _) => remains::text_key(text),
             _ => return None,
         };
         Some((text, share.unwrap_or(Decimal::ONE_HUNDRED)))

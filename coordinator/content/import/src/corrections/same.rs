@@ -77,7 +77,23 @@ impl Question {
             return (pairs.each, one.penalty, &one.also) == (other_pairs.each, two.penalty, &two.also)
                 && matched(own, &pairs.pairs) == matched(others, &other_pairs.pairs);
         }
-        let is_same = |response: &Response| marks(one, response.clone()) == marks(two, response.clone());
+        // A table numbers the items of an order by their texts.
+        let [own, others] = [self, other].map(|question| by_looks(question.item.kind.options()));
+        let renumbered = |response: &Response| match response {
+            Response::Order(ids) => {
+                let place = |id: &OptionId| own.iter().position(|(_, own)| own == id);
+                Response::Order(
+                    ids.iter()
+                        .filter_map(|id| Some(others.get(place(id)?)?.1))
+                        .collect(),
+                )
+            }
+            response => response.clone(),
+        };
+        let is_same = |response: &Response| marks(one, response.clone()) == marks(two, renumbered(response));
+        if let (Key::Order(right), Key::Order(_)) = (&one.key, &two.key) {
+            return one.penalty == two.penalty && is_same(&Response::Order(right.clone()));
+        }
         one == two || responses(&self.item.kind).is_some_and(|all| all.iter().all(is_same))
     }
 }
@@ -123,6 +139,15 @@ fn matched(kind: &Match, pairs: &BTreeSet<(OptionId, OptionId)>) -> Vec<(OptionI
         .collect()
 }
 
+fn by_looks(options: &[Choice]) -> Vec<(Look, OptionId)> {
+    let mut all: Vec<_> = options
+        .iter()
+        .map(|one| (looks(&one.text, &one.body), one.id))
+        .collect();
+    all.sort();
+    all
+}
+
 fn is_same_kind(item: &Item, other: &Item) -> bool {
     let are_same = |own: &[Choice], others: &[Choice]| {
         own.len() == others.len()
@@ -140,7 +165,11 @@ fn is_same_kind(item: &Item, other: &Item) -> bool {
         (ItemKind::Choice(own), ItemKind::Choice(others))
         | (ItemKind::Choices(own), ItemKind::Choices(others)) => are_same(own, others),
         (ItemKind::Order(own), ItemKind::Order(others)) => {
-            (own.min, own.max) == (others.min, others.max) && are_same(&own.options, &others.options)
+            (own.min, own.max) == (others.min, others.max)
+                && by_looks(&own.options)
+                    .iter()
+                    .map(|one| &one.0)
+                    .eq(by_looks(&others.options).iter().map(|one| &one.0))
         }
         (ItemKind::Match(own), ItemKind::Match(others)) => {
             own.max == others.max && are_same(&own.rows, &others.rows) && answers(own) == answers(others)

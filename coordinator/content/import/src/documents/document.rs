@@ -128,7 +128,12 @@ impl<'a> Reading<'a> {
 }
 
 impl File<'_> {
-    fn read(self, budget: &mut Reading<'_>, warnings: &mut Vec<String>) -> Result<Content, String> {
+    fn read(
+        self,
+        budget: &mut Reading<'_>,
+        language: &str,
+        warnings: &mut Vec<String>,
+    ) -> Result<Content, String> {
         let blocks = match self.container {
             Container::Word => {
                 let content = word::read(self.bytes, &mut budget.unpacked_bytes)?;
@@ -163,7 +168,11 @@ impl File<'_> {
             let mut keys = KeyList::default();
             return keys.read(&blocks).map(|()| Content::Keys(keys));
         }
-        let document = Document::read(&blocks, &mut source);
+        let document = Document::read(
+            &blocks,
+            &mut source,
+            qti::number::DecimalSign::of_language(language),
+        );
         budget.sources.push(source);
         let document = document?;
         if document.sections.is_empty() {
@@ -179,6 +188,7 @@ impl File<'_> {
     fn read_alone(self) -> Option<Content> {
         self.read(
             &mut Reading::new(qti::archive::ArchiveLimits::default().bytes, None),
+            "en",
             &mut Vec::new(),
         )
         .ok()
@@ -246,7 +256,7 @@ pub(crate) fn is_beyond_aiken(bytes: &[u8]) -> bool {
     let Ok(strict) = aiken::read(bytes, "en") else {
         return false;
     };
-    let has_marker = kinds::has_marker(&String::from_utf8_lossy(bytes));
+    let has_marker = kinds::has_marker(&qti::text::decode(bytes));
     // An explanation is no part of Aiken proper, so a numbered paper that has one is a typed paper.
     let is_explained = strict.drafts.iter().any(|draft| draft.feedback.is_some());
     if strict.refused.is_empty() && !has_marker && !is_explained {
@@ -290,10 +300,11 @@ pub(crate) fn read(
     for (index, file) in files.iter().enumerate() {
         let note = |text| Note::of_file(index, text);
         let (mut warnings, mut own) = (Vec::new(), Vec::new());
-        match file.read(reading, &mut warnings).map_err(note)? {
+        let own_language = language_of(file.name).unwrap_or(language);
+        match file.read(reading, own_language, &mut warnings).map_err(note)? {
             Content::Keys(keys) => key_files.push((index, keys)),
             Content::Questions(mut document) => {
-                let language = language_of(file.name).unwrap_or(language).to_owned();
+                let language = own_language.to_owned();
                 check_language(&versions, &language).map_err(note)?;
                 warnings.extend(check_script(&document, &language));
                 own = std::mem::take(&mut document.warnings);

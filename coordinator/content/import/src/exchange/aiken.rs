@@ -152,8 +152,8 @@ impl Block<'_> {
 fn blocks(text: &str) -> Result<Vec<Block<'_>>, Refusal> {
     let mut blocks = Vec::new();
     let mut block = Block::default();
-    for (number, line) in (1..).zip(text.lines().map(str::trim)) {
-        if let Some(answer) = answer_in(line) {
+    for (number, line) in (1..).zip(text.lines().map(str::trim_end)) {
+        if let Some(answer) = answer_in(line.trim_start()) {
             if blocks.len() == DRAFTS_MAX {
                 return Err(refused_file(&Reason::TooManyQuestions));
             }
@@ -222,6 +222,7 @@ fn heading_in(stem: &str) -> Option<&str> {
 /// Parses an option line into its upper-case letter and its text. The label is `A.` or `A)`, and only `A.` needs a
 /// blank after it.
 fn option_in(line: &str, is_small: bool) -> Option<(char, &str)> {
+    let line = line.trim_start();
     let letter = line.chars().next().filter(char::is_ascii_alphabetic)?;
     let rest = &line[1..];
     let is_apart = |rest: &&str| rest.is_empty() || rest.starts_with(char::is_whitespace);
@@ -267,7 +268,11 @@ impl<'a> Reading<'a> {
                 self.fail(number, Reason::OptionOrder { found, expected });
             }
             Some(_) | None if self.options.is_empty() && self.stem.len() < STEM_LINES_MAX => {
-                self.stem.push(line);
+                self.stem.push(if self.stem.is_empty() {
+                    line.trim_start()
+                } else {
+                    line
+                });
             }
             Some(_) | None if self.options.is_empty() => {
                 self.fail(number, Reason::TooManyLines(STEM_LINES_MAX));

@@ -16,6 +16,7 @@ mod formulas;
 mod numbers;
 mod remains;
 mod rich;
+mod signs;
 mod starts;
 
 use crate::{
@@ -45,7 +46,7 @@ pub(crate) fn read_with_remains(
     left: &mut Vec<Remains>,
 ) -> Result<Drafts, Refusal> {
     let text = text_file::text(bytes)?;
-    text_file::check_markup(bytes)?;
+    text_file::check_markup(text.as_bytes())?;
     let mut drafts = Drafts::default();
     let mut category = None;
     for entry in blocks::entries(&text) {
@@ -126,6 +127,7 @@ fn question(block: &Block, language: &str) -> Result<Draft, LocatedFault> {
     }
     let (title, body_from) = rich::title(text).ok_or_else(|| whole(Reason::OpenTitle))?;
     let cut = rich::cut(text, body_from)?;
+    signs::check_line_ends(text)?;
     let (markup, mut stem) = rich::rich(cut.before, Markup::Moodle);
     let interaction;
     let mut feedback = None;
@@ -157,9 +159,7 @@ fn question(block: &Block, language: &str) -> Result<Draft, LocatedFault> {
     (draft.title, draft.feedback, draft.is_embedded) = (title, feedback, is_embedded);
     (draft.id, draft.tags) = (block.id.clone(), block.tags.clone());
     if let Some(marks) = &block.marks {
-        draft.marks = crate::digits::plain(marks)
-            .parse()
-            .map_err(|error| whole(Reason::Marks(error)))?;
+        draft.marks = crate::text::numbers::marks(marks).map_err(|error| whole(Reason::Marks(error)))?;
     }
     Ok(draft)
 }

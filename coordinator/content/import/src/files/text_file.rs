@@ -1,4 +1,4 @@
-//! Decodes a text file, after checking its size and its encoding. The importers of text formats begin here.
+//! Decodes a text file, after checking its size. The importers of text formats begin here.
 
 use std::borrow::Cow;
 
@@ -21,7 +21,6 @@ pub(crate) fn check_markup(bytes: &[u8]) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// Decodes UTF-8 text, removes the byte order mark, and normalises line ends to `\n`.
 pub(crate) fn text(bytes: &[u8]) -> Result<Cow<'_, str>, Refusal> {
     if bytes.len() > TEXT_BYTES_MAX {
         return Err(refused_file(&Reason::TooLarge {
@@ -29,22 +28,7 @@ pub(crate) fn text(bytes: &[u8]) -> Result<Cow<'_, str>, Refusal> {
             max: TEXT_BYTES_MAX,
         }));
     }
-    if bytes.starts_with(&[0xff, 0xfe]) || bytes.starts_with(&[0xfe, 0xff]) {
-        return Err(refused_file(&Reason::Utf16));
-    }
-    let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
-    let text = std::str::from_utf8(bytes).map_err(|error| {
-        let before = &bytes[..error.valid_up_to()];
-        let line = 1 + before.split(|byte| *byte == b'\n').skip(1).count() as u64;
-        Refusal {
-            line,
-            ..refused_file(&Reason::NotUtf8)
-        }
-    })?;
-    if text.contains('\r') {
-        return Ok(Cow::Owned(text.replace("\r\n", "\n").replace('\r', "\n")));
-    }
-    Ok(Cow::Borrowed(text))
+    Ok(qti::text::decode(bytes))
 }
 
 #[cfg(test)]
@@ -52,11 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_line_end_and_mark_is_read_and_other_encodings_are_refused_by_line() {
-        assert_eq!(text(b"\xef\xbb\xbfa\r\nb\rc").unwrap(), "a\nb\nc");
-        assert!(text(b"\xff\xfea\0").unwrap_err().why.contains("UTF-16"));
-        let refusal = text(b"a\nb\xe9\n").unwrap_err();
-        assert_eq!(refusal.line, 2);
+    fn the_size_and_the_markup_of_a_file_are_bounded() {
         assert!(check_markup(&b"<b".repeat(TAGS_MAX)).is_ok());
         assert!(check_markup(&b"&lt;".repeat(TAGS_MAX + 1)).is_err());
         assert!(

@@ -6,7 +6,7 @@ use qti::archive::{Archive, ArchiveLimits};
 
 use crate::{
     Drafts, ImportErrors, Options, RowError,
-    check::{self, Finding, Severity},
+    check::{self, Pictures},
     decisions::Decisions,
     documents::document::{
         self, Container, FILES_MAX, File, Joined, Note, Origin, Reading, SourceLocation, language_of,
@@ -237,18 +237,12 @@ pub(crate) fn item_no(origin: &Origin, line: u64, keeps_numbers: bool) -> ItemNo
 /// [`located`] converts it to a location in the documents.
 pub(crate) fn questions(joined: &Joined) -> Questions {
     let mut questions = Questions::default();
-    let mut findings = check::of_documents(&joined.drafts);
-    findings.retain(applies);
-    for finding in findings {
-        if finding.severity == Severity::Blocks {
-            questions.left_out.insert(finding.line);
-            questions.errors.errors.push(finding.into());
-        } else {
-            questions.warnings.errors.push(finding.into());
-        }
-    }
     let keeps_numbers = keeps_numbers(joined);
-    for draft in &joined.drafts {
+    for (draft, findings) in joined
+        .drafts
+        .iter()
+        .zip(check::by_draft(&joined.drafts, Pictures::Translatable))
+    {
         let Some(origin) = joined.origin(draft.line) else {
             continue;
         };
@@ -257,7 +251,10 @@ pub(crate) fn questions(joined: &Joined) -> Questions {
             .tags
             .insert(no, tags::of_kind("section", &origin.headings));
         questions.explanations.insert(no, origin.explanation.clone());
-        let Some(section) = questions.take(draft, no).map(|item| item.section.clone()) else {
+        let Some(section) = questions
+            .take(draft, no, findings)
+            .map(|item| item.section.clone())
+        else {
             continue;
         };
         if !keeps_numbers {
@@ -285,12 +282,6 @@ pub(crate) fn notes<'a>(
         .iter()
         .map(|error| located(joined, error.line, &error.problem));
     own.iter().cloned().chain(later)
-}
-
-/// Returns whether a finding applies to a Word or text paper. The advice about a passage attached to only one question
-/// does not, because such a paper states which questions a passage covers.
-pub(crate) fn applies(finding: &Finding) -> bool {
-    !finding.problem.ends_with(check::LONE_PASSAGE_ADVICE)
 }
 
 /// Converts `message`, which is about the draft numbered `line`, to a note at that draft's location in the documents. A

@@ -291,12 +291,7 @@ fn by_content(head: &[u8], ending: &str) -> Recognised {
     if ending == "txt" && csv::is_one(head) {
         return Recognised::Questions(Format::Csv);
     }
-    let Ok(text) = text_of(head) else {
-        return Recognised::Unknown(
-            "it is not UTF-8 text; if it is text, open it in Notepad, choose Save As, and save it with the encoding UTF-8"
-                .to_owned(),
-        );
-    };
+    let text = &*qti::text::decode(head);
     let has_answers = |line: &str| {
         let line = line.trim();
         // Braces alone are weak evidence of GIFT, so they count only in a `.txt` file.
@@ -313,14 +308,6 @@ fn by_content(head: &[u8], ending: &str) -> Recognised {
         Recognised::Unknown(format!(
             "neither its name nor its text says which format it has; end the name in .csv, .gift or .xml, or {TYPED_EXAMPLE}"
         ))
-    }
-}
-
-/// Decodes the beginning of a file as UTF-8, dropping a truncated last character.
-fn text_of(head: &[u8]) -> Result<&str, std::str::Utf8Error> {
-    match std::str::from_utf8(head) {
-        Err(error) if error.error_len().is_none() => std::str::from_utf8(&head[..error.valid_up_to()]),
-        read => read,
     }
 }
 
@@ -411,8 +398,7 @@ mod tests {
             ("a.xml", b"<html>", "`html`"),
             ("a.zip", b"nothing", ".zip"),
             ("LICENSE", b"You may {", "neither its name"),
-            ("a.txt", b"\xff\xfe\x00", "not UTF-8"),
-            ("a.txt", b"1. Let\x92s see", "Save As"),
+            ("a.txt", b"\xff\xfe\x00", "neither its name"),
         ] {
             let Recognised::Unknown(reason) = recognised(name, head) else {
                 panic!("{name}")

@@ -16,7 +16,7 @@ use super::{
 use crate::{
     aiken,
     beside::{self, Beside, held_beside},
-    check::{self, Severity},
+    check::{self, Pictures},
     csv::{self, Imported, PartlyImported},
     decisions::Decisions,
     drafts::{Drafts, Refusal},
@@ -204,23 +204,11 @@ fn remains_of(format: Format, source: &Source<'_>) -> Vec<Remains> {
 fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Collected, ImportErrors> {
     let drafts = read.map_err(|refusal| ImportErrors::from(Refusals::from(refusal)))?;
     let mut questions = Questions::default();
-    for finding in check::findings(&drafts.drafts) {
-        let errors = match finding.severity {
-            Severity::Blocks => &mut questions.errors,
-            Severity::Warns => &mut questions.warnings,
-        };
-        errors.errors.push(RowError::from(finding));
-    }
-    questions.left_out = questions.errors.errors.iter().map(|error| error.line).collect();
-    let neighbours = drafts
-        .drafts
-        .windows(2)
-        .filter(|pair| pair[0].line == pair[1].line);
-    questions.shared_lines = neighbours.map(|pair| pair[0].line).collect();
-    for (no, draft) in (1..=u16::MAX).map(ItemNo).zip(&drafts.drafts) {
+    let findings = check::by_draft(&drafts.drafts, Pictures::Shared);
+    for ((no, draft), findings) in (1..=u16::MAX).map(ItemNo).zip(&drafts.drafts).zip(findings) {
         let levels = tags::levels(draft.category.as_deref().unwrap_or_default());
         questions.tags.insert(no, tags::of_kind("section", levels));
-        questions.take(draft, no);
+        questions.take(draft, no, findings);
     }
     let refused = drafts.refused.into_iter().map(RowError::from);
     questions.errors.errors.extend(refused);

@@ -327,6 +327,7 @@ impl FileReport {
         match delivered(draft, no, seen) {
             Ok(made) => {
                 self.deliverable += 1;
+                self.findings.extend(check::accepted(draft));
                 self.findings.extend(check::sound::alike(&made.item, draft.line));
             }
             Err(why) if self.undeliverable.len() < REFUSALS_MAX => {

@@ -159,24 +159,28 @@ struct Selection {
 
 impl Selection {
     fn take(&mut self, path: &str, read: Drafts, tags: &[String]) {
-        let lines = read.drafts.iter().filter(|draft| has_tag(draft, tags));
-        let lines: BTreeSet<u64> = lines.map(|draft| draft.line).collect();
         // Check all questions of the file, not only the tagged ones, because some mistakes show only in comparison.
-        let mut left_out = BTreeSet::new();
-        for finding in check::findings(&read.drafts) {
-            if lines.contains(&finding.line) {
-                left_out.extend((finding.severity == Severity::Blocks).then_some(finding.line));
-                let severity = finding.severity;
-                self.report(path, RowError::from(finding), severity);
-            }
-        }
+        let findings = check::by_draft(&read.drafts, check::Pictures::Shared);
         // The tags of a refused question are unknown, so it might have been wanted.
         for refusal in read.refused {
             self.report(path, RowError::from(refusal), Severity::Blocks);
         }
-        let is_taken = |draft: &Draft| lines.contains(&draft.line) && !left_out.contains(&draft.line);
-        for draft in read.drafts.into_iter().filter(is_taken) {
-            self.take_one(path, draft);
+        for (draft, findings) in read
+            .drafts
+            .into_iter()
+            .zip(findings)
+            .filter(|(draft, _)| has_tag(draft, tags))
+        {
+            let is_blocked = findings
+                .iter()
+                .any(|finding| finding.severity == Severity::Blocks);
+            for finding in findings {
+                let severity = finding.severity;
+                self.report(path, finding.into(), severity);
+            }
+            if !is_blocked {
+                self.take_one(path, draft);
+            }
         }
     }
 
@@ -206,7 +210,7 @@ impl Selection {
         let before = self.questions.errors.errors.len();
         let warned = self.questions.warnings.errors.len();
         self.count = self.count.saturating_add(1);
-        self.questions.take(&draft, ItemNo(self.count));
+        self.questions.take(&draft, ItemNo(self.count), Vec::new());
         let warnings = self.questions.warnings.errors.iter_mut().skip(warned);
         for error in self
             .questions

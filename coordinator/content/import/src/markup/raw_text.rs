@@ -69,6 +69,10 @@ impl Topic {
         self.is_tex
     }
 
+    pub(crate) fn is_markup(self) -> bool {
+        self.is_markup
+    }
+
     /// Checks the displayed text of any format for font-specific characters and leftover TeX.
     pub(crate) fn check(self, text: &str) -> Result<(), RawText> {
         check_characters(text)?;
@@ -98,6 +102,29 @@ pub(crate) fn check_characters(text: &str) -> Result<(), RawText> {
     let start = text[..place].char_indices().rev().take(15).last();
     let context = excerpt(&text[start.map_or(place, |(start, _)| start)..]).replace(is_raw, "□");
     Err(RawText::Character { character, context })
+}
+
+/// Returns whether a text that may be HTML is formatted by it. `a<b`, `List<String>` and `What does <br> do?` are not.
+pub(crate) fn uses_html(text: &str) -> bool {
+    let lower = text.to_ascii_lowercase();
+    let has_entity = lower.split('&').skip(1).any(|rest| {
+        let name = rest.split_once(';').map_or("", |(name, _)| name);
+        name.len() > 1
+            && name
+                .bytes()
+                .all(|byte| byte.is_ascii_alphanumeric() || byte == b'#')
+    });
+    // An editor leaves a tag that it does not close next to a word, and a writer puts spaces around one that she mentions.
+    let is_left_open = |(place, tag): (usize, &str)| {
+        lower[..place].ends_with(|last: char| !last.is_whitespace() && !"\"'“‘(`".contains(last))
+            || lower[place + tag.len()..].starts_with(|next: char| next.is_alphanumeric() || next == '<')
+    };
+    let mut open = ["<p>", "<br>", "<br/>", "<br />", "<li>", "</p>", "<b>", "<i>"]
+        .iter()
+        .flat_map(|tag| lower.match_indices(tag));
+    let mut tags = lower.split('<').skip(1).filter_map(|rest| rest.split_once('>'));
+    let has_attribute = tags.any(|(inside, _)| inside.contains("=\"") || inside.contains("='"));
+    has_entity || html_in(text).is_some() || open.any(is_left_open) || lower.contains("<!--") || has_attribute
 }
 
 /// Returns the first HTML tag or entity that is used to format `text`. A tag that is only mentioned, as in the option

@@ -10,10 +10,12 @@ mod same;
 pub(crate) mod sound;
 mod spoken;
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 
-pub(crate) use self::neighbours::LONE_PASSAGE_ADVICE;
-use self::{languages::Pictures, letters::letters};
+use self::letters::letters;
+pub(crate) use self::{key::accepted, languages::Pictures, same::TWICE};
 use super::draft::Draft;
 use crate::fault::RowError;
 
@@ -69,19 +71,34 @@ impl From<Finding> for RowError {
 /// line. A finding has only a line number, so in a workbook whose sheets are sections it identifies the row but not the
 /// sheet.
 pub fn findings(drafts: &[Draft]) -> Vec<Finding> {
-    of_drafts(drafts, Pictures::Shared)
-}
-
-/// Like [`findings`], but for a paper with one document per language. Its pictures may differ between languages,
-/// because diagrams have translated labels.
-pub(crate) fn of_documents(drafts: &[Draft]) -> Vec<Finding> {
-    of_drafts(drafts, Pictures::Translatable)
-}
-
-fn of_drafts(drafts: &[Draft], pictures: Pictures) -> Vec<Finding> {
-    let mut found = of_any_format(drafts.iter(), pictures);
+    let mut found = by_draft(drafts, Pictures::Shared).concat();
     found.extend(rules::minimums_of_drafts(drafts));
-    for draft in drafts {
+    limit(&mut found);
+    found
+}
+
+/// Returns the findings of each draft. Every format is checked by this function.
+pub(crate) fn by_draft(drafts: &[Draft], pictures: Pictures) -> Vec<Vec<Finding>> {
+    let mut of_file = [
+        neighbours::sections(drafts.iter()),
+        neighbours::electives(drafts.iter()),
+    ]
+    .concat();
+    // A document states which questions a passage covers.
+    if pictures == Pictures::Shared {
+        of_file.extend(neighbours::passages(drafts.iter()));
+    }
+    let mut by_line = BTreeMap::<u64, Vec<Finding>>::new();
+    for finding in of_file {
+        by_line.entry(finding.line).or_default().push(finding);
+    }
+    let languages = languages::all(drafts.iter());
+    let each = drafts.iter().zip(same::stems(drafts)).map(|(draft, twice)| {
+        let mut found = Vec::from_iter(twice);
+        found.extend(by_line.remove(&draft.line).unwrap_or_default());
+        found.extend(letters(draft));
+        found.extend(languages::differences(draft, &languages, pictures));
+        found.extend(languages::images(draft));
         found.extend(same::options(draft));
         found.extend(key::missing(draft));
         found.extend(
@@ -90,9 +107,9 @@ fn of_drafts(drafts: &[Draft], pictures: Pictures) -> Vec<Finding> {
                 .iter()
                 .map(|remark| Finding::warns(draft, remark.clone())),
         );
-    }
-    limit(&mut found);
-    found
+        found
+    });
+    each.collect()
 }
 
 /// Truncates `findings` to [`FINDINGS_MAX`], and sorts them by line. Warnings are dropped first, so that they can never
@@ -103,26 +120,6 @@ pub(crate) fn limit(findings: &mut Vec<Finding>) {
         findings.truncate(FINDINGS_MAX);
     }
     findings.sort_by_key(|finding| finding.line);
-}
-
-/// Like [`findings`], but without the checks that the table reader makes itself.
-pub(crate) fn of_table<'a>(drafts: impl Iterator<Item = &'a Draft> + Clone) -> Vec<Finding> {
-    of_any_format(drafts, Pictures::Shared)
-}
-
-fn of_any_format<'a>(drafts: impl Iterator<Item = &'a Draft> + Clone, pictures: Pictures) -> Vec<Finding> {
-    let mut found = same::stems(drafts.clone());
-    found.extend(neighbours::sections(drafts.clone()));
-    found.extend(neighbours::electives(drafts.clone()));
-    found.extend(neighbours::passages(drafts.clone()));
-    let languages = languages::all(drafts.clone());
-    for draft in drafts {
-        found.extend(letters(draft));
-        found.extend(languages::differences(draft, &languages, pictures));
-        found.extend(languages::images(draft));
-    }
-    limit(&mut found);
-    found
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ mod deliver;
 mod fraction;
 pub(crate) mod lettering;
 mod number_range;
+pub(crate) mod order;
 mod passage;
 
 use std::{collections::BTreeMap, sync::Arc};

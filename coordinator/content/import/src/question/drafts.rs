@@ -3,7 +3,7 @@
 use qti::{marks::NotMarks, xml::XmlFault};
 
 use super::draft::{Draft, NotAFraction, PassageFault};
-use crate::{fault::excerpt, markup::raw_text::RawText};
+use crate::{fault::excerpt, markup::raw_text::RawText, text::numbers::NumberFault};
 
 /// The maximum number of questions in one file.
 pub const DRAFTS_MAX: usize = 5_000;
@@ -84,10 +84,6 @@ pub(crate) enum Reason {
     ArchiveWithin,
     #[error("the file has {bytes} bytes, at most {max} are read; split it")]
     TooLarge { bytes: usize, max: usize },
-    #[error("the file is UTF-16 text; save it as UTF-8")]
-    Utf16,
-    #[error("the text is not UTF-8; save the file as UTF-8")]
-    NotUtf8,
     #[error("the file has more than {0} HTML tags; simplify its texts, or split it")]
     TooMuchMarkup(usize),
     #[error("the questions of such a file have no tags, and none was taken; import the file alone")]
@@ -111,8 +107,8 @@ pub(crate) enum Reason {
     Fraction(#[from] NotAFraction),
     #[error("{0}")]
     Marks(#[from] NotMarks),
-    #[error("`{0}` is not a plain number; write digits with an optional minus and decimal point, e.g. -3.5")]
-    NotANumber(String),
+    #[error("{0}")]
+    Number(#[from] NumberFault),
     #[error("the range from {0} is empty; write the smaller number first, and a tolerance without a sign")]
     EmptyRange(String),
     #[error("the question has no text; write it before the answers")]
@@ -142,10 +138,12 @@ pub(crate) enum Reason {
     NotAnAnswer(String),
     #[error("`=` stands within the HTML element `{0}`, where GIFT takes it for the next answer; write \\=")]
     EqualsInElement(String),
+    #[error("`{0}` in `{1}` may be part of the text or begin {2}; write \\{0} for the sign, or {3}")]
+    SignOrSyntax(char, String, &'static str, &'static str),
     #[error(
-        "`=` stands within `{0}`, where GIFT takes it for the next answer; write \\= for the sign, or a space before it for an answer"
+        "`\\n` in `{0}` may be part of the text or a line's end; write \\\\n for the text, or a space after \\n"
     )]
-    SignOrAnswer(String),
+    SignsOrLineEnd(String),
     #[error("some answers are pairs (->) and some are not; make all of them pairs or none")]
     MixedPairs,
     #[error("the pair `{0}` has no answer after the arrow; write one")]
@@ -176,7 +174,7 @@ pub(crate) enum Reason {
     )]
     AfterUnanswered(u64),
     #[error(
-        "option {found} stands where option {expected} belongs; options follow each other from A, each on its own line"
+        "option {found} stands where option {expected} belongs; options follow each other from A, each on its own line. If you give one another letter, correct the key too"
     )]
     OptionOrder { found: char, expected: char },
     #[error("`{0}` is not one of the options; write one of their letters")]
@@ -208,10 +206,4 @@ pub(crate) enum Reason {
     Template,
     #[error("the answers are neither true nor false, or both bring marks; give one of them 100")]
     NotTrueFalse,
-}
-
-impl Reason {
-    pub(crate) fn number(text: &str) -> Self {
-        Self::NotANumber(excerpt(text))
-    }
 }

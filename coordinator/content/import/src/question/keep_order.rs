@@ -3,8 +3,11 @@
 
 use std::str::FromStr;
 
-use papers::answer_key::Key;
-use protocol::paper::{Item, ItemKind, PaperOrder};
+use papers::answer_key::{AnswerKey, Key};
+use protocol::{
+    ids::OptionId,
+    paper::{Item, ItemKind, PaperOrder},
+};
 
 use super::questions::Imported;
 use crate::fault::RowError;
@@ -24,12 +27,6 @@ pub enum KeepOrder {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is nothing that can keep its order; write sections, questions or all")]
 pub struct UnknownKeepOrder(String);
-
-/// The former name of [`KeepOrder`]. A type alias would not let programs import its variants.
-pub use KeepOrder as Kept;
-
-/// The former name of [`UnknownKeepOrder`].
-pub use UnknownKeepOrder as NotKept;
 
 impl FromStr for KeepOrder {
     type Err = UnknownKeepOrder;
@@ -66,8 +63,7 @@ impl KeepOrder {
             return;
         }
         for item in &mut imported.paper.items {
-            let key = imported.key.items.get(&item.no).map(|item| item.key.itself());
-            if key.is_some_and(|key| is_given_away(item, key)) {
+            if !restore_order(item, &mut imported.key) {
                 let problem = format!(
                     "question {}: its options stand in the right order in the file, and are shuffled all the same; write them in another one",
                     item.no
@@ -85,10 +81,46 @@ impl KeepOrder {
     }
 }
 
-/// Returns whether the item is an ordering question whose options are already in the right order.
-fn is_given_away(item: &Item, key: &Key) -> bool {
-    let options = item.kind.options().iter().map(|option| option.id);
-    matches!(key, Key::Order(right) if options.eq(right.iter().copied()))
+/// Puts the items of an ordering question back into the file's order. Returns `false` instead if that is the solution.
+fn restore_order(item: &mut Item, key: &mut AnswerKey) -> bool {
+    let Some(own) = key.items.get_mut(&item.no) else {
+        return true;
+    };
+    let lines = key
+        .layout
+        .as_mut()
+        .and_then(|layout| layout.pairs.get_mut(&item.no));
+    let listed: Vec<OptionId> = match &lines {
+        Some(lines) => lines.iter().map(|line| line.column).collect(),
+        None => item.kind.options().iter().map(|option| option.id).collect(),
+    };
+    if matches!(own.key.itself(), Key::Order(right) if *right == listed) {
+        return false;
+    }
+    if let (ItemKind::Order(order), Some(lines)) = (&mut item.kind, lines) {
+        let keys = std::iter::once(&mut own.key).chain(&mut own.also);
+        let of_keys = keys.flat_map(|key| {
+            if let Key::Order(ids) = key {
+                &mut ids[..]
+            } else {
+                &mut []
+            }
+        });
+        let of_lines = lines
+            .iter_mut()
+            .flat_map(|line| line.row.iter_mut().chain([&mut line.column]));
+        for id in of_keys
+            .chain(of_lines)
+            .chain(order.options.iter_mut().map(|option| &mut option.id))
+        {
+            *id = (1..)
+                .zip(&listed)
+                .find(|(_, former)| *former == id)
+                .map_or(*id, |(place, _)| OptionId(place));
+        }
+        order.options.sort_by_key(|option| option.id);
+    }
+    true
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 pub(crate) mod electives;
 mod split;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use papers::answer_key::{AnswerKey, FileLayout, Section};
 use protocol::{
@@ -16,7 +16,7 @@ use protocol::{
 use qti::marks::Marks;
 
 use super::{
-    check::{rules, sound},
+    check::{Finding, Severity, rules, sound},
     draft::{Delivered, Draft, Seen, delivered},
     explanation,
     limits::PICTURES_BYTES_MAX,
@@ -91,11 +91,6 @@ impl PartlyImported {
 pub(crate) struct Questions {
     pub(crate) errors: ImportErrors,
     pub(crate) warnings: ImportErrors,
-    /// The lines whose questions are left out, because an error has already been recorded for them.
-    pub(crate) left_out: BTreeSet<u64>,
-    /// The lines on which several questions begin, as in XML without line breaks. Such a line number does not identify
-    /// one question.
-    pub(crate) shared_lines: BTreeSet<u64>,
     pub(crate) section_names: SectionNames,
     pub(crate) layout: FileLayout,
     pub(crate) tags: BTreeMap<ItemNo, Tags>,
@@ -140,31 +135,29 @@ impl Questions {
         }
     }
 
-    /// Converts `draft` to an item and returns it. If the draft is refused or left out, returns `None`, with the reason
-    /// in `errors`.
-    pub(crate) fn take(&mut self, draft: &Draft, no: ItemNo) -> Option<&Item> {
-        let is_left_out = self.left_out.contains(&draft.line);
-        let found = self.errors.errors.iter().filter(|error| error.line == draft.line);
-        let problems = if is_left_out {
-            found.map(|error| error.problem.clone()).collect()
-        } else {
-            Vec::new()
-        };
+    /// Converts `draft` to an item and returns it. `findings` are the draft's own from [`super::check::by_draft`]. If the
+    /// draft is refused, returns `None`, with the reasons in `errors`.
+    pub(crate) fn take(&mut self, draft: &Draft, no: ItemNo, findings: Vec<Finding>) -> Option<&Item> {
+        let mut problems = Vec::new();
+        for Finding {
+            severity, problem, ..
+        } in findings
+        {
+            let list = match severity {
+                Severity::Blocks => &mut self.errors,
+                Severity::Warns => &mut self.warnings,
+            };
+            problems.extend((severity == Severity::Blocks).then(|| problem.clone()));
+            list.add(draft.line, "", &Problem::Message(problem));
+        }
+        let is_blocked = !problems.is_empty();
         self.drafts.push((no, draft.clone(), problems));
         let elective = draft.elective.as_deref().map(str::parse::<Elective>).transpose();
         let elective = elective
             .map_err(|why| self.refuse(draft, &why.to_string()))
             .ok()?;
         match delivered(draft, no, &mut self.seen) {
-            Ok(_) if self.left_out.contains(&draft.line) => {
-                if self.shared_lines.contains(&draft.line) {
-                    self.refuse(
-                        draft,
-                        "a question in its line has a mistake, and all in that line are left out",
-                    );
-                }
-                None
-            }
+            Ok(_) if is_blocked => None,
             Ok(mut made) => {
                 for finding in sound::alike(&made.item, draft.line) {
                     self.warnings

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use protocol::paper::{Flow, Text};
+use qti::number::DecimalSign;
 use quick_xml::escape::partial_escape;
 use rust_decimal::Decimal;
 
@@ -121,6 +122,22 @@ pub(crate) fn listed_key(kind: &str, answers: impl IntoIterator<Item = (String, 
     written
         .collect::<Vec<_>>()
         .join(if kind == "text" { "|" } else { ";" })
+}
+
+/// Writes a range of accepted numbers with the decimal sign of `language`.
+pub(crate) fn number_key(from: &str, to: &str, language: &str) -> String {
+    let sign = DecimalSign::of_language(language).character().to_string();
+    let [from, to] = [from, to].map(|number| number.replace('.', &sign));
+    if from == to { from } else { format!("{from}..{to}") }
+}
+
+/// Writes an accepted text so that a `|` in it is not taken for a separator.
+pub(crate) fn text_key(pattern: &str) -> String {
+    if pattern.contains('|') {
+        format!("`{pattern}`")
+    } else {
+        pattern.to_owned()
+    }
 }
 
 /// Joins the two sides of a matching question's pair with an arrow, in each language.

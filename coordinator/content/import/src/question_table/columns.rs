@@ -24,6 +24,7 @@ use crate::{
         header::{self, Header},
         table::{Row, Table},
     },
+    text::numbers::FileSign,
 };
 
 const NAMES: &str = "item, section, elective, minimum, kind, marks, penalty, key, also, case, fixed, only, tags, passage, stem, a to z, and for \
@@ -59,6 +60,10 @@ pub(crate) struct Columns {
     pub(crate) classifiers: BTreeMap<usize, Classifier>,
     /// The default marks for a row, if the sheet states any.
     pub(crate) sheet_marks: Option<qti::marks::Marks>,
+    /// The decimal sign of the numbers that are typed as text.
+    pub(crate) sign: FileSign,
+    /// Whether a `?` may stand for a sign that was lost when the file was saved.
+    pub(crate) may_have_lost_signs: bool,
     /// The index of each column that is read, by its canonical name.
     by_name: BTreeMap<String, usize>,
 }
@@ -162,6 +167,7 @@ impl Columns {
             })
             .collect();
         let letters = name::alphabet_of(&row.cells);
+        columns.letters = letters;
         for (index, _) in header.read() {
             let cell = row.cell(index);
             let Some(named) = Name::of(header.given(index).unwrap_or(cell), letters) else {

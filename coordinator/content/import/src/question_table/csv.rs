@@ -38,17 +38,17 @@ mod unread;
 use std::collections::BTreeMap;
 
 use exams::blueprint::REPORT_KINDS;
-use protocol::{limits::ITEMS_MAX, paper::Item};
+use protocol::limits::ITEMS_MAX;
 
 use self::reader::read;
 pub(crate) use self::reader::tables_of;
-use super::columns::{Columns, letter};
+use super::columns::Columns;
 pub use crate::question::questions::{Imported, PartlyImported};
 use crate::{
     beside::{self, Beside},
     check,
     drafts::{DRAFTS_MAX, Drafts},
-    fault::{ImportErrors, Problem, RowError, condensed},
+    fault::{ImportErrors, Problem, condensed},
     mapping::ColumnMapping,
     question::questions::{Collected, Questions, SectionNames},
     tables::table,
@@ -99,19 +99,25 @@ pub(crate) fn collect(
     beside::attach(read.rows.values_mut().map(|row| &mut row.draft), beside);
     questions.remains = read.remains;
     beside::attach_to_remains(&mut questions.remains, beside);
-    let found = check::of_table(read.rows.values().map(|row| &row.draft));
-    questions
-        .warnings
-        .errors
-        .extend(found.into_iter().map(RowError::from));
-    for (no, row) in read.rows {
+    let drafts: Vec<_> = read.rows.values().map(|row| row.draft.clone()).collect();
+    for ((no, row), mut findings) in read
+        .rows
+        .into_iter()
+        .zip(check::by_draft(&drafts, check::Pictures::Shared))
+    {
         questions.tags.insert(no, row.tags);
         questions.explanations.insert(no, row.explanation);
-        if let Some(item) = questions.take(&row.draft, no) {
-            for (earlier, later) in same_options(item, &read.main) {
-                let problem = Problem::SameOptions(letter(earlier), letter(later));
-                questions.warnings.add(row.draft.line, "", &problem);
-            }
+        // Large banks are tables, and a draw takes a repeated question only once.
+        for repeated in findings
+            .iter_mut()
+            .filter(|one| one.problem.starts_with(check::TWICE))
+        {
+            repeated.severity = check::Severity::Warns;
+        }
+        let before = questions.errors.errors.len();
+        questions.take(&row.draft, no, findings);
+        for error in &mut questions.errors.errors[before..] {
+            error.place.clone_from(&row.place);
         }
     }
     questions.warnings.sort();
@@ -182,16 +188,6 @@ pub(crate) fn check_title(title: &str) -> Result<(), ImportErrors> {
     let mut errors = ImportErrors::default();
     errors.add(0, "title", &problem);
     Err(errors)
-}
-
-/// Returns the indices (earlier, later) of options that have the same content in the language `main`.
-fn same_options(item: &Item, main: &str) -> Vec<(usize, usize)> {
-    let options = item.kind.options();
-    let text = |place: usize| (options[place].text.get(main), options[place].body.get(main));
-    let earlier = |place: usize| (0..place).find(|other| text(*other) == text(place));
-    (1..options.len())
-        .filter_map(|place| Some((earlier(place)?, place)))
-        .collect()
 }
 
 #[cfg(test)]

@@ -1,15 +1,30 @@
 //! Finds the columns that a template leaves over, which can be skipped without asking: those that are empty, and a second
 //! key column that contains only notes.
 
-use super::{columns::Columns, item::keys::names_options};
+use super::{
+    columns::Columns,
+    item::{is_kind, keys::names_options},
+};
 use crate::{
-    mapping::{ColumnMapping, SKIP},
-    tables::{header::Header, table::Row},
+    mapping::{ColumnMapping, SKIP, SKIP_UNKNOWN},
+    tables::{header::Header, table::Row, vocabulary::words},
 };
 
 /// Resolves the header `row`, and skips the columns that contribute nothing in the `rows` below it.
 pub(crate) fn header<'a>(row: &'a Row, rows: &[Row], mapping: &'a ColumnMapping) -> Header<'a> {
     let mut header = Columns::header(row, mapping);
+    // A column `Type` may as well say `Theory` or `Easy`. It is then as unknown as any other.
+    for (place, cell) in row.cells.iter().enumerate() {
+        let names_kinds = || rows.iter().filter(|row| is_kind(row.cell(place))).count() * 2 > rows.len();
+        if words(cell).len() == 1
+            && !cell.eq_ignore_ascii_case("kind")
+            && header.names[place].as_deref() == Some("kind")
+            && header.given(place).is_none()
+            && !names_kinds()
+        {
+            header.names[place] = mapping.has(SKIP_UNKNOWN).then(|| SKIP.to_owned());
+        }
+    }
     header.skip_empty(rows);
     let keys = header.read().filter(|(_, name)| *name == "key");
     if let [first, second] = keys.map(|(place, _)| place).collect::<Vec<_>>()[..]

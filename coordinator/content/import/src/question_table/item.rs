@@ -1,6 +1,7 @@
 //! Converts one row of a paper's table to a draft. All faults of the row are collected before it is refused.
 
 mod answer;
+mod cells;
 mod elective;
 pub(crate) mod keys;
 mod option;
@@ -17,7 +18,10 @@ use protocol::{
 };
 use qti::marks::Marks;
 
-pub(crate) use self::keys::KeyEvidence;
+pub(crate) use self::{
+    cells::{is_kind, move_typed_answers},
+    keys::KeyEvidence,
+};
 use super::columns::{Columns, Plain};
 use crate::{
     draft::{AttachedFile, Draft, Interaction, Markup, Passage, Passages},
@@ -30,7 +34,7 @@ use crate::{
         tags::{self, Tags},
     },
     tables::{names::compared, table::Row},
-    text::numbering,
+    text::{numbering, numbers},
 };
 
 /// The maximum number of decimal places in a numeric key before a warning is given. Candidates must type them all.
@@ -65,7 +69,14 @@ const KINDS: [(Kind, &[&str]); 7] = [
     ),
     (
         Kind::Choices,
-        &["choices", "msq", "multiple answers", "multiple select"],
+        &[
+            "choices",
+            "msq",
+            "multiple answers",
+            "multiple select",
+            "checkbox",
+            "checkboxes",
+        ],
     ),
     (Kind::Number, &["number", "numeric", "numerical"]),
     (
@@ -76,7 +87,14 @@ const KINDS: [(Kind, &[&str]); 7] = [
     (Kind::Match, &["match", "matching", "match the following"]),
     (
         Kind::Long,
-        &["long", "long answer", "essay", "descriptive", "subjective"],
+        &[
+            "long",
+            "long answer",
+            "essay",
+            "descriptive",
+            "subjective",
+            "open ended",
+        ],
     ),
 ];
 
@@ -115,6 +133,8 @@ struct Reading<'a> {
 pub(crate) struct ItemRow {
     pub(crate) no: ItemNo,
     pub(crate) draft: Draft,
+    /// The row's sheet and number for messages. Empty for a text file.
+    pub(crate) place: String,
     /// The translations of the section's name that this row contains.
     pub(crate) section_names: Text,
     /// The tags from the sheet's name and from the classifying columns.
@@ -163,9 +183,11 @@ pub(crate) fn read(
     if kind == Some(Kind::Long) && penalty != Marks::ZERO {
         reading.fault("penalty", &Problem::KeyNotEmpty("a person marks the question"));
     }
+    let truth = reading.truth(&stem);
+    let kind = kind.filter(|_| truth.is_none());
     let options = kind.map_or_else(Vec::new, |kind| reading.options(kind, only));
     let fixed = reading.fixed(options.len());
-    let interaction = kind.and_then(|kind| reading.interaction(kind, options));
+    let interaction = truth.or_else(|| reading.interaction(kind?, options));
     if reading.diagnostics.errors.count() > before {
         return None;
     }
@@ -185,6 +207,7 @@ pub(crate) fn read(
     Some(ItemRow {
         no: no?,
         draft,
+        place: String::new(),
         section_names,
         tags: tags_in(row, columns),
         explanation: explanation_in(row, columns),
@@ -315,6 +338,7 @@ impl Reading<'_> {
                 self.fault(name, &Problem::NotWritten);
             }
         }
+        self.check_signs();
         let held = row.cells.len();
         let named = columns.count;
         if row.cells.iter().skip(named).any(|cell| !cell.is_empty()) {
@@ -377,7 +401,7 @@ impl Reading<'_> {
         if text.is_empty() {
             return default;
         }
-        text.parse().unwrap_or_else(|error| {
+        numbers::marks(text).unwrap_or_else(|error| {
             self.fault(name, &Problem::Marks(error));
             default
         })
@@ -405,7 +429,7 @@ impl Reading<'_> {
         if text.is_empty() {
             return None;
         }
-        let read = match text.parse() {
+        let read = match numbers::marks(&text) {
             Ok(_) if section.is_empty() => Err(Problem::MinimumWithoutSection),
             Ok(marks) => Ok(marks),
             Err(error) => Err(Problem::Marks(error)),
@@ -452,8 +476,11 @@ impl Reading<'_> {
     /// Returns the cell `key` or `also` in the syntax that [`crate::question_table::key_text`] parses.
     fn key_cell(&mut self, name: &str, column: Plain, kind: Kind) -> Option<String> {
         let place = self.columns.place(column);
+        if !kind.has_options_in_key() {
+            self.check_shown(name, place);
+        }
         if kind == Kind::Number {
-            return Some(self.number_cell(place));
+            return Some(self.number_key(name, place));
         }
         if kind.has_options_in_key() {
             let letters = self.keys.letters(self.row, self.columns, kind, column);
@@ -482,7 +509,8 @@ impl Reading<'_> {
         if kind == Kind::Number && places > PLACES_MAX && !key.contains("..") {
             self.doubt("key", &Problem::ManyPlaces(excerpt(&key)));
         }
-        answer::read(kind, &key, &also, options, is_case_sensitive)
+        let signs = [Plain::Key, Plain::Also].map(|column| self.sign(self.columns.place(column)));
+        answer::read(kind, &key, &also, options, (is_case_sensitive, signs))
             .map_err(|(column, problem)| self.fault(column, &problem))
             .ok()
     }

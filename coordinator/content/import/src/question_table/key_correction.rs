@@ -243,15 +243,20 @@ pub fn apply(
     mapping: &ColumnMapping,
     scope: Scope,
 ) -> Result<CorrectedSet, ImportErrors> {
+    let language = paper
+        .and_then(|paper| paper.languages.first())
+        .map_or("en", String::as_str);
     let paper = paper.filter(|_| scope != Scope::Sealed);
     let mut warnings = ImportErrors::default();
     let (table, columns) = read(bytes, mapping, scope, &mut warnings)?;
     let (first, rows) = table.first()?;
     let mut errors = unread(&table, &columns);
+    // The console and exported keys write a decimal point in every language.
+    let sign = crate::text::numbers::agreed(language, table.decimal_sign.unwrap_or_default());
     let rows: Vec<Cells<'_>> = rows
         .iter()
         .filter(|row| row.check(&mut errors, |place| columns.name_at(place)))
-        .map(|row| Cells::new(row, &columns))
+        .map(|row| Cells::new(row, &columns, sign))
         .collect();
     let numbering = Numbering::of_file(&held.common, paper, &rows, &mut warnings);
     let common = Correction {

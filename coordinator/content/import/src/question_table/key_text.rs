@@ -5,7 +5,7 @@
 //! | one option | `B`; with shares `A=100%;B=50%;C=-25%` |
 //! | several options | `A;C` or `AC`; with shares (those of the chosen options are added up) `A=50%;C=50%;D=-50%` |
 //! | a number | `3.5` or `3.4..3.6`; several `3.4..3.6;3..4=50%` |
-//! | a text | `New Delhi`; several `New Delhi\|Delhi*=50%`; `*` at the beginning or end is a wildcard |
+//! | a text | `New Delhi`; several `New Delhi\|Delhi*=50%`; in such a list, `*` at the beginning or end is a wildcard |
 //! | an order | `C;A;B` |
 //! | pairs | `1-2;2-1`: row and column by their ids in the paper |
 
@@ -15,22 +15,26 @@ use papers::answer_key::{ACCEPTED_MAX, Key, NumberShare, PairsKey, Share, TextSh
 use protocol::{
     ids::OptionId,
     outline::{ItemOutline, KindOf},
-    response::is_number,
 };
-use qti::{marks::Marks, number::Number};
+use qti::{marks::Marks, number::Number, typed::CaseFolding};
 use rust_decimal::Decimal;
 
 use super::columns::letter;
 use crate::{
-    digits,
     fault::{Problem, excerpt},
     question::limits::SHORT_TEXT_CHARS_MAX,
+    text::{
+        numbers::{self, FileSign, NumberFault},
+        typed_keys,
+    },
 };
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Capitals {
-    Matter,
-    DoNotMatter,
+/// How the typed answers in a cell are read.
+#[derive(Clone, Copy)]
+pub(crate) struct Typing {
+    pub(crate) sign: FileSign,
+    pub(crate) is_case_sensitive: bool,
+    pub(crate) folding: CaseFolding,
 }
 
 /// The options that a cell names.
@@ -41,12 +45,7 @@ pub(crate) struct Named {
     pub(crate) is_weighed: bool,
 }
 
-pub(crate) fn key_of(
-    item: &ItemOutline,
-    text: &str,
-    marks: Marks,
-    capitals: Capitals,
-) -> Result<Key, Problem> {
+pub(crate) fn key_of(item: &ItemOutline, text: &str, marks: Marks, typing: Typing) -> Result<Key, Problem> {
     Ok(match &item.kind {
         KindOf::Choice { options } => {
             let named = choice(text, usize::from(*options))?;
@@ -63,7 +62,7 @@ pub(crate) fn key_of(
                 Key::Choices(named.shares.into_keys().collect())
             }
         }
-        KindOf::Number => match numbers(text)?.as_slice() {
+        KindOf::Number => match numbers(text, typing.sign)?.as_slice() {
             [NumberShare { from, to, .. }] => Key::Number {
                 from: from.clone(),
                 to: to.clone(),
@@ -72,7 +71,8 @@ pub(crate) fn key_of(
         },
         KindOf::Text { .. } => Key::Texts(TextsKey {
             accepted: texts(text)?,
-            is_case_sensitive: capitals == Capitals::Matter,
+            is_case_sensitive: typing.is_case_sensitive,
+            folding: typing.folding,
         }),
         KindOf::Order { options, .. } => Key::Order(order(text, usize::from(*options))?),
         KindOf::Pairs { from, to, .. } => pairs(text, *from, *to, marks)?,
@@ -82,7 +82,12 @@ pub(crate) fn key_of(
 
 /// Returns `key` extended with the partial-credit answers in `also`, such as `New Delhi=50%`. `None` if the cell has no
 /// percentages, or this kind of key cannot have any.
-pub(crate) fn with_shares(key: &Key, also: &str, item: &ItemOutline) -> Result<Option<Key>, Problem> {
+pub(crate) fn with_shares(
+    key: &Key,
+    also: &str,
+    item: &ItemOutline,
+    sign: FileSign,
+) -> Result<Option<Key>, Problem> {
     if !also.contains('%') {
         return Ok(None);
     }
@@ -97,7 +102,7 @@ pub(crate) fn with_shares(key: &Key, also: &str, item: &ItemOutline) -> Result<O
     };
     match (&mut key, &item.kind) {
         (Key::Texts(texts), _) => add(&mut texts.accepted, other_texts(also)?)?,
-        (Key::Numbers(numbers), _) => add(numbers, other_numbers(also)?)?,
+        (Key::Numbers(numbers), _) => add(numbers, other_numbers(also, sign)?)?,
         (Key::Shares(shares), KindOf::Choice { options }) => {
             shares.extend(other_choices(also, usize::from(*options))?.shares);
         }
@@ -235,18 +240,18 @@ pub(crate) fn choices(text: &str, options: usize) -> Result<Named, Problem> {
     Ok(named)
 }
 
-pub(crate) fn numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
-    let numbers = other_numbers(text)?;
+pub(crate) fn numbers(text: &str, sign: FileSign) -> Result<Vec<NumberShare>, Problem> {
+    let numbers = other_numbers(text, sign)?;
     check_full_marks(greatest(numbers.iter().map(|one| one.share)))?;
     Ok(numbers)
 }
 
 /// Parses a list of numbers or ranges with optional percentages, without requiring that any earns full marks.
-pub(crate) fn other_numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
+pub(crate) fn other_numbers(text: &str, sign: FileSign) -> Result<Vec<NumberShare>, Problem> {
     let mut numbers = Vec::new();
     for piece in text.split(';') {
         let (written, share) = with_share(piece.trim())?;
-        let (from, to) = range(written, text)?;
+        let (from, to) = range(written, text, sign)?;
         let share = share.unwrap_or(Share::ALL);
         numbers.push(NumberShare { from, to, share });
     }
@@ -256,49 +261,15 @@ pub(crate) fn other_numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
     Ok(numbers)
 }
 
-/// Removes the grouping commas from numbers such as `1,250` and `1,00,000`. Any other text is returned unchanged.
-fn ungrouped(written: &str) -> String {
-    let groups: Vec<&str> = written.split(',').collect();
-    let is_one = groups.len() > 1
-        && groups.iter().all(|group| !group.is_empty())
-        && groups[1..groups.len() - 1]
-            .iter()
-            .all(|group| matches!(group.len(), 2 | 3))
-        && groups[groups.len() - 1]
-            .split('.')
-            .next()
-            .is_some_and(|last| last.len() == 3);
-    if is_one {
-        groups.concat()
-    } else {
-        written.to_owned()
-    }
-}
-
-/// Converts a trailing fraction character to decimals, so that `2½` becomes `2.5`.
-fn with_decimals(written: &str) -> String {
-    const FRACTIONS: [(&str, &str); 3] = [("¼", ".25"), ("½", ".5"), ("¾", ".75")];
-    let found = FRACTIONS
-        .iter()
-        .find_map(|(sign, decimals)| Some((written.trim().strip_suffix(sign)?, decimals)));
-    match found {
-        Some(("", decimals)) => format!("0{decimals}"),
-        Some((whole, decimals)) => format!("{}{decimals}", whole.trim_end()),
-        None => written.to_owned(),
-    }
-}
-
-fn range(written: &str, cell: &str) -> Result<(Number, Number), Problem> {
-    let refused = || Problem::KeyNotNumber(excerpt(cell));
-    let written = ungrouped(&digits::plain(&with_decimals(written)));
-    let (from, to) = written.split_once("..").unwrap_or((&written, &written));
-    let (from, to) = (from.trim(), to.trim());
-    // `3...5` splits into `3` and `.5`, which is hardly what was meant.
-    if to.starts_with('.') || !is_number(from) || !is_number(to) {
-        return Err(refused());
-    }
-    let from: Number = from.parse().map_err(|_| refused())?;
-    let to: Number = to.parse().map_err(|_| refused())?;
+fn range(written: &str, cell: &str, sign: FileSign) -> Result<(Number, Number), Problem> {
+    let (from, to) = written.split_once("..").unwrap_or((written, written));
+    let read = |text: &str| match numbers::key(text, sign) {
+        // `3...5` splits into `3` and `.5`, which is hardly what was meant.
+        Ok(number) if !written.contains("...") => Ok(number),
+        Ok(_) | Err(NumberFault::NotANumber(_)) => Err(Problem::KeyNotNumber(excerpt(cell))),
+        Err(fault) => Err(Problem::Message(fault.to_string())),
+    };
+    let (from, to) = (read(from)?, read(to)?);
     if from > to {
         return Err(Problem::KeyRangeEmpty(excerpt(cell)));
     }
@@ -308,10 +279,14 @@ fn range(written: &str, cell: &str) -> Result<(Number, Number), Problem> {
 /// Parses the accepted texts, of which one must earn full marks. A cell without `|` is a single text with no
 /// percentage, so `CP=100%` is taken literally.
 pub(crate) fn texts(text: &str) -> Result<Vec<TextShare>, Problem> {
-    let accepted = if text.contains('|') {
+    let accepted = if typed_keys::alternatives(&text.replace("\\|", "|")).len() > 1 {
         other_texts(text)?
     } else {
-        vec![text_share(text, None)?]
+        let only = text_share(text, None)?;
+        if typed_keys::fixed_parts(&only.text).len() > 1 {
+            return Err(Problem::Star(excerpt(text), excerpt(text.trim_matches('*'))));
+        }
+        vec![only]
     };
     check_full_marks(greatest(accepted.iter().map(|one| one.share)))?;
     Ok(accepted)
@@ -321,8 +296,8 @@ pub(crate) fn texts(text: &str) -> Result<Vec<TextShare>, Problem> {
 pub(crate) fn other_texts(text: &str) -> Result<Vec<TextShare>, Problem> {
     let mut accepted = Vec::new();
     // The manual's Markdown tables must write the separator as `\|`, and people copy it from there.
-    for piece in text.replace("\\|", "|").split('|') {
-        let (written, share) = with_share(piece.trim())?;
+    for piece in typed_keys::alternatives(&text.replace("\\|", "|")) {
+        let (written, share) = with_share(piece)?;
         accepted.push(text_share(written, share)?);
     }
     if accepted.len() > ACCEPTED_MAX {
@@ -334,7 +309,9 @@ pub(crate) fn other_texts(text: &str) -> Result<Vec<TextShare>, Problem> {
 fn text_share(written: &str, share: Option<Share>) -> Result<TextShare, Problem> {
     let held = written.chars().count();
     if held == 0 {
-        return Err(Problem::EmptyCell("write a text between the signs |"));
+        return Err(Problem::EmptyCell(
+            "write a text between the signs |, or the whole key between backticks if candidates type that sign",
+        ));
     }
     if held > usize::from(SHORT_TEXT_CHARS_MAX) {
         return Err(Problem::TooLong {
@@ -343,7 +320,7 @@ fn text_share(written: &str, share: Option<Share>) -> Result<TextShare, Problem>
         });
     }
     Ok(TextShare {
-        text: with_signs(written),
+        text: typed_keys::quoted(written).map_or_else(|| with_signs(written), typed_keys::literal),
         share: share.unwrap_or(Share::ALL),
     })
 }

@@ -62,7 +62,7 @@ pub(super) fn one_line(column: &'static str, cell: &str, max: usize, faults: &mu
     if is_shortened_number(cell) {
         faults.push((column, Problem::ShortenedNumber(cell.to_owned())));
     }
-    if matches!(column, "hall" | "seat" | "roll") && accidental_date(cell).is_some() {
+    if matches!(column, "hall" | "seat" | "roll") && !cell.contains('/') && accidental_date(cell).is_some() {
         faults.push((column, Problem::DateInstead(cell.to_owned())));
     }
     cell.split_whitespace().collect::<Vec<_>>().join(" ")

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use self::further::Further;
 use super::applications::KIND;
 use crate::{
-    fault::ImportErrors,
+    fault::{ImportErrors, Problem},
     mapping::ColumnMapping,
     tables::{
         header,
@@ -41,8 +41,7 @@ const ROLLS: [&str; 4] = ["roll", "application", "number", "seat"];
 const ID_WORDS: [&str; 6] = ["prn", "usn", "urn", "uid", "htno", "gr"];
 
 /// A column mapping for headers that are clear in a class list, but too vague for a list of applicants.
-const CLASS_HEADERS: &str =
-    "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\nprn=application\nid=number";
+const CLASS_HEADERS: &str = "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\ntrainee=name\ntrainees=name\nparticipant=name\nparticipants=name\npupil=name\nlearner=name\nprn=application\nid=number";
 
 /// Words in the headers of columns that divide a class into batches.
 const BATCH_WORDS: [&str; 8] = ["batch", "division", "div", "section", "तुकडी", "बॅच", "बैच", "गट"];
@@ -97,6 +96,14 @@ fn read_sheet(mut table: Table, mapping: &ColumnMapping) -> Result<Vec<Names>, I
                 all.extend(read_block(&mut table, &header, mapping, &mut errors));
             }
         }
+        // Read as a person, a header such as `ID,Attendee,Batch` would also put each batch into a name.
+        None if is_header_without_names(&first, mapping) => {
+            let headers = first.cells.join("`, `");
+            let problem = format!(
+                "none of the columns `{headers}` is known to hold the names; call that column `Name`"
+            );
+            errors.add(first.line, "", &Problem::Message(problem));
+        }
         header => {
             table.check_fonts(&(0..first.cells.len()).collect::<Vec<_>>());
             all.push(read_bare(
@@ -112,6 +119,12 @@ fn read_sheet(mut table: Table, mapping: &ColumnMapping) -> Result<Vec<Names>, I
         names.sheet.clone_from(&table.sheet);
     }
     errors.or(all)
+}
+
+fn is_header_without_names(row: &Row, mapping: &ColumnMapping) -> bool {
+    let has_known =
+        KIND.header(row, mapping).read().next().is_some() || row.cells.iter().any(|cell| is_batch(cell));
+    header::filled(row) > 1 && has_known && !row.cells.iter().any(|cell| cell.contains(char::is_numeric))
 }
 
 fn read_bare(rows: &[Row], errors: &mut ImportErrors) -> Names {

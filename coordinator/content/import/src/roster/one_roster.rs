@@ -65,9 +65,7 @@ fn held<'a>(archive: &'a Archive, name: &str) -> Option<&'a [u8]> {
 
 /// Returns whether the manifest says that `users.csv` is a delta export.
 fn has_only_changes(archive: &Archive) -> bool {
-    let list = held(archive, MANIFEST)
-        .map(String::from_utf8_lossy)
-        .unwrap_or_default();
+    let list = held(archive, MANIFEST).map(qti::text::decode).unwrap_or_default();
     let mut lines = list
         .lines()
         .map(|line| line.trim().replace('"', "").to_lowercase());

@@ -4,7 +4,7 @@
 //!
 //! | what a file may have | what happens |
 //! |---|---|
-//! | UTF-8 or UTF-16, commas, semicolons or tabs, `sep=`, any line ends | read |
+//! | any encoding, commas, semicolons or tabs, `sep=`, any line ends | read |
 //! | a title above the header | skipped |
 //! | in a workbook: hidden sheets, sheets without the columns | skipped |
 //! | two sheets with the columns; hidden rows; struck cells; text that was lost when it was saved | refused, with advice |
@@ -20,7 +20,10 @@ mod workbook;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use qti::archive::{Archive, ArchiveError, ArchiveLimits};
+use qti::{
+    archive::{Archive, ArchiveError, ArchiveLimits},
+    number::DecimalSign,
+};
 
 use crate::{
     digits,
@@ -28,7 +31,7 @@ use crate::{
 };
 pub(crate) use batches::Batches;
 pub(crate) use lost::{
-    accidental_date, accidental_short_date, has_lost_letters, is_shortened_number, legacy_font,
+    accidental_date, check_letters, has_lost_letters, has_lost_sign, is_shortened_number, legacy_font,
 };
 pub(crate) use signs::{lowered, raised};
 pub(crate) use text::{decoded, has_columns, read as read_text};
@@ -74,7 +77,7 @@ pub(crate) struct Row {
     pub(crate) cells: Vec<String>,
     /// The HTML of the cells that have formatting within their text, by column index.
     pub(crate) formatted: BTreeMap<usize, String>,
-    /// The plain values of formatted numbers (`1,250` is 1250), by column index.
+    /// The values of a workbook's numbers that are formatted or have decimal places, by column index.
     pub(crate) numbers: BTreeMap<usize, String>,
     /// The column index, year, month and day of each workbook date, even if its format cannot be rendered.
     pub(crate) dates: Vec<(usize, (u16, u8, u8))>,
@@ -196,6 +199,10 @@ pub(crate) struct Table {
     pub(crate) spans: Vec<(u64, std::ops::Range<usize>)>,
     /// The faults of objects on the sheet that are anchored to no cell. They count only in tables of questions.
     unplaced: Vec<Problem>,
+    /// The decimal sign that a text file's separator suggests. Spreadsheets write semicolons where it is a comma.
+    pub(crate) decimal_sign: Option<DecimalSign>,
+    /// Whether the file is text in a code page, in which spreadsheets write `?` for each sign that it lacks.
+    pub(crate) may_have_lost_signs: bool,
     /// Whether this is a workbook of corrections, whose sheet's name says nothing about its questions.
     pub(crate) is_for_corrections: bool,
     /// In a workbook of corrections, the paper's opening instructions by language.
@@ -430,7 +437,14 @@ pub(crate) fn column_letters(column: usize) -> String {
 /// Normalises a cell's text: trims white space and invisible marks, and converts line ends. Fails if it is too long,
 /// has control characters, or was damaged on saving.
 fn bounded_text(text: &str) -> Result<String, Problem> {
-    let text = text.trim_matches(|c: char| c.is_whitespace() || is_invisible(c));
+    let is_blank = |c: char| c.is_whitespace() || is_invisible(c);
+    let bare = text.trim_matches(is_blank);
+    // The first line of an indented text, such as a pattern of stars, keeps its own indentation.
+    let text = if bare.contains("\n ") || bare.contains("\n\u{a0}") {
+        text.trim_end_matches(is_blank).trim_start_matches(['\r', '\n'])
+    } else {
+        bare
+    };
     // A cell can be as long as the file, so it is measured before it is copied. CRLF counts as one character.
     let has_returns = text.contains('\r');
     let crlf_count = if has_returns {

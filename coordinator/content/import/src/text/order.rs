@@ -4,15 +4,49 @@
 
 mod phrases;
 
+use std::borrow::Cow;
+
 use qti::typed::comparable;
 
 use self::phrases::{BESIDE, LETTERS, NUMBER, NUMBERED, ONLY, POINTING, QUESTIONS};
+
+/// The languages whose words for `all`, `none`, `both` and `above` are in [`POINTING`].
+const LANGUAGES: &str = "en mr hi ur sd bn gu kn te ta pa es pt de fr it id tr";
+
+/// The words for `and` and `or` that are letters or mean something else in English, so that they count only between labels.
+const FOREIGN_JOINS: &str = "y e o u ou et und oder dan atau ve veya en of i மற்றும் ਅਤੇ";
+
+pub(crate) fn has_phrases(language: &str) -> bool {
+    LANGUAGES.split(' ').any(|code| code == language)
+}
+
+/// Rewrites an option that joins labels in another language, so that `A y B son correctas` becomes `A and B`.
+fn in_english(option: &str) -> Cow<'_, str> {
+    let is_label = |word: &str| {
+        matches!(word.trim_matches(['(', ')', ',', '.']).as_bytes(), [b'A'..=b'F'])
+            || matches!(word.as_bytes(), [.., b'a'..=b'f', b')'] if word.len() < 4)
+    };
+    let words: Vec<&str> = option.split_whitespace().collect();
+    let joins = |three: &[&str]| {
+        is_label(three[0]) && is_label(three[2]) && FOREIGN_JOINS.split(' ').any(|join| join == three[1])
+    };
+    // A longer text speaks of things that are called A and B.
+    if words.len() > 8 || !words.windows(3).any(joins) {
+        return option.into();
+    }
+    words
+        .into_iter()
+        .filter(|word| is_label(word))
+        .collect::<Vec<_>>()
+        .join(" and ")
+        .into()
+}
 
 /// Returns whether an option may refer to others: it has a word such as `above`, `these`, `all` or `none`, or names
 /// labels as in `A and C` or `only 2`. This errs towards `true`, because a fixed order harms nobody, whereas a shuffled
 /// `All above` has no right answer.
 pub(crate) fn may_refer_to_others(option: &str) -> bool {
-    let text = comparable(option).to_lowercase();
+    let text = comparable(&in_english(option)).to_lowercase();
     let text = text.replace([',', '&', '\u{60c}'], " and ");
     let is_sign = |letter: char| letter.is_whitespace() || "()[].:;!?'\"-–।۔".contains(letter);
     let words: Vec<&str> = text.split(is_sign).filter(|word| !word.is_empty()).collect();
@@ -38,7 +72,7 @@ pub(crate) fn names_letters(option: &str) -> bool {
 /// Returns the lower-case words that an option joins with commas or connecting words: `Both A and B` gives `a` and `b`.
 /// Empty if it has neither a connecting word nor a comma.
 pub(crate) fn named(option: &str) -> Vec<String> {
-    let text = comparable(option).to_lowercase().replace(',', " ");
+    let text = comparable(&in_english(option)).to_lowercase().replace(',', " ");
     let words = text
         .split_whitespace()
         .map(|word| word.trim_matches(['(', ')', '.', '।']));

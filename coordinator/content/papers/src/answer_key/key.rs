@@ -14,6 +14,7 @@ use qti::{
     FileNames, ProgramKey,
     marks::{MARKS_PLACES_MAX, Marks},
     number::Number,
+    typed::CaseFolding,
 };
 use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
@@ -69,13 +70,24 @@ pub struct NamedKey {
 }
 
 /// The accepted answers to a text item.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Eq, Serialize, Deserialize)]
 pub struct TextsKey {
     /// The accepted texts. The first that matches is used.
     pub accepted: Vec<TextShare>,
     /// Whether upper and lower case must match.
     #[serde(default)]
     pub is_case_sensitive: bool,
+    /// How capitals are ignored if they need not match.
+    #[serde(default, skip_serializing_if = "CaseFolding::is_lower")]
+    pub folding: CaseFolding,
+}
+
+/// The folding is left out because no setter chooses it. Two copies of a question that different versions sealed have the
+/// same key.
+impl PartialEq for TextsKey {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.accepted, self.is_case_sensitive) == (&other.accepted, other.is_case_sensitive)
+    }
 }
 
 /// An accepted text, with its share of the marks.

@@ -13,12 +13,13 @@ pub struct FileLayout {
     /// Each item's number within its section; empty unless the file's numbers begin again in each section.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub numbers: BTreeMap<ItemNo, String>,
-    /// The lines of each matching item in the file's order. QTI items have [`super::FileNames`] instead.
+    /// The lines of each matching or ordering item in the file's order. QTI items have [`super::FileNames`] instead.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub pairs: BTreeMap<ItemNo, Vec<PairLine>>,
 }
 
 /// One line of a matching item, such as `Pune -> Mutha`, given as the option ids that its two sides have in the paper.
+/// For a line of an ordering item, `column` is its id, and `row` is the id of the first line with the same text.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PairLine {
     /// The left half; `None` for a line that only offers a wrong answer.

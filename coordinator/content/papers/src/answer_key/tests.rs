@@ -70,6 +70,7 @@ fn a_long_key_is_packed_and_read_back() {
         let texts = TextsKey {
             accepted: accepted.collect(),
             is_case_sensitive: false,
+            folding: qti::typed::CaseFolding::Unicode,
         };
         key.items.insert(ItemNo(no), item(Key::Texts(texts)));
     }

@@ -115,11 +115,11 @@ fn sum(
 }
 
 fn of_text(item: &ItemKey, key: &TextsKey, given: &str) -> ItemScore {
-    let given = comparable(given);
+    let (given, folding) = (comparable(given), (!key.is_case_sensitive).then_some(key.folding));
     let accepted = key
         .accepted
         .iter()
-        .find(|one| texts::is_accepted(&given, &one.text, key.is_case_sensitive));
+        .find(|one| texts::is_accepted(&given, &one.text, folding));
     of_percent(item, accepted.map_or(Decimal::ZERO, |one| one.share.exact()))
 }
 

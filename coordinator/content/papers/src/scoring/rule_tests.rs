@@ -90,6 +90,7 @@ fn the_first_accepted_text_that_fits_counts() {
     let key = TextsKey {
         accepted: accepted.into(),
         is_case_sensitive: false,
+        folding: qti::typed::CaseFolding::Unicode,
     };
     let item = item(Key::Texts(key), "1", "0.25");
     let text = |text: &str| Response::Text(text.to_owned());

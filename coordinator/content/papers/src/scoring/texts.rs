@@ -1,17 +1,12 @@
 //! Matches a typed text against a key's accepted texts. [`qti::typed`] defines which texts are equal, and `*` matches
 //! any text.
 
-use qti::typed::comparable;
+use qti::typed::{CaseFolding, comparable};
 
-/// Returns whether `given`, which must already be [`comparable`], matches the pattern `accepted`.
-pub(super) fn is_accepted(given: &str, accepted: &str, is_case_sensitive: bool) -> bool {
-    let case = |text: String| {
-        if is_case_sensitive {
-            text
-        } else {
-            text.to_lowercase()
-        }
-    };
+/// Returns whether `given`, which must already be [`comparable`], matches the pattern `accepted`. Capitals matter if there is
+/// no `folding`.
+pub(super) fn is_accepted(given: &str, accepted: &str, folding: Option<CaseFolding>) -> bool {
+    let case = |text: String| folding.map(|rule| rule.fold(&text)).unwrap_or(text);
     let given = case(given.to_owned());
     let pieces: Vec<String> = pieces(&comparable(accepted)).into_iter().map(case).collect();
     match pieces.as_slice() {
@@ -64,14 +59,38 @@ mod tests {
     use super::*;
 
     fn accepts(accepted: &str, given: &str) -> bool {
-        is_accepted(&comparable(given), accepted, false)
+        is_accepted(&comparable(given), accepted, Some(CaseFolding::Unicode))
     }
 
     #[test]
     fn capitals_matter_where_the_key_says_so() {
         assert!(accepts("New  Delhi", " new delhi\n"));
-        assert!(!is_accepted("delhi", "Delhi", true));
+        assert!(!is_accepted("delhi", "Delhi", None));
         assert!(accepts("कॉलेज*", "का\u{945}लेज रस्ता"));
+    }
+
+    #[test]
+    fn capitals_are_folded_by_the_rule_that_the_key_stores() {
+        let rules = [CaseFolding::Lower, CaseFolding::Unicode, CaseFolding::Turkic];
+        for (accepted, given, expected) in [
+            ("Straße", "STRASSE", [false, true, true]),
+            ("ΟΔΟΣ", "οδοσ", [false, true, true]),
+            ("İzmir", "izmir", [false, false, true]),
+            ("Irmak", "ırmak", [false, false, true]),
+            ("sık", "sik", [false; 3]),
+        ] {
+            assert_eq!(
+                rules.map(|rule| is_accepted(given, accepted, Some(rule))),
+                expected,
+                "{accepted}"
+            );
+        }
+        let stored = r#"{"accepted":[],"is_case_sensitive":false}"#;
+        let key: crate::answer_key::TextsKey = serde_json::from_str(stored).unwrap();
+        assert_eq!(
+            (key.folding, serde_json::to_string(&key).unwrap().as_str()),
+            (CaseFolding::Lower, stored)
+        );
     }
 
     #[test]

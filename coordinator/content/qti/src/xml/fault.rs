@@ -24,12 +24,6 @@ pub enum XmlFault {
         /// The limit, in bytes.
         max: usize,
     },
-    /// The file uses the named encoding, which is not supported.
-    #[error("the file says that it is encoded in `{0}`; save it as UTF-8")]
-    Encoding(String),
-    /// The bytes are not valid in the named encoding.
-    #[error("the text is not {0}; save the file as UTF-8")]
-    NotText(&'static str),
     /// Elements are nested deeper than [`super::Limits::depth_max`].
     #[error("more than {0} elements stand within each other; flatten the file")]
     TooDeep(usize),

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use encoding_rs::Encoding;
 use quick_xml::{
     XmlVersion,
     errors::{Error as Quick, IllFormedError},
@@ -14,10 +15,10 @@ use quick_xml::{
 
 use super::{
     Attribute, Element, Node,
-    encoding::decode,
     fault::{XmlError, XmlFault},
     limits::Limits,
 };
+use crate::text;
 
 /// Parses a file within the default [`Limits`].
 pub fn parse(bytes: &[u8]) -> Result<Element, XmlError> {
@@ -44,7 +45,8 @@ fn decode_and_read(bytes: &[u8], limits: Limits, entities: Entities) -> Result<E
             max: limits.bytes_max,
         }));
     }
-    let text = decode(bytes).map_err(whole_file)?;
+    let text =
+        declared_encoding(bytes).map_or_else(|| text::decode(bytes), |one| text::decode_as(one, bytes));
     if text.trim().is_empty() {
         return Err(whole_file(XmlFault::Empty));
     }
@@ -57,9 +59,17 @@ fn decode_and_read(bytes: &[u8], limits: Limits, entities: Entities) -> Result<E
     read(&text, limits, entities)
 }
 
-/// Returns whether XML 1.0 allows `character`.
+/// Returns the encoding that the XML declaration names. A declaration that can be read as ASCII is never in UTF-16.
+fn declared_encoding(bytes: &[u8]) -> Option<&'static Encoding> {
+    let Ok(Event::Decl(declaration)) = quick_xml::Reader::from_reader(bytes).read_event() else {
+        return None;
+    };
+    Encoding::for_label(declaration.encoding()?.ok()?.as_bytes()).map(Encoding::output_encoding)
+}
+
+/// Returns whether XML 1.0 allows `character`, and it does not stand for bytes that could not be decoded.
 fn allowed(character: char) -> bool {
-    !matches!(character, '\0'..='\u{8}' | '\u{b}' | '\u{c}' | '\u{e}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}')
+    !matches!(character, '\0'..='\u{8}' | '\u{b}' | '\u{c}' | '\u{e}'..='\u{1f}' | '\u{fffd}'..='\u{ffff}')
 }
 
 fn read(text: &str, limits: Limits, entities: Entities) -> Result<Element, XmlError> {

@@ -3,8 +3,8 @@
 
 /// Returns the root element's name without its prefix, or `None` if `head` does not begin like XML.
 pub fn root_name(head: &[u8]) -> Option<String> {
-    let text = decoded(head);
-    let mut rest = text.trim_start_matches('\u{feff}').trim_start();
+    let text = crate::text::decode(head);
+    let mut rest = text.trim_start();
     while let Some(after) = rest.strip_prefix('<') {
         let end = if let Some(comment) = after.strip_prefix("!--") {
             comment.find("-->").map(|end| 1 + 3 + end + 3)
@@ -47,16 +47,4 @@ fn element_name(text: &str) -> Option<String> {
     let name = full.rsplit(':').next()?;
     let is_name = name.starts_with(|c: char| c.is_alphabetic() || c == '_');
     is_name.then(|| name.chars().take(60).collect())
-}
-
-fn decoded(head: &[u8]) -> String {
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = head.as_chunks().0.iter().map(|pair| unit(*pair)).collect();
-        String::from_utf16_lossy(&units)
-    };
-    match head {
-        [0xff, 0xfe, ..] => utf16(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => utf16(u16::from_be_bytes),
-        _ => String::from_utf8_lossy(head).into_owned(),
-    }
 }

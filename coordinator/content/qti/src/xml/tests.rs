@@ -48,40 +48,33 @@ fn prefixes_are_resolved_and_declarations_are_no_attributes() {
 }
 
 #[test]
-fn utf_16_is_read_and_other_encodings_are_refused_by_name() {
+fn any_encoding_is_read_and_damaged_bytes_are_refused_by_line() {
     let text = "<?xml version=\"1.0\" encoding=\"UTF-16\"?><q>प्रश्न</q>";
     let little: Vec<u8> = [0xFF, 0xFE]
         .into_iter()
         .chain(text.encode_utf16().flat_map(u16::to_le_bytes))
         .collect();
-    let big: Vec<u8> = text.encode_utf16().flat_map(u16::to_be_bytes).collect();
+    let big: Vec<u8> = format!("\u{feff}{text}")
+        .encode_utf16()
+        .flat_map(u16::to_be_bytes)
+        .collect();
     assert_eq!(parse(&little).unwrap().text(), "प्रश्न");
     assert_eq!(parse(&big).unwrap().text(), "प्रश्न");
     assert_eq!(parse("\u{feff}<q>é</q>".as_bytes()).unwrap().text(), "é");
-    let latin = |text: &str| format!("<?xml version='1.0' encoding='ISO-8859-1'?><q>{text}</q>");
-    assert_eq!(
-        fault(&latin("é")),
-        (0, XmlFault::Encoding("ISO-8859-1".to_owned()))
-    );
-    assert_eq!(
-        parse(latin("e").as_bytes()).unwrap().text(),
-        "e",
-        "nothing but ASCII is the same in both"
-    );
-    let other = "<?xml version='1.0' encoding='EBCDIC-US'?><q/>";
-    assert_eq!(fault(other), (0, XmlFault::Encoding("EBCDIC-US".to_owned())));
-    assert_eq!(
-        parse(b"<q>\xE9</q>").unwrap_err().fault,
-        XmlFault::NotText("UTF-8")
-    );
-    assert_eq!(
-        parse(&little[..little.len() - 1]).unwrap_err().fault,
-        XmlFault::NotText("UTF-16")
-    );
-    assert_eq!(
-        parse(&[0xFF, 0xFE, 0, 0, b'<', 0, 0, 0]).unwrap_err().fault,
-        XmlFault::Encoding("UTF-32".to_owned())
-    );
+    let declared = |name: &str, rest: &[u8]| {
+        parse(
+            &[
+                format!("<?xml version='1.0' encoding='{name}'?>\n").as_bytes(),
+                rest,
+            ]
+            .concat(),
+        )
+    };
+    assert_eq!(declared("ISO-8859-7", b"<q>\xE9</q>").unwrap().text(), "ι");
+    assert_eq!(declared("UTF-16", "<q>é</q>".as_bytes()).unwrap().text(), "é");
+    assert_eq!(parse(b"<q>caf\xE9</q>").unwrap().text(), "café");
+    let damaged = declared("UTF-8", b"<q>\xE9</q>").unwrap_err();
+    assert_eq!((damaged.line, damaged.fault), (2, XmlFault::Character(0xfffd)));
 }
 
 #[test]

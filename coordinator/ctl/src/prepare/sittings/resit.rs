@@ -87,7 +87,7 @@ pub(super) async fn run(options: ResitOptions, client: &Client, output: &Output)
 fn numbers(path: &Path) -> Result<Vec<CandidateId>, Failure> {
     let bytes = files::read_input(path)?;
     let mut numbers = Vec::new();
-    for (line, text) in (1..).zip(String::from_utf8_lossy(&bytes).lines()) {
+    for (line, text) in (1..).zip(import::decode(&bytes).lines()) {
         let cell = text
             .split([',', ';', '\t'])
             .next()

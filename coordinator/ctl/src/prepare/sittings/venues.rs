@@ -19,7 +19,7 @@ impl VenueOptions {
         let Some(path) = &self.venues_file else {
             return Ok(self.venue.clone());
         };
-        let listed = names_in(&String::from_utf8_lossy(&files::read_input(path)?));
+        let listed = names_in(&import::decode(&files::read_input(path)?));
         // An empty list would make the change apply to the whole state.
         if listed.is_empty() {
             return Err(Failure::Usage(format!(

@@ -146,8 +146,10 @@ fn day_part(name: &str) -> Option<usize> {
 fn as_listed<'a>(people: impl Iterator<Item = (&'a str, &'a str)>) -> Result<Vec<Group>, ServiceError> {
     let (mut groups, mut without) = (BTreeMap::<_, Group>::new(), None);
     for (place, (person, name)) in people.enumerate() {
-        let bare = name.replace([' ', '-'], "");
+        let bare = name.to_lowercase().replace([' ', '-', '.', '_', ':'], "");
         without = without.or(bare.is_empty().then_some(person));
+        // `Batch 2` and `2` are the same batch.
+        let bare = bare.replace("batch", "");
         let group = groups.entry((day_part(name), roll_order(&bare)));
         let short = || (name.chars().take(NAME_CHARS_MAX).collect(), Vec::new());
         group.or_insert_with(short).1.push(place);
@@ -246,6 +248,13 @@ mod tests {
         assert_eq!(
             listed(&["A10", "A2", "a-2", "B 1"]).unwrap(),
             r#"[("A2", [1, 2]), ("A10", [0]), ("B 1", [3])]"#
+        );
+        assert_eq!(
+            listed(&["Batch 2", "2", "Morning", "morning batch."])
+                .unwrap()
+                .matches('[')
+                .count(),
+            3
         );
         assert_eq!(listed(&["", ""]).unwrap(), r#"[("", [0, 1])]"#);
         assert!(listed(&["अ", ""]).unwrap_err().starts_with("Ravi has no batch"));

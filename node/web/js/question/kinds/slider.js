@@ -55,7 +55,7 @@ function decimal(value, places) {
  * @returns {import("../ask.js").Field}
  */
 export function sliderField(ask) {
-  const { name, say, label, give } = ask;
+  const { say, label, give } = ask;
   const { slider } = ask.kind;
   const scale = scaleOf(slider);
   const hasRange = scale !== null && scale.count <= STEPS_MAX;
@@ -71,7 +71,7 @@ export function sliderField(ask) {
     give(response);
   };
   const off = say("sliderOff", slider);
-  const typed = numberInput({ name, say, give: taken }, (text) => (scale && scale.indexOf(text) < 0 ? off : ""));
+  const typed = numberInput({ ...ask, give: taken }, (text) => (scale && scale.indexOf(text) < 0 ? off : ""));
 
   /** @param {string | null} text */
   const show = (text) => {

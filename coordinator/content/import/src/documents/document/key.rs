@@ -5,7 +5,10 @@ mod reason;
 
 use std::{collections::BTreeSet, fmt};
 
-use qti::{marks::Marks, number::Number};
+use qti::{
+    marks::Marks,
+    number::{DecimalSign, Number},
+};
 
 pub(super) use self::reason::reasons;
 use super::{
@@ -22,6 +25,7 @@ use crate::{
     },
     draft::option_name,
     fault::excerpt,
+    text::{numbers, typed_keys},
 };
 
 pub(super) const NO_OPTIONS: &str = "it has no options; write them below it as (a), (b) and so on, and the key below them. Without options the key is a number, `True` or `False`. If it is an essay, say so in the console";
@@ -69,12 +73,18 @@ impl Answer {
         }
     }
 
-    /// Parses the key of a question without options as true, false or a number.
+    /// Like [`Self::typed_in`], where only the kind of key matters, or a decision has written it.
     pub(super) fn typed(key: &str) -> Option<Self> {
+        Self::typed_in(key, DecimalSign::Point)
+    }
+
+    /// Parses the key of a question without options as true, false or a number.
+    pub(super) fn typed_in(key: &str, sign: DecimalSign) -> Option<Self> {
+        let key = key.trim_end_matches(['.', '।', '۔']);
         let number = || {
-            digits::plain(key.trim_end_matches(['.', '।', '۔']))
-                .parse()
+            numbers::key(key, Some(sign))
                 .ok()
+                .filter(|_| !key.contains('\t'))
                 .map(Self::Number)
         };
         words::truth(key).map(Self::Truth).or_else(number)
@@ -244,8 +254,8 @@ impl Split {
         if self.fills_blank(key) {
             return Ok(Answer::Text(key.trim_end_matches(['.', '।', '۔']).to_owned()));
         }
-        let answer =
-            Answer::typed(key).ok_or_else(|| format!("its key is `{}`, but {NO_OPTIONS}", excerpt(key)))?;
+        let answer = Answer::typed_in(key, self.sign)
+            .ok_or_else(|| format!("its key is `{}`, but {NO_OPTIONS}", excerpt(key)))?;
         if self.may_have_lost_options(key) {
             return Err(format!(
                 "it has no options, and its key `{}` may mean one that was lost or is not labelled; label the options, or say in the console that this is the answer",
@@ -323,7 +333,7 @@ impl Split {
             && labelled_text(key).is_none()
             && !key.split([' ', ',', '&', '/']).all(is_label)
             && !key.contains([OBJECT, '='])
-            && key.split('|').all(is_text)
+            && typed_keys::alternatives(key).into_iter().all(is_text)
     }
 
     /// Returns whether `key`, for a question without options, could refer to an option that was lost or left unlabelled

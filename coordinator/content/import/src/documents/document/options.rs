@@ -5,6 +5,8 @@ mod decided;
 
 use std::collections::BTreeMap;
 
+use qti::number::DecimalSign;
+
 use super::{
     labels::{self, Label, Punctuation, Sequence},
     tables,
@@ -30,6 +32,8 @@ pub(super) struct Split {
     pub(super) sequence: Sequence,
     /// The blocks below the last option.
     pub(super) rest: Vec<Block>,
+    /// The decimal sign of the document's language.
+    pub(super) sign: DecimalSign,
 }
 
 pub(super) struct Choice {
@@ -63,6 +67,7 @@ impl Split {
             options: Vec::new(),
             sequence: Sequence::LATIN,
             rest: Vec::new(),
+            sign: DecimalSign::Point,
         }
     }
 

@@ -187,14 +187,14 @@ impl Question {
                     .keys
                     .iter()
                     .flatten()
-                    .any(|key| Answer::typed(key).is_some() || split.fills_blank(key))
+                    .any(|key| Answer::typed_in(key, split.sign).is_some() || split.fills_blank(key))
         })
     }
 
     pub(super) fn marks(&self) -> Result<Marks, String> {
         self.marks
             .as_deref()
-            .map_or(Ok(Marks::ONE), str::parse::<Marks>)
+            .map_or(Ok(Marks::ONE), crate::text::numbers::marks)
             .map_err(|why| why.to_string())
     }
 

@@ -8,6 +8,8 @@ mod questions;
 
 use std::{ops::RangeInclusive, rc::Rc};
 
+use qti::number::DecimalSign;
+
 use super::{
     key::{self, Answer},
     key_list::{self, KeyList},
@@ -69,6 +71,7 @@ enum State {
 struct Reader<'a> {
     outline: &'a Outline<'a>,
     source: &'a mut Source,
+    sign: DecimalSign,
     document: Document,
     state: State,
     /// The text collected since the current state began.
@@ -132,7 +135,7 @@ impl Section {
 }
 
 impl Document {
-    pub(super) fn read(blocks: &[Block], source: &mut Source) -> Result<Self, String> {
+    pub(super) fn read(blocks: &[Block], source: &mut Source, sign: DecimalSign) -> Result<Self, String> {
         let outline = Outline::new(blocks);
         let pieces = outline.pieces();
         let styled = outline
@@ -142,6 +145,7 @@ impl Document {
         let mut reader = Reader {
             outline: &outline,
             source,
+            sign,
             document: Self {
                 is_numbered: pieces
                     .iter()
@@ -343,7 +347,7 @@ impl Reader<'_> {
         }
         let key = if split.options.is_empty()
             && before.ends_with(['-', '–', '—', '.'])
-            && matches!(Answer::typed(key), Some(Answer::Number(_)))
+            && matches!(Answer::typed_in(key, split.sign), Some(Answer::Number(_)))
         {
             Err(format!(
                 "in `{}` the sign before the number may be part of it; write the key like `Ans: 5` or `Ans: -5`",
@@ -353,7 +357,7 @@ impl Reader<'_> {
             key_list::written(key, &[line])
         };
         if line.said.is_some() {
-            let typed = |key: &str| Answer::typed(key).filter(|_| split.options.is_empty());
+            let typed = |key: &str| Answer::typed_in(key, split.sign).filter(|_| split.options.is_empty());
             let answer = key.and_then(|key| typed(&key).map_or_else(|| split.answer(&key), Ok));
             question.decided.get_or_insert(answer);
         } else {

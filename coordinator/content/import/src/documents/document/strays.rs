@@ -75,11 +75,14 @@ fn content(block: &Block, split: &Split) -> Option<&'static str> {
             || words::mentions(text, words::ANSWER)
             || words::mentions(text, words::OPTION)
             || words::after_word(text, words::AND_OR).is_some());
+    let has_marks = text
+        .rfind(['(', '['])
+        .is_some_and(|at| words::marks(&text[at..]).is_some());
     if Label::of_line(text).is_some() || is_next_label && !split.options.is_empty() {
         Some("an option or a question")
     } else if is_key {
         Some("a key")
-    } else if text.contains(['?', '؟']) || text.contains("___") {
+    } else if text.contains(['?', '؟']) || text.contains("___") || has_marks {
         Some("a question")
     } else if block
         .as_line()

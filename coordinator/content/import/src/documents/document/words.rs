@@ -177,7 +177,7 @@ pub(super) fn question_range(text: &str) -> Option<(RangeInclusive<u16>, Range<u
 /// Returns the amount if the whole text is of the form `2 marks` or `Marks: 2`.
 pub(super) fn marks(text: &str) -> Option<String> {
     let text = text.trim_matches(|character| is_blank(character) || "()[]".contains(character));
-    let is_numeric = |character| digit(character).is_some() || matches!(character, '.' | '½');
+    let is_numeric = |character| digit(character).is_some() || matches!(character, '.' | ',' | '½');
     let amount = if let Some(rest) = after_word(text, MARKS) {
         rest.trim_start_matches(|character| character != '.' && is_separator(character))
     } else {

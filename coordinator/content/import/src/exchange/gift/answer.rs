@@ -3,6 +3,7 @@
 use super::{
     passage,
     rich::{LocatedFault, find, rich, unescaped},
+    signs,
 };
 use crate::{
     draft::{ANSWERS_MAX, Fraction, Markup, Passage},
@@ -21,6 +22,20 @@ pub(super) struct Answer<'a> {
     pub(super) feedback: &'a str,
 }
 
+impl Answer<'_> {
+    fn split_feedback(self) -> Self {
+        let (text, feedback) = self
+            .text
+            .split_at(find(self.text, "#").unwrap_or(self.text.len()));
+        let feedback = feedback.get(1..).unwrap_or_default();
+        Self {
+            text,
+            feedback,
+            ..self
+        }
+    }
+}
+
 pub(super) fn feedback(text: &str, markup: Markup) -> Result<Option<Passage>, Reason> {
     let (markup, text) = rich(text, markup);
     if text.is_empty() {
@@ -31,6 +46,23 @@ pub(super) fn feedback(text: &str, markup: Markup) -> Result<Option<Passage>, Re
 
 /// Splits `=… ~…` into answers.
 pub(super) fn split(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
+    let mut answers = with_feedback(body, &signs::answer_starts(body, marks(body)?)?)?;
+    let texts: Vec<&str> = answers.iter().map(|answer| answer.text).collect();
+    let parts = signs::without_feedback(&texts).map_err(|(index, reason)| (answers[index].place, reason))?;
+    for (answer, parts) in answers.iter_mut().zip(parts) {
+        (answer.text, answer.feedback) = parts;
+    }
+    Ok(answers)
+}
+
+/// Splits the answers of a numeric question, in which every sign is syntax.
+pub(super) fn split_numbers(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
+    let answers = with_feedback(body, &marks(body)?)?;
+    Ok(answers.into_iter().map(Answer::split_feedback).collect())
+}
+
+/// Returns the offsets of the signs that may begin an answer.
+fn marks(body: &str) -> Result<Vec<usize>, LocatedFault> {
     let mut marks: Vec<usize> = unescaped(body)
         .filter(|(_, character)| matches!(character, '=' | '~'))
         .map(|(place, _)| place)
@@ -47,10 +79,12 @@ pub(super) fn split(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
     if let Some((mark, element)) = marks.iter().find_map(|mark| open_element(body, *mark)) {
         return Err((mark, Reason::EqualsInElement(excerpt(element))));
     }
-    if let Some((mark, written)) = unclear(body, &marks) {
-        return Err((mark, Reason::SignOrAnswer(excerpt(written))));
-    }
-    check_tilde_equals(body, &marks)?;
+    Ok(marks)
+}
+
+/// Returns the answers that begin at `marks`. Their texts still end with their feedback.
+fn with_feedback<'a>(body: &'a str, marks: &[usize]) -> Result<Vec<Answer<'a>>, LocatedFault> {
+    check_tilde_equals(body, marks)?;
     let ends = marks.iter().skip(1).copied().chain([body.len()]);
     marks
         .iter()
@@ -87,7 +121,7 @@ pub(super) fn split_cloze(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
         }
         let written = body[start..end].trim_start();
         if !written.is_empty() {
-            let read = answer(body, end - written.len(), end)?;
+            let read = answer(body, end - written.len(), end)?.split_feedback();
             if find(read.text, "=").is_some() {
                 return Err((start, Reason::EqualsInGap));
             }
@@ -96,26 +130,6 @@ pub(super) fn split_cloze(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
         start = end + 1;
     }
     Ok(answers)
-}
-
-/// Finds an `=` inside a word, such as `y=3`, when other answers are preceded by white space. It could be an equals
-/// sign or the start of an answer. Returns its offset and the word.
-fn unclear<'a>(body: &'a str, marks: &[usize]) -> Option<(usize, &'a str)> {
-    let is_apart = |mark: &&usize| body[..**mark].ends_with(char::is_whitespace);
-    let later = marks.get(1..)?;
-    if !later.iter().any(|mark| is_apart(&mark)) {
-        return None;
-    }
-    let found = later
-        .iter()
-        .find(|mark| body[**mark..].starts_with('=') && !is_apart(mark))?;
-    let before = body[..*found]
-        .rsplit(char::is_whitespace)
-        .next()
-        .unwrap_or_default();
-    let begin = *found - before.len();
-    let word = body[begin..].split_whitespace().next().unwrap_or_default();
-    Some((*found, word.trim_start_matches(['=', '~'])))
 }
 
 /// Detects that the `=` at offset `mark` belongs to an HTML attribute, as in `<span class="x">`. Returns `mark` and the
@@ -139,16 +153,12 @@ fn answer(body: &str, mark: usize, end: usize) -> Result<Answer<'_>, LocatedFaul
         None if is_right => Fraction::ALL,
         None => Fraction::NONE,
     };
-    let (text, feedback) = match find(text, "#") {
-        Some(place) => (&text[..place], &text[place + 1..]),
-        None => (text, ""),
-    };
     Ok(Answer {
         place: mark,
         is_right,
         fraction,
         text,
-        feedback,
+        feedback: "",
     })
 }
 

@@ -1,5 +1,7 @@
 //! Parses the text between the braces of a GIFT question into its kind of interaction and its answers.
 
+use qti::number::DecimalSign;
+
 use super::{
     answer::{Answer, feedback, split, split_cloze},
     numbers, passage,
@@ -29,7 +31,11 @@ pub(super) fn read(text: &str, markup: Markup, language: &str) -> Result<Answers
         Interaction::ExtendedText
     } else if let Some(numeric) = body.trim_start().strip_prefix('#') {
         let offset = body.len() - numeric.len();
-        let accepted = numbers::read(numeric, markup).map_err(|(place, reason)| (offset + place, reason))?;
+        // GIFT has a decimal point and no groups, so a comma or a language that writes one leaves `1,125` in doubt.
+        let sign = crate::text::numbers::agreed(language, DecimalSign::Point)
+            .filter(|_| !has_decimal_comma(numeric));
+        let accepted =
+            numbers::read(numeric, markup, sign).map_err(|(place, reason)| (offset + place, reason))?;
         Interaction::Number(accepted)
     } else if let Some(truth) = true_or_false(body, markup) {
         truth.map_err(at_start)?
@@ -44,6 +50,12 @@ pub(super) fn read(text: &str, markup: Markup, language: &str) -> Result<Answers
         interaction,
         feedback,
     })
+}
+
+fn has_decimal_comma(text: &str) -> bool {
+    text.split(',')
+        .skip(1)
+        .any(|after| after.starts_with(char::is_numeric))
 }
 
 /// Returns the answers after a prefix such as `1:MC:`, if its type is one of `types`. Question banks borrow this syntax

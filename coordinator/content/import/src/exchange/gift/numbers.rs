@@ -5,16 +5,17 @@ use crate::{
     draft::{AcceptedNumber, Fraction, Markup, NumberRange},
     drafts::Reason,
     exchange::number_range,
-    gift::answer::{feedback, split},
+    gift::answer::{feedback, split_numbers},
+    text::numbers::{self, FileSign},
 };
 
 /// Parses the text after the first `#`.
-pub(super) fn read(text: &str, markup: Markup) -> Result<Vec<AcceptedNumber>, LocatedFault> {
+pub(super) fn read(text: &str, markup: Markup, sign: FileSign) -> Result<Vec<AcceptedNumber>, LocatedFault> {
     let body = text.trim();
     let is_listed = body.starts_with(['=', '~']);
     // The first number may omit its `=` even if other answers or their feedback follow, as in `3:0~#…`.
-    if !is_listed && unescaped(body).any(|(_, sign)| matches!(sign, '=' | '~')) {
-        return read(&format!("={body}"), markup);
+    if !is_listed && unescaped(body).any(|(_, mark)| matches!(mark, '=' | '~')) {
+        return read(&format!("={body}"), markup, sign);
     }
     if !is_listed {
         let (number, comment) = match find(body, "#") {
@@ -23,20 +24,20 @@ pub(super) fn read(text: &str, markup: Markup) -> Result<Vec<AcceptedNumber>, Lo
         };
         let at_start = |reason| (0, reason);
         return Ok(vec![AcceptedNumber {
-            range: range(number).map_err(at_start)?,
+            range: range(number, sign).map_err(at_start)?,
             fraction: Fraction::ALL,
             feedback: feedback(comment, markup).map_err(at_start)?,
         }]);
     }
     let mut accepted = Vec::new();
-    for answer in split(text)? {
+    for answer in split_numbers(text)? {
         // `~#…` is not an answer, only the feedback for all other numbers.
         if !answer.is_right && answer.text.trim().is_empty() {
             continue;
         }
         let at_it = |reason| (answer.place, reason);
         accepted.push(AcceptedNumber {
-            range: range(answer.text).map_err(at_it)?,
+            range: range(answer.text, sign).map_err(at_it)?,
             fraction: answer.fraction,
             feedback: feedback(answer.feedback, markup).map_err(at_it)?,
         });
@@ -44,13 +45,11 @@ pub(super) fn read(text: &str, markup: Markup) -> Result<Vec<AcceptedNumber>, Lo
     Ok(accepted)
 }
 
-fn range(text: &str) -> Result<NumberRange, Reason> {
-    let text = text.trim();
-    if let Some((from, to)) = text.split_once("..") {
-        return number_range::between(from, to);
-    }
-    match text.split_once(':') {
-        Some((number, tolerance)) => number_range::within(number, tolerance),
-        None => number_range::exactly(text),
+fn range(text: &str, sign: FileSign) -> Result<NumberRange, Reason> {
+    let number = |text| numbers::key(text, sign);
+    match (text.split_once(".."), text.split_once(':')) {
+        (Some((from, to)), _) => number_range::between(number(from)?, number(to)?),
+        (_, Some((middle, tolerance))) => number_range::within(number(middle)?, number(tolerance)?),
+        (None, None) => Ok(NumberRange::Exactly(number(text)?)),
     }
 }

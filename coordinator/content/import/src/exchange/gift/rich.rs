@@ -96,10 +96,18 @@ pub(super) fn rich(text: &str, default: Markup) -> (Markup, String) {
         .into_iter()
         .find_map(|(name, markup)| text.strip_prefix(name).map(|rest| (markup, rest)));
     let (markup, text) = found.unwrap_or((default, text));
-    if markup == Markup::Moodle && text.lines().filter(|line| is_listed(line)).count() > 1 {
+    if markup == Markup::Moodle && (text.lines().filter(|line| is_listed(line)).count() > 1 || is_code(text))
+    {
         return (markup, written(&text.replace('\n', "\\n"), markup));
     }
     (markup, written(text, markup))
+}
+
+/// Returns whether a line opens a block of a program, and the next is indented more. Code keeps its lines.
+fn is_code(text: &str) -> bool {
+    let indent = |line: &str| line.len() - line.trim_start().len();
+    let mut pairs = text.lines().skip(1).zip(text.lines().skip(2));
+    pairs.any(|(line, next)| line.trim_end().ends_with([':', '{', ')']) && indent(next) > indent(line))
 }
 
 /// Returns whether `line` is an item of a typed list: `1. The Tapi …`, `(ii) …`, `b) …`. Such lists keep their line
@@ -118,15 +126,17 @@ fn is_listed(line: &str) -> bool {
 pub(super) fn written(text: &str, markup: Markup) -> String {
     let text = text.trim();
     let mut meant = String::with_capacity(text.len());
-    let mut characters = text.chars().peekable();
+    let (mut characters, mut is_indent) = (text.chars().peekable(), false);
     while let Some(character) = characters.next() {
         let escaped = match character {
             '\\' => characters.next_if(|next| ESCAPED.contains(next)),
             _ => None,
         };
+        is_indent = escaped == Some('n') || is_indent && matches!(character, ' ' | '\t');
         match escaped {
             Some('n') => meant.push('\n'),
             Some(other) => meant.push(other),
+            None if is_indent && matches!(character, ' ' | '\t') => meant.push(character),
             None if markup == Markup::Moodle && character.is_ascii_whitespace() => {
                 if !meant.ends_with([' ', '\n']) {
                     meant.push(' ');

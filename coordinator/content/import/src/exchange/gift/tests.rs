@@ -50,7 +50,7 @@ fn a_fault_is_told_by_line_and_leaves_the_other_questions() {
         "line 13: question `{T}`: the question has no text",
         "line 15: question `Small {true}`: `true` stands before the first answer",
         "line 17: question `Pairs {=a -> b =c}`: some answers are pairs",
-        "line 19: question `Number {#x}`: `x` is not a plain number",
+        "line 19: question `Number {#x}`: `x` is not a number",
         "line 21: question `Arrow {=a ->}`: the pair `a` has no answer",
         "line 23: question `t: open`: the name between",
     ]) {
@@ -171,12 +171,12 @@ fn a_sign_that_may_begin_an_answer_is_asked_for() {
             .map(ToString::to_string)
     };
     let message = refused("Which is level? {=y=3 ~x=4}").unwrap();
-    assert!(message.contains("`=` stands within `y=3`"), "{message}");
+    assert!(message.contains("`=` in `y=3` may be"), "{message}");
     // Copied from a web page, with a blank that does not break.
     let message = refused("Which is level? {=\u{a0}y=3 ~x=4 =z}").unwrap();
-    assert!(message.contains("`=` stands within `y=3`"), "{message}");
+    assert!(message.contains("`=` in `y=3` may be"), "{message}");
     assert_eq!(refused("Which is level? {=y\\=3 ~x\\=4}"), None);
-    assert_eq!(refused("Which? {=a=b}"), None);
+    assert!(refused("Which? {=a=b}").is_some());
     assert_eq!(refused("Which? {~a=b~c}"), None);
 }
 

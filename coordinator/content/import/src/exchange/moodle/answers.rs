@@ -6,11 +6,12 @@ use super::{own_text, texts};
 use crate::{
     draft::{
         ANSWERS_MAX, AcceptedNumber, AcceptedText, ChoicesRule, DraftOption, Fraction, Interaction, Markup,
-        Pair, Passage,
+        NumberRange, Pair, Passage,
     },
     drafts::Reason,
     exchange::number_range,
     fault::excerpt,
+    text::numbers::of_program,
 };
 
 fn listed<'a>(question: &'a Element, name: &'a str) -> Result<Vec<&'a Element>, Reason> {
@@ -109,8 +110,8 @@ pub(super) fn numbers(question: &Element) -> Result<Interaction, Reason> {
         }
         let tolerance = answer.first("tolerance").map(Element::text).unwrap_or_default();
         let range = match tolerance.trim() {
-            "" | "0" => number_range::exactly(&number)?,
-            tolerance => number_range::within(&number, tolerance)?,
+            "" | "0" => NumberRange::Exactly(of_program(&number)?),
+            tolerance => number_range::within(of_program(&number)?, of_program(tolerance)?)?,
         };
         accepted.push(AcceptedNumber {
             range,

@@ -133,7 +133,7 @@ fn what_is_not_imported_is_refused_by_name_and_line() {
         ("cloze", String::new(), "line 3: a question: questions of type cloze are not imported"),
         ("ddwtos", String::new(), "type ddwtos"),
         ("numerical", format!("{}<units><unit><multiplier>1</multiplier></unit></units>", answer("")), "units"),
-        ("numerical", answer("<tolerance>1e-2</tolerance>"), "`1e-2` is not a plain number"),
+        ("numerical", answer("<tolerance>1 cm</tolerance>"), "`1 cm` is not a number"),
         ("multichoice", "<answer fraction=\"101\"><text>a</text></answer>".to_owned(), "`101` is not a percentage"),
         ("multichoice", "<single>maybe</single>".to_owned(), "`single` is `maybe`"),
         ("truefalse", "<answer fraction=\"100\"><text>perhaps</text></answer>".to_owned(), "neither true nor false"),

@@ -4,7 +4,6 @@
 use std::ops::{Bound, RangeBounds};
 
 use qti::{number::Number, xml::Element};
-use rust_decimal::Decimal;
 
 use super::{
     fault::Fault,
@@ -13,10 +12,8 @@ use super::{
 use crate::{
     draft::{ANSWERS_MAX, AcceptedNumber, Fraction, Interaction, NumberRange},
     drafts::Reason,
+    text::numbers,
 };
-
-/// The maximum length of a number with an exponent. Within this length, no digit is lost to rounding.
-const SCIENTIFIC_CHARS_MAX: usize = 28;
 
 struct Interval {
     from: Number,
@@ -97,18 +94,6 @@ fn interval(condition: &Element, field: &Element, fraction: Fraction) -> Result<
     })
 }
 
-/// Parses a number, which may have an exponent: Ruby and Python write small and large numbers like `1.0e-05`.
 fn number(text: &str) -> Result<Number, Reason> {
-    let scientific = || {
-        let (_, exponent) = text.split_once(['e', 'E'])?;
-        exponent
-            .parse::<i8>()
-            .ok()
-            .filter(|_| text.len() <= SCIENTIFIC_CHARS_MAX)?;
-        Decimal::from_scientific(text).ok()?.to_string().parse().ok()
-    };
-    text.parse()
-        .ok()
-        .or_else(scientific)
-        .ok_or_else(|| Reason::number(text))
+    Ok(numbers::of_program(text)?)
 }

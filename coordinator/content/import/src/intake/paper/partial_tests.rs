@@ -32,7 +32,7 @@ fn rows_that_an_open_quote_swallows_are_named_and_a_cell_of_several_lines_is_rea
 }
 
 #[test]
-fn questions_that_share_a_line_with_a_mistake_are_named() {
+fn questions_that_share_a_line_with_a_mistake_are_kept() {
     let essay = |text: &str| {
         format!("<question type=\"essay\"><questiontext><text>{text}</text></questiontext></question>")
     };
@@ -41,9 +41,5 @@ fn questions_that_share_a_line_with_a_mistake_are_named() {
         Format::MoodleXml,
         &format!("<quiz>{}\n{line}</quiz>", essay("Towns")),
     );
-    assert_eq!(items, 1);
-    assert!(
-        errors.iter().any(|error| error.contains("question `Forts`")),
-        "{errors:?}"
-    );
+    assert_eq!((items, errors.len()), (3, 1), "{errors:?}");
 }

@@ -72,39 +72,8 @@ impl Checked {
 }
 
 /// Checks a file of `length` bytes, reading no more of it than its format allows. For an archive, returns a report for
-/// each file in it.
+/// each file in it. `decisions` are the setter's on how to read the lines of a Word or text paper.
 pub fn check(
-    path: &Path,
-    file: impl Read,
-    length: u64,
-    language: &str,
-    siblings: Siblings<'_>,
-) -> io::Result<Vec<CheckedFile>> {
-    check_with_options(path, file, length, language, siblings, &Options::default())
-}
-
-/// Like [`check`], but with import options.
-pub fn check_with_options(
-    path: &Path,
-    file: impl Read,
-    length: u64,
-    language: &str,
-    siblings: Siblings<'_>,
-    options: &Options,
-) -> io::Result<Vec<CheckedFile>> {
-    check_with_decisions(
-        path,
-        file,
-        length,
-        language,
-        siblings,
-        options,
-        &Decisions::default(),
-    )
-}
-
-/// Like [`check_with_options`], but applies the setter's decisions on how to read the lines of a Word or text paper.
-pub fn check_with_decisions(
     path: &Path,
     mut file: impl Read,
     length: u64,

@@ -9,7 +9,7 @@ use crate::{
     documents::document::{Joined, Note},
     draft::Seen,
     drafts::{REFUSALS_MAX, Refusal},
-    intake::document_set::{DocumentSet, applies, located},
+    intake::document_set::{DocumentSet, located},
 };
 
 fn refusal(Note { place, text }: Note) -> Refusal {
@@ -63,7 +63,7 @@ pub(super) fn reports(
         ),
     };
     let mut seen = Seen::default();
-    let mut findings = check::of_documents(&joined.drafts);
+    let mut findings = check::by_draft(&joined.drafts, check::Pictures::Translatable).concat();
     for (no, draft) in (1..).map(protocol::ids::ItemNo).zip(&joined.drafts) {
         let report = &mut reports[joined.origin(draft.line).map_or(0, |origin| origin.place.file)];
         report.add(draft, no, &mut seen);
@@ -74,7 +74,7 @@ pub(super) fn reports(
             .findings
             .push(finding(Severity::Warns, note.clone()));
     }
-    for found in findings.into_iter().filter(applies) {
+    for found in findings {
         let note = located(&joined, found.line, &found.problem);
         reports[note.place.file]
             .findings

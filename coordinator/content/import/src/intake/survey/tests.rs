@@ -37,7 +37,7 @@ const PAPER: [(&str, &str); 15] = [
     ("skip", "id|Index|q_id|Subject|Explanation (Hindi)|Page No|Set by"),
     (
         "?",
-        "Options|option0|option27|correct_index|Incorrect answer|Question image|Type|Skip|Question (Hindi/Urdu)|Reference text",
+        "Options|option0|option27|correct_index|Incorrect answer|Question image|Skip|Question (Hindi/Urdu)|Reference text",
     ),
 ];
 

@@ -9,9 +9,10 @@ use crate::{
     draft::{Draft, Passage, Passages, Shown, file_named},
 };
 
-/// Whether a language may have pictures of its own.
+/// Whether a language may have pictures of its own. It may in a paper with one document per language, because diagrams
+/// have translated labels.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Pictures {
+pub(crate) enum Pictures {
     Shared,
     Translatable,
 }

@@ -7,8 +7,7 @@ use super::Finding;
 use crate::draft::Draft;
 
 /// The advice that ends a finding of [`passages`]. It applies only to tables.
-pub(crate) const LONE_PASSAGE_ADVICE: &str =
-    "write `same` into the column `passage` here if this one is about it too";
+const LONE_PASSAGE_ADVICE: &str = "write `same` into the column `passage` here if this one is about it too";
 
 /// Warns about section names that differ only in case and spacing, once for each spelling.
 pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding> {

@@ -7,6 +7,8 @@ use protocol::choices::Elective;
 use super::Finding;
 use crate::draft::{Draft, Interaction, Passages, option_name};
 
+pub(crate) const TWICE: &str = "the same question stands in line";
+
 /// Returns a text's form for comparison ([`Passage::sense`](crate::draft::Passage::sense)) in each language.
 fn sense(texts: &Passages) -> BTreeMap<&str, String> {
     texts
@@ -15,16 +17,15 @@ fn sense(texts: &Passages) -> BTreeMap<&str, String> {
         .collect()
 }
 
-/// Returns a finding for each stem that an earlier question already has. Different electives may ask the same question.
-pub(super) fn stems<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding> {
+/// Returns, for each draft, a finding if an earlier one has its stem. Different electives may ask the same question.
+pub(super) fn stems(drafts: &[Draft]) -> Vec<Option<Finding>> {
     let mut earlier: HashMap<(&str, String), BTreeMap<Option<Elective>, &Draft>> = HashMap::new();
-    let mut found = Vec::new();
-    for draft in drafts {
+    let mut found = vec![None; drafts.len()];
+    for (draft, found) in drafts.iter().zip(&mut found) {
         if draft.interaction == Interaction::Description {
             continue;
         }
         let elective = draft.elective.as_ref().and_then(|name| name.parse().ok());
-        let mut said = false;
         for (language, text) in sense(&draft.stem) {
             let by_elective = earlier.entry((language, text)).or_default();
             let first = match elective {
@@ -35,10 +36,7 @@ pub(super) fn stems<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding>
                 by_elective.insert(elective.clone(), draft);
                 continue;
             };
-            if !said {
-                found.push(twice(draft, first, language));
-                said = true;
-            }
+            found.get_or_insert_with(|| twice(draft, first, language));
         }
     }
     found
@@ -46,10 +44,7 @@ pub(super) fn stems<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding>
 
 fn twice(draft: &Draft, first: &Draft, language: &str) -> Finding {
     if rest(draft) == rest(first) {
-        let problem = format!(
-            "the same question stands in line {} already; remove one",
-            first.line
-        );
+        let problem = format!("{TWICE} {} already; remove one", first.line);
         return Finding::blocks(draft, problem);
     }
     let language = match draft.stem.len() {

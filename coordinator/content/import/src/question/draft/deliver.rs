@@ -2,6 +2,7 @@
 //! anything: the item is shown and scored exactly as the file intends.
 
 mod content;
+mod doubts;
 mod keys;
 mod pairs;
 mod typeset;
@@ -22,7 +23,7 @@ use qti::{markup::Loss, picture::NotAPicture};
 
 pub(crate) use self::typeset::Typesetter;
 use self::{content::Writer, keys::Rule};
-use super::{Draft, Fraction, Interaction, Passage, Passages, option_name};
+use super::{Draft, Fraction, Interaction, Passage, Passages, option_name, order as ordering};
 use crate::{
     markup::{
         raw_text::{self, RawText, Topic},
@@ -31,7 +32,7 @@ use crate::{
     question::limits::{
         OPTION_CHARS_MAX, PICTURES_BYTES_MAX, SECTION_CHARS_MAX, SHORT_TEXT_CHARS_MAX, STEM_CHARS_MAX,
     },
-    text::order::may_refer_to_others,
+    text::order::{has_phrases, may_refer_to_others},
 };
 
 pub(crate) const LONG_TEXT_LINES: u8 = 10;
@@ -130,6 +131,9 @@ pub enum Undeliverable {
     /// An accepted number has too many digits to be compared exactly.
     #[error("the accepted number has too many digits to be compared exactly; round it in the file")]
     NumberTooLong,
+    /// Something in the question has two readings, or was probably damaged before the import. Carries the message.
+    #[error("{0}")]
+    Doubt(String),
     /// The words for true and false are not known in this language.
     #[error("the language `{0}` has no words for true and false here; write the question with two options")]
     Language(String),
@@ -154,7 +158,7 @@ pub(crate) struct Delivered {
     /// The passage that the item is about, which other items may share.
     pub(crate) about: Flow,
     pub(crate) key: ItemKey,
-    /// The pairs of a matching item, in the file's order.
+    /// The lines of a matching or ordering item, in the file's order.
     pub(crate) pair_lines: Vec<PairLine>,
     pub(crate) pictures: BTreeMap<String, Picture>,
 }
@@ -168,6 +172,7 @@ pub fn item_of(draft: &Draft, no: ItemNo) -> Result<(Item, ItemKey), Undeliverab
 pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<Delivered, Undeliverable> {
     let topic = Topic::of(draft.stem.values().map(Passage::text));
     check_other_texts(draft, topic)?;
+    doubts::check(draft, topic).map_err(Undeliverable::Doubt)?;
     let mut writer = Writer::new(&draft.files, topic, seen);
     let stem = writer.content("the question", &draft.stem, STEM_CHARS_MAX)?;
     let about = writer
@@ -179,7 +184,17 @@ pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<De
             option.is_fixed = true;
         }
     }
-    let key = ItemKey::new(key, draft.marks, penalty);
+    let mut key = ItemKey::new(key, draft.marks, penalty);
+    let pair_lines = match &mut kind {
+        ItemKind::Order(own) => hide_order(own, &mut key, draft)?,
+        _ => pairs::in_file_order(&draft.interaction),
+    };
+    // An option such as `All of the above` comes last, and cannot be recognised in every language.
+    if let ItemKind::Choice(options) = &mut kind
+        && let [_, _, .., last] = &mut options[..]
+    {
+        last.is_fixed |= !draft.stem.keys().any(|language| has_phrases(language));
+    }
     let mut options = kind.options().iter().flat_map(|option| option.text.values());
     // Options that refer to each other keep the file's order only in choice questions. In an ordering question, the
     // file's order may be the solution.
@@ -201,9 +216,32 @@ pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<De
         item,
         about,
         key,
-        pair_lines: pairs::in_file_order(&draft.interaction),
+        pair_lines,
         pictures: writer.pictures,
     })
+}
+
+/// Renumbers the items of an order and its key, which also accepts each order that reads the same.
+fn hide_order(own: &mut Order, key: &mut ItemKey, draft: &Draft) -> Result<Vec<PairLine>, Undeliverable> {
+    let Key::Order(right) = &mut key.key else {
+        return Err(Undeliverable::NoKey);
+    };
+    if draft.is_fixed && right.is_sorted() {
+        let doubt = "its items keep their order, which is the solution; let them be shuffled, or list them in another order";
+        return Err(Undeliverable::Doubt(doubt.to_owned()));
+    }
+    let mut options = own.options.clone();
+    options
+        .iter_mut()
+        .for_each(|option| option.is_fixed |= draft.is_fixed);
+    let lines = ordering::renumber(&mut options);
+    if !draft.is_fixed {
+        own.options = options;
+    }
+    *right = ordering::by_ids(&lines, right);
+    let doubt = "so many of its items are equal that too many orders are right; join an equal item with its neighbour";
+    key.also = ordering::alike(&lines, right).ok_or(Undeliverable::Doubt(doubt.to_owned()))?;
+    Ok(lines)
 }
 
 /// Checks the texts that are not rendered as content: the section's name, and the answers that candidates must type.
@@ -254,7 +292,10 @@ fn answered(draft: &Draft, writer: &mut Writer<'_>) -> Result<(ItemKind, Rule), 
         Interaction::ShortText {
             accepted,
             is_case_sensitive,
-        } => plain(short_text(), keys::of_texts(accepted, *is_case_sensitive)?),
+        } => plain(
+            short_text(),
+            keys::of_texts(accepted, *is_case_sensitive, &draft.stem)?,
+        ),
         Interaction::Matching(pairs) => {
             let language = draft.stem.keys().next().map_or("", String::as_str);
             let (kind, key) = pairs::of_pairs(pairs, language, draft.marks, writer)?;

@@ -4,7 +4,11 @@
 use std::sync::Arc;
 
 use super::AttachedFile;
-use crate::sanitise::{self, Fragment};
+use crate::{
+    markup::raw_text,
+    sanitise::{self, Fragment},
+    text::spaces,
+};
 
 /// The maximum length of one passage as written. Markup counts, except for `data:` pictures and the tags of formulas.
 pub const PASSAGE_CHARS_MAX: usize = 20_000;
@@ -107,7 +111,7 @@ impl Passage {
     pub(crate) fn of_cell(text: String) -> Self {
         Self {
             markup: Markup::Plain,
-            shown: Shown::Plain(text.clone()),
+            shown: Shown::Plain(spaces::kept(&text)),
             written: text.into(),
             files: Vec::new(),
         }
@@ -137,9 +141,12 @@ impl Passage {
         }
     }
 
-    /// Returns a form for comparing texts: the shown text or HTML, with spacing normalised.
+    /// Returns a form for comparing texts: the shown text or HTML, with the spacing that candidates see.
     pub fn sense(&self) -> String {
         let text = match &self.shown {
+            Shown::Plain(text) if text.contains('\n') || text.contains("\u{a0}\u{a0}") => {
+                return text.clone();
+            }
             Shown::Plain(text) => text.as_str(),
             Shown::Html(fragment) => fragment.html(),
             Shown::Unrendered => &self.written,
@@ -174,9 +181,9 @@ impl Passage {
 fn shown(markup: Markup, written: &str) -> Result<Shown, PassageFault> {
     let has_markup = written.contains(['<', '&']);
     let shown = match markup {
-        Markup::Plain => Shown::Plain(written.to_owned()),
+        Markup::Plain => Shown::Plain(spaces::kept(written)),
         Markup::Markdown => markdown(written).map_or(Shown::Unrendered, Shown::Plain),
-        Markup::Moodle if !has_markup => Shown::Plain(written.to_owned()),
+        Markup::Moodle if !has_markup || !raw_text::uses_html(written) => Shown::Plain(spaces::kept(written)),
         Markup::Html if !has_markup => {
             let words: Vec<&str> = written.split_ascii_whitespace().collect();
             Shown::Plain(words.join(" "))

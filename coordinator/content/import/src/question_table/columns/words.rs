@@ -63,7 +63,7 @@ const RULES: &[Rule] = &[
     ("elective", "elective", "name"),
     ("minimum", "minimum", ""),
     ("kind", "kind", "question"),
-    ("kind", "question type", ""),
+    ("kind", "type", "question"),
     ("marks", "mark", "max question"),
     ("marks", "mark correct", "answer"),
     ("marks", "mark right", "answer"),

@@ -45,6 +45,12 @@ fn brings(kind: &str, key: &str, options: &str, response: Response) -> String {
     response
         .check(outline)
         .unwrap_or_else(|why| panic!("{response:?}: {why}"));
+    let response = match (response, &imported.key.layout) {
+        (Response::Order(places), Some(layout)) => {
+            Response::Order(crate::draft::order::by_ids(&layout.pairs[&ItemNo(1)], &places))
+        }
+        (response, _) => response,
+    };
     let attempt = attempt(ItemNo(1), response);
     score(&imported.key, &attempt, LatePolicy::InTimeOnly).total_text()
 }

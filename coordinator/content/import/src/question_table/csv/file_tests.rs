@@ -15,9 +15,11 @@ fn real_files_without_a_header_are_imported() {
         if path.extension().is_none_or(|ending| ending != "csv") {
             continue;
         }
-        let imported = paper(&std::fs::read(&path).unwrap(), "Sample").unwrap_or_else(|errors| {
-            panic!("{}: {errors}", path.display());
-        });
+        let read = paper_partly(&std::fs::read(&path).unwrap(), "Sample").unwrap();
+        let (imported, errors) = (read.imported, read.errors.errors);
+        let is_known =
+            |error: &crate::RowError| error.problem.contains("say the same, but bring different marks");
+        assert!(errors.iter().all(is_known), "{}: {errors:?}", path.display());
         assert_eq!(imported.key.check(&imported.paper.outline()), Ok(()));
         assert!(
             imported

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{ids::ItemNo, paper::Text};
-use qti::marks::Marks;
+use qti::{marks::Marks, number::DecimalSign};
 
 use super::{marked, minimums, script, sheet, unread};
 use crate::{
@@ -20,13 +20,13 @@ use crate::{
         header,
         table::{self, Row, Table},
     },
+    text::numbers,
 };
 
 const WHAT_IT_NEEDS: &str = "at least `stem` and `key`; the options are `a`, `b` and so on";
 
 /// The result of reading a table: its faultless rows, the errors of the other rows, and warnings.
 pub(super) struct Read {
-    pub(super) main: String,
     pub(super) languages: Vec<String>,
     pub(super) rows: BTreeMap<ItemNo, ItemRow>,
     pub(super) minimums: BTreeMap<String, Marks>,
@@ -208,6 +208,7 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
         };
         if let Some(mut read) = item::read(row, place, &columns, &keys, diagnostics) {
             sheet::add_tags(&table, &mut read.tags);
+            read.place = table.place_of(row);
             taken.push(row);
             keep(read, &mut rows, &mut errors);
         }
@@ -239,7 +240,6 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
         remains,
         languages: columns.languages(),
         remarks: remarks_by_item(&rows, &columns, &warnings),
-        main: columns.main,
         rows,
         minimums,
         section_names,
@@ -328,9 +328,15 @@ fn prepare(
     repeated.extend(columns.classifiers.keys());
     table.repeat(&repeated);
     columns.sheet_marks = sheet::marks(table);
+    columns.may_have_lost_signs = table.may_have_lost_signs;
+    let own = table
+        .decimal_sign
+        .unwrap_or(DecimalSign::of_language(&columns.main));
+    columns.sign = numbers::agreed(&columns.main, own);
     unread::warn(&table.rows[first..], columns, warnings);
     for row in &mut table.rows[first..] {
         item::strip_key_caption(row, columns);
+        item::move_typed_answers(row, columns);
     }
     columns.are_options_lettered = item::are_options_lettered(&table.rows[first..], columns);
     columns.are_stems_numbered = item::are_stems_numbered(&table.rows[first..], columns);
@@ -338,7 +344,8 @@ fn prepare(
         let keys = table.rows[first..]
             .iter()
             .flat_map(|row| row.cell(key).split(';'));
-        columns.letters = alphabet(keys.map(|key| bare_option(key).trim_matches(['(', ')', '.', ' '])));
+        let of_keys = alphabet(keys.map(|key| bare_option(key).trim_matches(['(', ')', '.', ' '])));
+        columns.letters = of_keys.or(columns.letters);
     }
     for (language, texts) in &columns.texts {
         let texts: Vec<usize> = texts

@@ -10,7 +10,7 @@ use protocol::{
 };
 
 use super::{documented_tests::attempt, drafts, paper, paper_partly};
-use crate::question_table::key_text::{Capitals, key_of};
+use crate::question_table::key_text::{Typing, key_of};
 
 #[test]
 fn each_kind_of_row_becomes_its_item_and_key() {
@@ -41,8 +41,8 @@ fn each_kind_of_row_becomes_its_item_and_key() {
             r#"2 0.5 {"choice":2}"#,
             r#"1 0.25 {"choices":[1,3]}"#,
             r#"1 0 {"number":{"from":"3.4","to":"3.6"}}"#,
-            r#"1 0.5 {"texts":{"accepted":[{"text":"x","share":"100"},{"text":"y z*","share":"50"}],"is_case_sensitive":false}}"#,
-            r#"3 1 {"order":[3,1,2]}"#,
+            r#"1 0.5 {"texts":{"accepted":[{"text":"x","share":"100"},{"text":"y z*","share":"50"}],"is_case_sensitive":false,"folding":"unicode"}}"#,
+            r#"3 1 {"order":[1,3,2]}"#,
             r#"2 0 {"pairs":{"pairs":[[1,3],[2,2]],"each":"1"}}"#,
             r#"10 0 "by_hand""#,
             r#"2 0 {"shares":{"1":"100","2":"50","3":"-50"}}"#,
@@ -162,7 +162,7 @@ proptest! {
         for (no, item) in &outline.items {
             let (kind, cell, penalty, _) = &rows[usize::from(no.0) - 1];
             let own = &partly.imported.key.items[no];
-            let Ok(key) = key_of(item, cell, own.marks, Capitals::DoNotMatter) else { continue };
+            let Ok(key) = key_of(item, cell, own.marks, Typing { sign: Some(qti::number::DecimalSign::Point), is_case_sensitive: false, folding: qti::typed::CaseFolding::Unicode }) else { continue };
             let mut as_written = partly.imported.key.clone();
             as_written.items.retain(|other, _| other == no);
             let made = as_written.clone();

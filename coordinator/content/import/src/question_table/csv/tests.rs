@@ -114,7 +114,7 @@ fn a_wrong_row_is_named_by_line_and_column_with_what_to_do() {
     assert_reported(&[
         (
             "1,,number,1,0,3,S,x,,,",
-            "column a: a question of kind number has no options",
+            "column a: a question that is answered by typing has no options",
         ),
         (
             "1,,choice,1,0,A,,a,b,c,d",
@@ -214,12 +214,17 @@ fn a_language_that_is_given_must_be_complete() {
 }
 
 #[test]
-fn two_options_that_say_the_same_are_warned_of_and_imported() {
-    let imported = import(&["1,,choice,1,0,A,S,12,-4,4,12"]).unwrap();
-    let warnings: Vec<String> = imported.warnings.iter().map(ToString::to_string).collect();
-    assert_eq!(
-        warnings,
-        ["line 2: options A and D say the same; check that the question is meant so"]
+fn equal_options_are_refused_if_one_is_right_and_otherwise_warned_of() {
+    let errors = import(&["1,,choice,1,0,A,S,12,-4,4,12"]).unwrap_err().to_string();
+    assert!(
+        errors.contains("option A and option D say the same, but bring different marks"),
+        "{errors}"
+    );
+    let imported = import(&["1,,choice,1,0,B,S,12,-4,4,12"]).unwrap();
+    assert!(
+        imported.warnings[0]
+            .problem
+            .contains("option A and option D say the same")
     );
 }
 

@@ -11,6 +11,7 @@ use crate::{
     },
     fault::Problem,
     question_table::key_text::{self, Named},
+    text::numbers::FileSign,
 };
 
 /// The name of a column, and the fault in it.
@@ -27,7 +28,7 @@ pub(super) fn read(
     key: &str,
     also: &str,
     options: Vec<Passages>,
-    is_case_sensitive: bool,
+    (is_case_sensitive, signs): (bool, [FileSign; 2]),
 ) -> Result<Interaction, LocatedFault> {
     let in_key = |problem| ("key", problem);
     let count = options.len();
@@ -68,9 +69,9 @@ pub(super) fn read(
             options,
         },
         (Kind::Number, _) => {
-            let mut numbers = key_text::numbers(key).map_err(in_key)?;
+            let mut numbers = key_text::numbers(key, signs[0]).map_err(in_key)?;
             if !also.is_empty() {
-                numbers.extend(key_text::other_numbers(also).map_err(|problem| ("also", problem))?);
+                numbers.extend(key_text::other_numbers(also, signs[1]).map_err(|problem| ("also", problem))?);
             }
             Interaction::Number(numbers.into_iter().map(number).collect())
         }

@@ -1,10 +1,8 @@
-//! Handles options as people type them: with the labels of a printed paper, identified by numbers, or turned from
-//! fractions into dates by Excel.
+//! Handles options as people type them: with the labels of a printed paper, or identified by numbers.
 
 use crate::{
     digits,
     question_table::columns::{DEVANAGARI, bare_option, letter},
-    tables::table::{accidental_date, accidental_short_date},
 };
 
 /// The sequences with which printed papers label options.
@@ -86,22 +84,6 @@ pub(super) fn lettered(key: &str, has_numbers: bool, letters: Option<&str>) -> S
         )
     };
     key.split(';').map(piece).collect::<Vec<_>>().join(";")
-}
-
-/// Returns the indices of the options that look like fractions which Excel turned into dates, such as `01-Feb`. Returns
-/// none if any day is above 12, because they are then all taken for real dates.
-pub(super) fn accidental_dates(options: &[String]) -> Vec<usize> {
-    let dates = options.iter().enumerate().filter_map(|(place, text)| {
-        Some((
-            place,
-            accidental_date(text).or_else(|| accidental_short_date(text))?,
-        ))
-    });
-    let dates: Vec<(usize, u8)> = dates.collect();
-    if dates.iter().any(|(_, day)| *day > 12) {
-        return Vec::new();
-    }
-    dates.into_iter().map(|(place, _)| place).collect()
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! Reads the stem, passage and options of a row in every language, with their formatting and pictures.
 
+use qti::number::DecimalSign;
+
 use super::{Kind, Reading, option, rich};
 use crate::{
     draft::{Markup, Passage, Passages},
@@ -179,9 +181,6 @@ impl<'a> Reading<'a> {
             }
             held.push(text);
         }
-        for option in option::accidental_dates(&held) {
-            self.fault(&name(option), &Problem::DateInstead(held[option].clone()));
-        }
         if columns.are_options_lettered {
             match option::without_letters(&held) {
                 Some(bare) => held = bare,
@@ -271,7 +270,15 @@ impl<'a> Reading<'a> {
     }
 
     fn limited(&mut self, name: &str, column: Option<usize>, max: usize) -> String {
-        let text = self.cell(column).to_owned();
+        let mut text = self.cell(column).to_owned();
+        // A workbook stores no signs, and shows those of its author's language.
+        if DecimalSign::of_language(&self.columns.main) == DecimalSign::Comma && self.is_value(column) {
+            text = text
+                .split('.')
+                .map(|part| part.replace(',', "."))
+                .collect::<Vec<_>>()
+                .join(",");
+        }
         let held = text.chars().count();
         if held > max {
             self.fault(name, &Problem::TooLong { held, max });

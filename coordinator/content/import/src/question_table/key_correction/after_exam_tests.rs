@@ -139,6 +139,7 @@ fn an_essay_that_an_earlier_version_gave_a_key_goes_back_to_its_markers() {
     let sound = Exam::of_table(ESSAY);
     let mut damaged = sound.clone();
     damaged.0.key.items.get_mut(&ItemNo(2)).unwrap().key = Key::Texts(TextsKey {
+        folding: qti::typed::CaseFolding::Lower,
         accepted: vec![TextShare {
             text: "-".to_owned(),
             share: Share::ALL,

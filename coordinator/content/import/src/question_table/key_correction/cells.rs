@@ -2,11 +2,12 @@
 //! read as an empty cell.
 
 use papers::Cancellation;
-use qti::marks::Marks;
+use qti::{marks::Marks, number::DecimalSign};
 
 use crate::{
     fault::Problem,
     tables::{kind::Layout, table::Row},
+    text::numbers::{self, FileSign},
 };
 
 /// The name of a column, and the fault in it.
@@ -15,6 +16,7 @@ pub(super) type Fault = (&'static str, Problem);
 pub(super) struct Cells<'a> {
     row: &'a Row,
     columns: &'a Layout,
+    sign: FileSign,
 }
 
 fn is_dash(cell: &str) -> bool {
@@ -23,8 +25,8 @@ fn is_dash(cell: &str) -> bool {
 }
 
 impl<'a> Cells<'a> {
-    pub(super) fn new(row: &'a Row, columns: &'a Layout) -> Self {
-        Self { row, columns }
+    pub(super) fn new(row: &'a Row, columns: &'a Layout, sign: FileSign) -> Self {
+        Self { row, columns, sign }
     }
 
     pub(super) fn line(&self) -> u64 {
@@ -48,6 +50,18 @@ impl<'a> Cells<'a> {
     pub(super) fn number(&self, column: &str) -> String {
         self.place(column)
             .map_or_else(String::new, |place| self.row.number(place))
+    }
+
+    /// Returns the decimal sign of a numeric cell.
+    pub(super) fn sign(&self, column: &str) -> FileSign {
+        let is_value = self
+            .place(column)
+            .is_some_and(|place| self.row.numbers.contains_key(&place));
+        if is_value {
+            Some(DecimalSign::Point)
+        } else {
+            self.sign
+        }
     }
 
     pub(super) fn says_none(&self, column: &str) -> bool {
@@ -86,8 +100,7 @@ impl<'a> Cells<'a> {
     pub(super) fn marks(&self, column: &'static str) -> Result<Option<Marks>, Fault> {
         match self.number(column).as_str() {
             "" => Ok(None),
-            text => text
-                .parse()
+            text => numbers::marks(text)
                 .map(Some)
                 .map_err(|error| (column, Problem::Marks(error))),
         }

@@ -21,9 +21,10 @@ use super::{
 };
 use crate::{
     fault::{ImportErrors, Problem, excerpt},
+    question::draft::order,
     question_table::{
         key_names::renamed,
-        key_text::{Capitals, key_of, with_shares},
+        key_text::{Typing, key_of, with_shares},
     },
     tables::names::compared,
 };
@@ -117,18 +118,24 @@ impl Question<'_> {
             (KindOf::Number, _) => Ok(row.number(column)),
             (_, Some(names)) => renamed(names, row.text(column)),
             (KindOf::Text { .. }, None) => Ok(row.text(column).to_owned()),
-            (_, None) => options::by_letters(
-                self.item.map_or(&[], |item| item.kind.options()),
-                row.text(column),
-            ),
+            (_, None) => options::by_letters(&self.options_of_file(), row.text(column)),
         };
-        let held_case = matches!(&self.held.key, Key::Texts(texts) if texts.is_case_sensitive);
-        let capitals = if case.unwrap_or(held_case) {
-            Capitals::Matter
-        } else {
-            Capitals::DoNotMatter
+        let held = match &self.held.key {
+            Key::Texts(texts) => Some(texts),
+            _ => None,
         };
-        cell.and_then(|cell| key_of(self.outline, &cell, marks, capitals))
+        let typing = Typing {
+            sign: row.sign(column),
+            is_case_sensitive: case
+                .or(held.map(|texts| texts.is_case_sensitive))
+                .unwrap_or_default(),
+            folding: held.map(|texts| texts.folding).unwrap_or_default(),
+        };
+        cell.and_then(|cell| key_of(self.outline, &cell, marks, typing))
+            .map(|key| match (key, self.pair_lines) {
+                (Key::Order(places), Some(lines)) => Key::Order(order::by_ids(lines, &places)),
+                (key, _) => key,
+            })
             .map_err(|problem| match problem {
                 Problem::KeyNotOneOption(cell) => Problem::Message(format!(
                     "`{cell}` is not one option; write its letter, e.g. B, a second right one into the column `also`, or yes into \
@@ -151,6 +158,14 @@ impl Question<'_> {
         }
         if has_key {
             let key = self.read(row, "key", case, item.marks)?;
+            if let (Key::Order(right), Some(lines)) = (&key, self.pair_lines) {
+                // The orders that read like the former key go with it.
+                if let Key::Order(former) = &item.key {
+                    let alike = order::alike(lines, former).unwrap_or_default();
+                    item.also.retain(|one| !alike.contains(one));
+                }
+                item.also.extend(order::alike(lines, right).unwrap_or_default());
+            }
             item.key = match self.names.clone() {
                 Some(names) => Key::Named(Box::new(NamedKey { key, names })),
                 None => key,
@@ -164,8 +179,8 @@ impl Question<'_> {
             "" => {}
             "none" => item.also.clear(),
             also => {
-                let shared =
-                    with_shares(&item.key, also, self.outline).map_err(|problem| ("also", problem))?;
+                let shared = with_shares(&item.key, also, self.outline, row.sign("also"))
+                    .map_err(|problem| ("also", problem))?;
                 if let Some(mut key) = shared {
                     if let (Key::Texts(texts), Some(is_case_sensitive)) = (&mut key, case) {
                         texts.is_case_sensitive = is_case_sensitive;

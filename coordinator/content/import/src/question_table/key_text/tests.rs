@@ -4,7 +4,16 @@ use super::*;
 
 fn read(kind: KindOf<Vec<protocol::outline::PartKind>>, text: &str) -> Result<Key, Problem> {
     let item = ItemOutline { no: ItemNo(1), kind };
-    let key = key_of(&item, text, Marks::ONE, Capitals::DoNotMatter)?;
+    let key = key_of(
+        &item,
+        text,
+        Marks::ONE,
+        Typing {
+            sign: Some(qti::number::DecimalSign::Point),
+            is_case_sensitive: false,
+            folding: CaseFolding::Unicode,
+        },
+    )?;
     assert!(key.fits(&item), "{text}");
     Ok(key)
 }
@@ -46,17 +55,17 @@ fn each_kind_of_item_has_its_form_of_a_key() {
         (
             KindOf::Text { chars_max: 9 },
             "a=b|c*=50%",
-            r#"{"texts":{"accepted":[{"text":"a=b","share":"100"},{"text":"c*","share":"50"}],"is_case_sensitive":false}}"#,
+            r#"{"texts":{"accepted":[{"text":"a=b","share":"100"},{"text":"c*","share":"50"}],"is_case_sensitive":false,"folding":"unicode"}}"#,
         ),
         (
             KindOf::Text { chars_max: 9 },
             "CP=100%",
-            r#"{"texts":{"accepted":[{"text":"CP=100%","share":"100"}],"is_case_sensitive":false}}"#,
+            r#"{"texts":{"accepted":[{"text":"CP=100%","share":"100"}],"is_case_sensitive":false,"folding":"unicode"}}"#,
         ),
         (
             KindOf::Text { chars_max: 9 },
             "a*b",
-            r#"{"texts":{"accepted":[{"text":"a\\*b","share":"100"}],"is_case_sensitive":false}}"#,
+            r#"{"texts":{"accepted":[{"text":"a\\*b","share":"100"}],"is_case_sensitive":false,"folding":"unicode"}}"#,
         ),
         (KindOf::Number, "2½", r#"{"number":{"from":"2.5","to":"2.5"}}"#),
         (KindOf::Choices { options: 4 }, "A, C", r#"{"choices":[1,3]}"#),

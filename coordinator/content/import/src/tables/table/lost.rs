@@ -59,8 +59,11 @@ const LEGACY_PIECES: [&str; 14] = [
 
 /// Refuses a cell whose text was lost to question marks or decoded with the wrong encoding.
 pub(super) fn check(text: &str) -> Result<(), Problem> {
-    if !text.contains(['?', 'à', 'Â', 'Ã', 'â', 'Ø', 'Ù', 'Û']) {
+    if text.is_ascii() && !text.contains('?') {
         return Ok(());
+    }
+    if text.contains(char::REPLACEMENT_CHARACTER) {
+        return Err(Problem::Undecoded);
     }
     let marks = text.chars().filter(|letter| *letter == '?').count();
     let is_all_marks = text
@@ -69,10 +72,40 @@ pub(super) fn check(text: &str) -> Result<(), Problem> {
     if marks >= QUESTION_MARKS_MIN && is_all_marks {
         return Err(Problem::LostText);
     }
-    if WRONG_LETTERS.iter().any(|letters| text.contains(letters)) || has_wrong_signs(text) {
+    check_letters(text)
+}
+
+/// Refuses a text that was UTF-8 and has been decoded as Windows-1252.
+pub(crate) fn check_letters(text: &str) -> Result<(), Problem> {
+    if text.contains(['à', 'Â', 'Ã', 'â', 'Ø', 'Ù', 'Û'])
+        && (WRONG_LETTERS.iter().any(|letters| text.contains(letters)) || has_wrong_signs(text))
+    {
         return Err(Problem::WrongLetters);
     }
     Ok(())
+}
+
+/// Returns whether a question mark stands where no question ends, as in `2?r`, `?ABC` or `x ? 5`.
+pub(crate) fn has_lost_sign(text: &str) -> bool {
+    text.match_indices('?').any(|(place, _)| {
+        let (before, after) = (&text[..place], &text[place + 1..]);
+        let word = before
+            .rsplit(|sign: char| !sign.is_alphabetic())
+            .next()
+            .unwrap_or_default();
+        let is_term = |word: Option<&str>| {
+            word.is_some_and(|word| word.parse::<f64>().is_ok() || matches!(word.as_bytes(), [b'a'..=b'z']))
+        };
+        match after.chars().next() {
+            Some(' ') => {
+                let mut words = before.split(' ').rev();
+                words.next() == Some("") && is_term(words.next()) && is_term(after.split_whitespace().next())
+            }
+            // `Why?Explain` only lacks a space, and `a.php?id=1` is an address.
+            Some(next) => next.is_alphanumeric() && word.chars().count() < 2,
+            None => false,
+        }
+    })
 }
 
 /// Returns whether single UTF-8 symbols were decoded as Windows-1252: `â€™` for `’`, `Â°` for `°`, `Ã©` for `é`.
@@ -135,25 +168,29 @@ pub(crate) fn is_shortened_number(text: &str) -> bool {
     !digits.is_empty() && matches!(power.len(), 2 | 3) && is_number(digits) && is_number(power)
 }
 
-/// If `text` is a date such as `01-Feb`, which Excel makes of `1/2` or `2-1`, returns its day.
+/// If `text` is a date that spreadsheets make of `1/2` or `2-1`, returns its day. That is `01-Feb`, `01. Mrz` or `1-mars`
+/// in Excel, by the computer's language, and `01/02/26` in LibreOffice.
 pub(crate) fn accidental_date(text: &str) -> Option<u8> {
-    const MONTHS: [&str; 12] = [
-        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
-    ];
-    let (day, month) = text.split_once('-')?;
-    let is_date = (1..=2).contains(&day.len()) && MONTHS.contains(&month);
-    day.parse().ok().filter(|_| is_date)
-}
-
-/// Like [`accidental_date`], but for LibreOffice's form `01/02/26`. Which part is the day depends on the computer, so
-/// the greater of the first two is returned. Do not use it where a real value, such as a roll number, might look like
-/// this.
-pub(crate) fn accidental_short_date(text: &str) -> Option<u8> {
-    let parts: Vec<u8> = text
-        .split('/')
-        .map(|part| part.parse().ok())
-        .collect::<Option<_>>()?;
-    let [one, other, _] = parts[..] else { return None };
-    let is_date = text.len() == 8 && one.min(other) >= 1 && one.min(other) <= 12 && one.max(other) <= 31;
-    is_date.then_some(one.max(other))
+    const MONTHS: &str = "jan feb mar apr may jun jul aug sep oct nov dec mrz mär mai okt dez ene abr ago sept dic fev set out \
+        janv févr mars avr juin juil août déc gen mag giu lug ott mrt mei agu des";
+    let is_month = |name: &str| {
+        MONTHS
+            .split(' ')
+            .any(|month| month == name.trim_end_matches('.').to_lowercase())
+    };
+    let (day, rest) = text.split_once(['-', '.', '/'])?;
+    // People write `1. Mai` themselves, but not with a zero.
+    let month = rest.strip_prefix(' ').filter(|_| day.len() == 2).unwrap_or(rest);
+    if is_month(day) {
+        // A fraction that is no day and month, such as 1/32, becomes a month and a year.
+        return (rest.len() == 2 && rest.parse::<u8>().is_ok_and(|year| year > 31)).then_some(1);
+    }
+    let day: u8 = day.parse().ok().filter(|_| day.len() <= 2)?;
+    match rest.split_once('/') {
+        Some((other, year)) if text.len() == 8 && year.len() == 2 => {
+            let other: u8 = other.parse().ok().filter(|_| year.parse::<u8>().is_ok())?;
+            ((1..=12).contains(&day.min(other)) && day.max(other) <= 31).then_some(day.max(other))
+        }
+        _ => is_month(month).then_some(day),
+    }
 }

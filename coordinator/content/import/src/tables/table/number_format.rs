@@ -1,14 +1,9 @@
 //! Renders a number as a spreadsheet shows it, from its number format code (ECMA-376 part 1, 18.8.31). People mean what
-//! they see in a cell: `20%`, `007`, `1/2`, `₹ 1,250`, `15-08-1947`. An unsupported code is refused, never guessed.
-
-mod date;
-mod digits;
-mod fraction;
-mod pieces;
+//! they see in a cell: `20%`, `007`, `1/2`, `₹ 1,250`, `15-08-1947`. The crate `ssfmt` does the work.
 
 use rust_decimal::Decimal;
+use ssfmt::{DateSystem, FormatOptions};
 
-use self::pieces::{Piece, pieces};
 use crate::fault::Problem;
 
 /// Why a number cannot be rendered as its author saw it.
@@ -41,84 +36,67 @@ impl From<NotShown> for Problem {
 /// From this magnitude on, spreadsheets have lost digits.
 const TOO_LONG: f64 = 1e15;
 
-/// Renders a number that is not a date. `General` is the code of cells without a format.
-pub(crate) fn number(value: f64, code: &str) -> Result<String, NotShown> {
+/// What a format code has if its digits are grouped as in India, which `ssfmt` does not know.
+const INDIAN: [&str; 4] = ["[$₹", "-4009]", "-439]", "-44E]"];
+
+/// Rounds to 15 significant digits as spreadsheets do, so that 3 * 1.1 is 3.3.
+pub(crate) fn exact(value: f64) -> Result<Decimal, NotShown> {
     if value.abs() >= TOO_LONG {
         return Err(NotShown::TooLong);
     }
-    // Round to 15 significant digits as spreadsheets do, so that 3 * 1.1 is 3.3.
-    let exact = format!("{value:.14e}");
-    let exact = Decimal::from_scientific(&exact).unwrap_or_default().normalize();
-    if code == "General" {
-        return Ok(exact.to_string());
+    let exact = Decimal::from_scientific(&format!("{value:.14e}"));
+    exact
+        .map(|exact| exact.normalize())
+        .map_err(|_| NotShown::Format("General".to_owned()))
+}
+
+/// Renders a number that is not a date. `General`, the code of cells without a format, shows all digits.
+pub(crate) fn number(value: Decimal, code: &str) -> Result<String, NotShown> {
+    if matches!(code, "General" | "@") {
+        return Ok(value.to_string());
     }
-    let sections = pieces(code).ok_or_else(|| NotShown::Format(code.to_owned()))?;
-    let (section, is_signed) = section_of(&sections, exact);
-    let value = if is_signed { exact } else { exact.abs() };
-    let shown = shown(value, section).ok_or_else(|| NotShown::Format(code.to_owned()))?;
-    Ok(shown.trim().to_owned())
+    let code = match value.abs().trunc().to_string().len() {
+        digits @ 6.. if INDIAN.iter().any(|sign| code.contains(sign)) => {
+            code.replace("#,##0", &format!("{}##0", r"##\,".repeat(digits / 2 - 1)))
+        }
+        _ => code.to_owned(),
+    };
+    let value = value.to_string().parse().unwrap_or_default();
+    rendered(value, &code, &FormatOptions::default())
 }
 
 /// Renders a date, a time or a duration.
 pub(crate) fn date(value: &calamine::ExcelDateTime, code: &str, id: Option<u32>) -> Result<String, NotShown> {
     // Formats 14 and 22, and codes with `[$-F`, follow the computer's regional settings.
-    let is_of_the_computer = matches!(id, Some(14 | 22)) || code.contains("[$-F");
-    if is_of_the_computer {
+    if matches!(id, Some(14 | 22)) || code.contains("[$-F") {
         return Err(NotShown::OfTheComputer);
     }
-    let shown = date::shown(value, code).ok_or_else(|| NotShown::Format(code.to_owned()))?;
-    if date::is_accidental(value, code) {
+    let in_1900 = calamine::ExcelDateTime::new(value.as_f64(), calamine::ExcelDateTimeType::DateTime, false);
+    let (parts, mut options) = (value.to_ymd_hms_milli(), FormatOptions::default());
+    if parts != in_1900.to_ymd_hms_milli() {
+        options.date_system = DateSystem::Date1904;
+    }
+    let shown = rendered(value.as_f64(), code, &options)?;
+    if is_short_date(code) && parts.2 <= 12 {
         return Err(NotShown::Instead(shown));
     }
     Ok(shown)
 }
 
-/// One of the up to four `;`-separated sections of a format code.
-#[derive(Default)]
-struct Section {
-    /// The operator and bound of a condition such as `[<100]`, which selects the numbers that the section applies to.
-    condition: Option<(String, Decimal)>,
-    pieces: Vec<Piece>,
+fn rendered(value: f64, code: &str, options: &FormatOptions) -> Result<String, NotShown> {
+    let format = ssfmt::NumberFormat::parse(code).ok();
+    let shown = format.and_then(|format| format.try_format(value, options).ok());
+    let shown = shown.ok_or_else(|| NotShown::Format(code.to_owned()))?;
+    Ok(shown.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
-/// Returns the section that applies to `value`, and whether the number keeps its sign in it.
-fn section_of(sections: &[Section], value: Decimal) -> (&[Piece], bool) {
-    let fits = |section: &Section| match &section.condition {
-        Some((sign, bound)) => match sign.as_str() {
-            "<" => value < *bound,
-            "<=" => value <= *bound,
-            ">" => value > *bound,
-            ">=" => value >= *bound,
-            "<>" => value != *bound,
-            _ => value == *bound,
-        },
-        None => true,
-    };
-    if sections.iter().any(|section| section.condition.is_some()) {
-        let found = sections.iter().find(|section| fits(section));
-        return (found.map_or(&[], |section| &section.pieces), true);
-    }
-    let place = match sections.len() {
-        2.. if value.is_sign_negative() && !value.is_zero() => 1,
-        3.. if value.is_zero() => 2,
-        _ => 0,
-    };
-    (&sections[place].pieces, place == 0)
-}
-
-fn shown(value: Decimal, pieces: &[Piece]) -> Option<String> {
-    if pieces.iter().any(|piece| matches!(piece, Piece::General)) {
-        let text = |piece: &Piece| match piece {
-            Piece::General => Some(value.to_string()),
-            Piece::Text(text) => Some(text.clone()),
-            _ => None,
-        };
-        return pieces.iter().map(text).collect();
-    }
-    if pieces.iter().any(|piece| matches!(piece, Piece::Slash)) {
-        return fraction::shown(value, pieces);
-    }
-    digits::shown(value, pieces)
+/// Returns whether LibreOffice gives this format to a cell in which it has taken `3/4` for a date.
+fn is_short_date(code: &str) -> bool {
+    let code = code.split_once(']').map_or(code, |(_, code)| code);
+    matches!(
+        code.replace('\\', "").to_ascii_lowercase().as_str(),
+        "mm/dd/yy" | "dd/mm/yy" | "m/d/yy" | "d/m/yy" | "m/d/yyyy" | "dd-mm-yy" | "dd.mm.yy"
+    )
 }
 
 #[cfg(test)]

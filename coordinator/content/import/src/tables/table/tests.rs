@@ -29,8 +29,8 @@ fn each_row_knows_the_line_it_begins_on() {
 }
 
 #[test]
-fn a_row_that_is_not_utf8_or_holds_control_characters_is_named() {
-    let table = read(b"a,b\n\xff,c\nd,e\x07f\n", 100).unwrap();
+fn a_row_that_cannot_be_decoded_or_holds_control_characters_is_named() {
+    let table = read(b"\xef\xbb\xbfa,b\n\xff,c\nd,e\x07f\n", 100).unwrap();
     let mut errors = ImportErrors::default();
     let good = table
         .rows
@@ -39,7 +39,7 @@ fn a_row_that_is_not_utf8_or_holds_control_characters_is_named() {
     assert_eq!(good.count(), 1);
     let errors = errors.to_string();
     assert!(
-        errors.contains("line 2, column x: the text is not UTF-8"),
+        errors.contains("line 2, column x: has bytes that are no letters"),
         "{errors}"
     );
     assert!(
@@ -58,8 +58,8 @@ fn a_row_that_is_not_utf8_or_holds_control_characters_is_named() {
 #[test]
 fn a_row_that_could_not_be_read_is_not_skipped_in_favour_of_the_next_as_the_first() {
     let first = |bytes: &[u8]| read_text(bytes, 9, &|_| false).unwrap().first().map(|_| ());
-    assert!(first(b"\xff\na,b\n").is_err());
-    assert!(first(b"a,b\n\xff\n").is_ok());
+    assert!(first(b"\x07\na,b\n").is_err());
+    assert!(first(b"a,b\n\x07\n").is_ok());
     let wide = [",".repeat(ROW_CELLS_MAX).as_bytes(), b"\na,b\n"].concat();
     let errors = first(&wide).unwrap_err();
     assert!(
@@ -70,7 +70,6 @@ fn a_row_that_could_not_be_read_is_not_skipped_in_favour_of_the_next_as_the_firs
 
 #[test]
 fn files_that_no_row_of_can_be_trusted_are_refused_whole() {
-    assert!(read(b"\xff\xfea\0b", 9).is_err_and(|errors| errors.to_string().contains("UTF-16")));
     assert!(read(b"\n\n", 9).is_err_and(|errors| errors.to_string().contains("empty")));
     assert!(read(b"a\nb\nc\n", 2).is_err_and(|errors| errors.to_string().contains("at most 1 rows")));
     assert!(read(&vec![b'a'; IMPORT_BYTES_MAX + 1], 9).is_err());
@@ -136,11 +135,14 @@ fn text_that_was_lost_is_told_from_text_that_is_meant() {
             "15/08/1947",
             "1/2"
         ]
-        .map(accidental_short_date),
+        .map(accidental_date),
         [Some(4), Some(15), None, None, None, None]
     );
     // Roll numbers look so too.
-    assert_eq!(["01-Feb", "05/12/34"].map(accidental_date), [Some(1), None]);
+    assert_eq!(
+        ["01-Feb", "01. Mrz", "3-abr", "1. Mai", "Jan-32", "Jan-25"].map(accidental_date),
+        [Some(1), Some(1), Some(3), None, Some(1), None]
+    );
     let lost = ["Dr. ??? Patil", "Jos?", "Ramesh ?", "Asha Patil"].map(has_lost_letters);
     assert_eq!(lost, [true, true, false, false]);
 }

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use csv::{ByteRecord, ReaderBuilder};
+use qti::number::DecimalSign;
 
 use super::{IMPORT_BYTES_MAX, IsHeader, ROW_CELLS_MAX, Row, TITLE_ROWS_MAX, Table, bounded_text, width};
 use crate::fault::{ImportErrors, Problem};
@@ -31,8 +32,17 @@ fn separator(text: &[u8], is_header: IsHeader<'_>) -> Option<u8> {
 
 pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Result<Table, ImportErrors> {
     let text = decoded(bytes, IMPORT_BYTES_MAX).map_err(|problem| ImportErrors::only(1, &problem))?;
-    let mut table = Table::default();
-    for row in rows(&text, is_header)? {
+    let rows = rows(&text, is_header)?;
+    let mut table = Table {
+        decimal_sign: match rows.separator {
+            b',' => Some(DecimalSign::Point),
+            b';' => Some(DecimalSign::Comma),
+            _ => None,
+        },
+        may_have_lost_signs: bytes.is_ascii() || !bytes.contains(&0) && str::from_utf8(bytes).is_err(),
+        ..Table::default()
+    };
+    for row in rows {
         match row {
             Ok(row) => table.keep(Some(row)),
             Err((line, problem)) => table.errors.add(line, "", &problem),
@@ -55,36 +65,23 @@ pub(super) fn rows<'a>(text: &'a [u8], is_header: IsHeader<'_>) -> Result<Rows<'
     Ok(Rows::new(text, separator, lines_before))
 }
 
-/// Converts UTF-16 to UTF-8, and strips a byte order mark. Other bytes are returned unchanged, and validated later cell
-/// by cell.
+/// Decodes a file of at most `max` bytes. The result is UTF-8.
 pub(crate) fn decoded(bytes: &[u8], max: usize) -> Result<Cow<'_, [u8]>, Problem> {
     if bytes.len() > max {
-        return Err(Problem::FileTooLarge {
-            bytes: bytes.len(),
-            max,
-        });
+        let bytes = bytes.len();
+        return Err(Problem::FileTooLarge { bytes, max });
     }
-    let from_units = |of_bytes: fn([u8; 2]) -> u16| {
-        let (pairs, rest) = bytes[2..].as_chunks::<2>();
-        let text: Result<String, _> = char::decode_utf16(pairs.iter().copied().map(of_bytes)).collect();
-        let text = text.ok().filter(|_| rest.is_empty()).ok_or(Problem::Utf16)?;
-        Ok(Cow::Owned(text.into_bytes()))
-    };
-    match bytes {
-        [0xff, 0xfe, ..] => from_units(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => from_units(u16::from_be_bytes),
-        _ => Ok(Cow::Borrowed(
-            bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes),
-        )),
-    }
+    Ok(match qti::text::decode(bytes) {
+        Cow::Borrowed(text) => text.as_bytes().into(),
+        Cow::Owned(text) => text.into_bytes().into(),
+    })
 }
 
 /// Parses an optional first line such as `sep=;`. Returns its separator, the text after it, and the number of lines
 /// consumed.
 fn separator_line(text: &[u8]) -> (Option<u8>, &[u8], u64) {
     let end = text.iter().position(|byte| *byte == b'\n').unwrap_or(text.len());
-    let line = text[..end].strip_suffix(b"\r").unwrap_or(&text[..end]);
-    match line.split_last() {
+    match text[..end].split_last() {
         Some((separator, start)) if start.eq_ignore_ascii_case(b"sep=") && SEPARATORS.contains(separator) => {
             (Some(*separator), text.get(end + 1..).unwrap_or_default(), 1)
         }
@@ -181,8 +178,7 @@ fn blank_lines(text: &[u8], from: u64) -> u64 {
     let rest = usize::try_from(from).ok().and_then(|from| text.get(from..));
     rest.unwrap_or_default()
         .iter()
-        .take_while(|byte| matches!(byte, b'\r' | b'\n'))
-        .filter(|byte| **byte == b'\n')
+        .take_while(|byte| **byte == b'\n')
         .count() as u64
 }
 
@@ -197,8 +193,7 @@ fn row(record: &ByteRecord, line: u64) -> Result<Row, (u64, Problem)> {
         ..Row::default()
     };
     for (place, bytes) in record.iter().enumerate() {
-        let text = std::str::from_utf8(bytes).map_err(|_| Problem::NotUtf8);
-        let cell = text.and_then(bounded_text).unwrap_or_else(|problem| {
+        let cell = bounded_text(&String::from_utf8_lossy(bytes)).unwrap_or_else(|problem| {
             row.faults.push((place, problem));
             String::new()
         });

@@ -23,6 +23,9 @@ pub(super) const WORKBOOK: &str = "xl/workbook.xml";
 const WORD: &str = "word/document.xml";
 const OPEN_DOCUMENT: &str = "META-INF/manifest.xml";
 
+/// The most decimal places that people type.
+const TYPED_PLACES_MAX: u32 = 8;
+
 /// The highest row index that a sheet may use. Blank rows count, because nobody creates that many on purpose.
 const ROW_MAX: u32 = 1_000_000;
 
@@ -293,6 +296,10 @@ impl Row {
             return;
         }
         self.cells.resize(self.cells.len().max(column + 1), String::new());
+        let rounded = shown
+            .typed
+            .map(|value| Problem::Rounded(shown.text.clone(), value.to_string()));
+        self.faults.extend(rounded.map(|problem| (column, problem)));
         self.cells[column] = shown.text;
         self.formatted.extend(shown.html.map(|html| (column, html)));
         self.numbers.extend(shown.number.map(|number| (column, number)));
@@ -305,8 +312,10 @@ struct Shown {
     text: String,
     /// The cell's HTML, if it has formatting within its text.
     html: Option<String>,
-    /// The plain number, if its format only groups digits, rounds or adds zeros.
+    /// The number's value, if its format only groups digits, rounds or adds zeros.
     number: Option<String>,
+    /// The number that somebody typed, if the format rounds it.
+    typed: Option<Decimal>,
 }
 
 fn shown(value: &DataRef<'_>, style: Option<&Style>) -> Result<Shown, Problem> {
@@ -341,20 +350,28 @@ fn shown(value: &DataRef<'_>, style: Option<&Style>) -> Result<Shown, Problem> {
 }
 
 fn number(value: f64, code: &str) -> Result<Shown, Problem> {
-    let text = number_format::number(value, code)?;
+    let exact = number_format::exact(value)?;
+    let text = number_format::number(exact, code)?;
     let is_plain = |letter: char| letter.is_ascii_digit() || matches!(letter, ',' | '.' | '-');
-    let is_number = code != "General" && text.chars().all(is_plain);
-    // Parse the displayed digits, because the author does not see, and so does not mean, the digits that the format
-    // hides.
-    let number = is_number
-        .then(|| text.replace(',', "").parse::<Decimal>().ok())
-        .flatten();
-    let number = number.map(|number| number.normalize().to_string());
+    let needs_value = text.chars().all(is_plain) && (code != "General" || exact.scale() > 0);
+    // A number with more places was computed, and its author means what she sees.
+    let is_typed = exact.scale() <= TYPED_PLACES_MAX;
     Ok(Shown {
+        number: needs_value.then(|| exact.to_string()),
+        typed: (is_typed && is_rounded(exact, &text)).then_some(exact),
         text,
         html: None,
-        number,
     })
+}
+
+/// Returns whether `shown`, such as `₹ 13` or `13%`, lacks decimal places that `value` has.
+fn is_rounded(value: Decimal, shown: &str) -> bool {
+    let digits = shown
+        .trim_matches(|sign: char| !sign.is_ascii_digit())
+        .replace(',', "");
+    let value = value.abs() * Decimal::from(if shown.contains('%') { 100 } else { 1 });
+    let is_near = |shown: Decimal| shown != value && (shown - value).abs() < Decimal::new(1, shown.scale());
+    digits.parse().is_ok_and(is_near)
 }
 
 fn text_of(text: &str, style: Option<&Style>) -> Result<Shown, Problem> {
@@ -371,7 +388,7 @@ fn text_of(text: &str, style: Option<&Style>) -> Result<Shown, Problem> {
     Ok(Shown {
         text: bounded_text(&read.text)?,
         html: read.html,
-        number: None,
+        ..Shown::default()
     })
 }
 

@@ -1,5 +1,5 @@
 //! The words by which [`super`] recognises texts that depend on the order of options or questions, in the state's nine
-//! exam languages. No native speaker has checked those in Urdu, Sindhi, Bengali, Gujarati, Kannada and Telugu.
+//! exam languages and some others. No native speaker has checked any but those in English, Hindi and Marathi.
 
 use std::sync::LazyLock;
 
@@ -56,6 +56,11 @@ pub(super) static POINTING: LazyLock<Phrases> = LazyLock::new(|| {
         "ઉપર*|આમાંથી|પૈકી*|આપેલ*|વિકલ્પ*|તમામ|બધા*|બધી|બધું|બંને|બન્ને|કોઈ*|એકપણ|એક પણ",
         "ಮೇಲಿನ*|ಇವು*|ಇವೆಲ್ಲ*|ಇವೆರಡ*|ಎಲ್ಲ*|ಎರಡೂ|ಮೂರೂ|ಯಾವುದೂ",
         "పై|పైవ*|పైన*|వీటి*|ఇవన్న*|ఇవేవ*|అన్నీ|అన్ని*|రెండూ|మూడూ|ఏదీ*|ఏవీ*",
+        "மேற்கூறிய*|மேற்கண்ட*|மேலே*|இவை*|அனைத்தும்|இரண்டும்|எதுவுமில்லை|ਉਪਰੋਕਤ|ਉੱਪਰ*|ਸਾਰੇ|ਸਾਰੀਆਂ|ਦੋਵੇਂ|ਕੋਈ",
+        "anteriores|acima|arriba|todas|todos|ninguna|ninguno|nenhuma|nenhum|ambas|ambos|opciones|alternativas",
+        "oben|obige*|genannten|alle|alles|keine|keiner|keines|keins|beide|beides|davon|antworten",
+        "dessus|précédentes|toutes|tous|aucune|aucun|les deux|réponses|precedenti|tutte|tutti|nessuna|nessuno|entrambe",
+        "di atas|semua*|keduanya|hepsi|hiçbiri|yukarıdaki*|bovenstaande",
     ])
 });
 

@@ -19,6 +19,7 @@ use crate::{
         Passage, Passages,
     },
     fault::excerpt,
+    text::{numbers, typed_keys},
 };
 
 /// The document of one language.
@@ -241,6 +242,10 @@ impl Row<'_> {
                 "candidates must type `{text}`; write the sign | between several texts that are accepted"
             ));
         }
+        if let (Answer::Number(_), Some(split)) = (key, &question.split) {
+            let mut written = question.keys.iter().chain(&self.keys).flatten();
+            warnings.extend(written.find_map(|text| numbers::remark(text, Some(split.sign))));
+        }
         warnings.extend(self.doubt_about_reason(question, key));
         let written = |member: &Member<'_>| member.question.key(options).ok().flatten();
         let is_agreed = || {
@@ -355,11 +360,13 @@ impl Row<'_> {
 fn interaction(key: Answer, choices: Vec<Passages>) -> Interaction {
     match key {
         Answer::Text(texts) => {
-            let accepted = texts.split('|').map(|text| AcceptedText {
-                text: Passage::of_cell(text.trim().to_owned()),
-                fraction: Fraction::ALL,
-                feedback: None,
-            });
+            let accepted = typed_keys::alternatives(&texts)
+                .into_iter()
+                .map(|text| AcceptedText {
+                    text: Passage::of_cell(typed_keys::literal(text)),
+                    fraction: Fraction::ALL,
+                    feedback: None,
+                });
             Interaction::ShortText {
                 accepted: accepted.collect(),
                 is_case_sensitive: false,

@@ -8,7 +8,9 @@ use crate::{
         blocks::{Block, Line, quoted, text_of},
         decisions::Role,
         document::{
+            labels::Label,
             note::Note,
+            options::Choice,
             question::{Question, Stimulus},
             words::{self, after_word},
         },
@@ -83,6 +85,13 @@ impl Reader<'_> {
         if matches!(self.state, State::Passage | State::BelowHeading) && !self.pending.is_empty() {
             let blocks = std::mem::take(&mut self.pending);
             self.source.set(&blocks, Role::Passage);
+            if let Some(options) = lost_options(&blocks, question) {
+                self.source.set(options, Role::Unclear);
+                question.refuse(format!(
+                    "{} above it may be an option of a question that has no number; number that question, or say in the console that the lines go on the passage",
+                    quoted(&options[..1])
+                ));
+            }
             match &self.range {
                 Some(range) if *range.start() != question.number => {
                     question.refuse(format!("the passage above it is for questions {} to {}; correct these numbers, or move the passage", range.start(), range.end()));
@@ -115,4 +124,28 @@ impl Reader<'_> {
             self.passage = None;
         }
     }
+}
+
+/// Returns the last lines of a passage, if they are labelled exactly like the first options of the question below it.
+fn lost_options<'a>(passage: &'a [Block], question: &Question) -> Option<&'a [Block]> {
+    let options = &question.split.as_ref()?.options;
+    let is_like = |block: &Block, option: &Choice| {
+        let own = block
+            .as_line()
+            .filter(|line| line.said.is_none())
+            .and_then(|line| Label::at(&line.text));
+        own.zip(Label::at(&option.label.text))
+            .is_some_and(|(own, other)| {
+                own.name == other.name && own.is_like(other) && own.name.number().is_none()
+            })
+    };
+    let lines = &passage[passage
+        .iter()
+        .rposition(|block| options.first().is_some_and(|first| is_like(block, first)))?..];
+    (lines.len() > 1
+        && lines
+            .iter()
+            .zip(options)
+            .all(|(block, option)| is_like(block, option)))
+    .then_some(lines)
 }

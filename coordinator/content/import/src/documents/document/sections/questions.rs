@@ -163,6 +163,10 @@ impl Reader<'_> {
         } else {
             options::split(body.clone())
         };
+        let split = split.map(|split| Split {
+            sign: self.sign,
+            ..split
+        });
         let mut question = Question::new(match (split, loss) {
             (Ok(split), Some(loss)) if split.options.is_empty() => Err(loss.to_string()),
             (split, loss) => split.map_err(|why| loss.map_or(why, |loss| loss.to_string())),

@@ -18,6 +18,7 @@ use crate::{
     markup::raw_text::{Topic, check_characters},
     question::limits::PICTURES_BYTES_MAX,
     sanitise::{of_plain, plain_of},
+    text::spaces,
 };
 
 /// A text in every language. `text` is the plain version. `body` is the formatted version, and is empty if no language
@@ -165,7 +166,7 @@ impl<'a> Writer<'a> {
 
     fn one(&mut self, part: &str, passage: &Passage) -> Result<(String, Option<Vec<Node>>), Undeliverable> {
         let fragment = match passage.shown() {
-            Shown::Plain(text) => return Ok((text.trim().to_owned(), None)),
+            Shown::Plain(text) => return Ok((spaces::trimmed(text).to_owned(), None)),
             Shown::Unrendered => return Err(Undeliverable::Markdown(part.to_owned())),
             Shown::Html(fragment) => fragment,
         };

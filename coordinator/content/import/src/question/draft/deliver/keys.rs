@@ -8,7 +8,7 @@ use protocol::{
     ids::OptionId,
     paper::{Choice, Text},
 };
-use qti::marks::Marks;
+use qti::{marks::Marks, typed::CaseFolding};
 use rust_decimal::Decimal;
 
 use super::Undeliverable;
@@ -121,7 +121,11 @@ fn earns_full_marks(fraction: Fraction) -> bool {
     Share::is_nearly_all(fraction.percent())
 }
 
-pub(super) fn of_texts(accepted: &[AcceptedText], is_case_sensitive: bool) -> Result<Key, Undeliverable> {
+pub(super) fn of_texts(
+    accepted: &[AcceptedText],
+    is_case_sensitive: bool,
+    stem: &Passages,
+) -> Result<Key, Undeliverable> {
     if !accepted.iter().any(|text| earns_full_marks(text.fraction)) {
         return Err(Undeliverable::NoKey);
     }
@@ -143,6 +147,7 @@ pub(super) fn of_texts(accepted: &[AcceptedText], is_case_sensitive: bool) -> Re
     Ok(Key::Texts(TextsKey {
         accepted: texts.collect::<Result<_, Undeliverable>>()?,
         is_case_sensitive,
+        folding: CaseFolding::of_language(stem.keys().next().map_or("", String::as_str)),
     }))
 }
 
@@ -159,6 +164,10 @@ pub(crate) fn true_and_false(stem: &Passages) -> Result<Vec<Choice>, Undeliverab
             "gu" => ("સાચું", "ખોટું"),
             "kn" => ("ಸರಿ", "ತಪ್ಪು"),
             "te" => ("ఒప్పు", "తప్పు"),
+            "de" => ("Wahr", "Falsch"),
+            "es" => ("Verdadero", "Falso"),
+            "fr" => ("Vrai", "Faux"),
+            "pt" => ("Verdadeiro", "Falso"),
             other => return Err(Undeliverable::Language(other.to_owned())),
         };
         yes.insert(language.clone(), right.to_owned());

@@ -51,8 +51,8 @@ fn true_and_false_are_two_options_in_the_stems_language() {
     assert!(matches!(key.key, Key::Choice(OptionId(2))));
     let mut other = draft("x {T}");
     let stem = other.stem["en"].clone();
-    other.stem = Passages::from([("fr".to_owned(), stem)]);
-    assert!(item_of(&other, ItemNo(1)).is_err_and(|why| why.to_string().contains("`fr`")));
+    other.stem = Passages::from([("sw".to_owned(), stem)]);
+    assert!(item_of(&other, ItemNo(1)).is_err_and(|why| why.to_string().contains("`sw`")));
 }
 
 #[test]

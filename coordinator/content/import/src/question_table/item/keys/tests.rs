@@ -63,7 +63,7 @@ fn one_key_that_can_only_be_a_text_makes_all_keys_texts() {
     assert_eq!(keys(NUMBERED, &rows).unwrap(), ["Mula", "2"]);
     let two_languages = keys(
         "stem,a,b,stem_mr,a_mr,b_mr,key",
-        &["Tapi,Mula,कोणती?,तापी,मुळा,मुळा"],
+        &["Tapi,Mula,कोणती ०?,तापी,मुळा,मुळा"],
     );
     assert_eq!(two_languages.unwrap(), ["Mula"]);
 }

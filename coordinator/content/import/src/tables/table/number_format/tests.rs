@@ -3,6 +3,10 @@ use proptest::prelude::*;
 
 use super::*;
 
+fn number(value: f64, code: &str) -> Result<String, NotShown> {
+    super::number(exact(value)?, code)
+}
+
 #[test]
 fn numbers_are_told_as_their_format_shows_them() {
     for (value, code, shown) in [
@@ -33,6 +37,7 @@ fn numbers_are_told_as_their_format_shows_them() {
             "[>=10000000]##\\,##\\,##\\,##0;[>=100000]##\\,##\\,##0;##,##0",
             "12,50,000",
         ),
+        (1_250_000.0, "[$₹-4009] #,##0", "₹ 12,50,000"),
         (1250.0, "\"Rs \"#,##0", "Rs 1,250"),
         (-5.0, "0;(0)", "(5)"),
         (-5.0, "0.0", "-5.0"),
@@ -55,8 +60,8 @@ fn numbers_are_told_as_their_format_shows_them() {
 #[test]
 fn what_cannot_be_told_is_refused_by_name() {
     assert_eq!(number(2_026_016_401_234_560.0, "0"), Err(NotShown::TooLong));
-    let told = number(1.0, "##0.0E+0").unwrap_err().to_string();
-    assert!(told.contains("`##0.0E+0`"), "{told}");
+    let told = number(1.0, "0 [").unwrap_err().to_string();
+    assert!(told.contains("`0 [`"), "{told}");
     let value = ExcelDateTime::new(17_394.0, ExcelDateTimeType::DateTime, false);
     assert_eq!(date(&value, "mm-dd-yy", Some(14)), Err(NotShown::OfTheComputer));
     // The third of April 2026, where somebody typed 3/4 or 4/3.

@@ -1,0 +1,235 @@
+//! Files whose numbers, signs, spaces or orders have one reading, and files in which they have two.
+
+use papers::{answer_key::words, scoring::score_answers};
+use protocol::{ids::ItemNo, response::Response};
+
+use crate::{
+    KeepOrder,
+    csv::Imported,
+    format::Format,
+    key_correction::{correct_paper, correct_sealed},
+    paper::{Source, read},
+    report::report,
+};
+
+fn import(format: Format, language: &str, bytes: impl AsRef<[u8]>) -> Result<Imported, String> {
+    let (bytes, format) = (bytes.as_ref(), Some(format));
+    read(Source {
+        name: "",
+        bytes,
+        format,
+        language,
+        title: "T",
+    })
+    .map_err(|errors| errors.to_string())
+}
+
+/// Describes the first question as `stem [options] = key`, with a dot for each kept space, or returns the errors.
+fn first(format: Format, language: &str, bytes: impl AsRef<[u8]>) -> String {
+    import(format, language, bytes).map_or_else(
+        |errors| format!("refused: {errors}"),
+        |Imported { paper, key, .. }| {
+            let item = &paper.items[0];
+            let options: Vec<&str> = item
+                .kind
+                .options()
+                .iter()
+                .map(|one| one.text[language].as_str())
+                .collect();
+            let key = words(item, &key.items[&item.no], &paper.languages);
+            let fixed = if item.is_fixed { " fixed" } else { "" };
+            format!("{} [{}]{fixed} = {key}", item.stem[language], options.join(" / ")).replace('\u{a0}', "·")
+        },
+    )
+}
+
+#[test]
+fn a_table_is_read_as_it_is_meant_or_refused_with_the_cause() {
+    for (language, file, expected) in [
+        ("en", "kind,key,stem\nnumber,\"0,125\",S", "= 0.125 "),
+        ("en", "kind,key,stem\nnumber,\"1,250\",S", "= 1250 "),
+        ("en", "kind,key,stem\nnumber,\"2,3\",S", "one number or two"),
+        ("en", "kind,key,stem\nnumber,2E-05,S", "= 0.00002 "),
+        ("en", "kind,key,stem\nnumber,1.23457E+11,S", "has shortened"),
+        ("en", "kind;key;stem;marks\nnumber;2,5;S;1,5", "= 2.5 (1.5 marks)"),
+        ("en", "kind;key;stem\nnumber;1,125;S", "can mean 1125 or 1.125"),
+        ("de", "kind;key;stem\nnumber;1,125..2.500;S", "= 1.125 to 2500 "),
+        ("en", "kind,key,stem\ntext,char*,S", "between backticks"),
+        ("en", "kind,key,stem\ntext,`ls | wc`|`A*`,S", r"= ls | wc | A\* "),
+        ("en", "kind,key,stem\ntext,A*|A star,S", "can be a sign"),
+        ("en", "stem,a,b,key\nS,#WERT!,2x,A", "option A is `#WERT!`"),
+        (
+            "en",
+            "stem,a,b,key\nWhich does Excel show?,#NAME?,#REF!,A",
+            "= #NAME? ",
+        ),
+        ("de", "stem;a;b;key\nS;01. Feb;01. Mrz;A", "made a date"),
+        ("en", "stem,a,b,key\nS,25:09:00,05:03,A", "makes of a ratio"),
+        (
+            "en",
+            "stem,a,b,key\nWhen does it leave?,09:05,10:05,A",
+            "= 09:05 ",
+        ),
+        ("en", "stem,a,b,key\nS,2?r,r,A", "may have been lost"),
+        ("en", "\u{feff}stem,a,b,key\nS,2?r,r,A", "= 2?r "),
+        (
+            "en",
+            "stem,a,b,key\n\"if x:\n    y = 1\",\"  *\n ***\",\"*\n***\",A",
+            "if x:\n····y = 1 [··*\n·*** / *\n***]",
+        ),
+        (
+            "es",
+            "stem,a,b,c,key\nS,Marte,Venus,A y B son correctas,C",
+            "[(A) Marte / (B) Venus / (C) A y B son correctas] fixed",
+        ),
+        (
+            "pt",
+            "stem,a,b,c,key\nS,Marte,Sol,Todas as anteriores,C",
+            "] fixed",
+        ),
+        (
+            "en",
+            "Question,Type,Answer\nS,True/False,FALSE",
+            "[True / False] = False ",
+        ),
+        ("en", "Question,Type,A,B,Answer\nS,Theory,x,y,A", "Type"),
+        (
+            "en",
+            "Question,Question Type,Option 1,Option 2,Correct Answer\nS,Fill-in-the-Blank,Lima,A*,",
+            r"= Lima | A\* ",
+        ),
+        ("mr", "प्रश्न,अ,ब,क,उत्तर\nरंग?,लाल,निळा,हिरवा,क", "= हिरवा "),
+    ] {
+        let found = first(Format::Csv, language, file);
+        assert!(found.contains(expected), "{file}: {found}");
+    }
+    let unknown = import(Format::Csv, "sw", "stem,a,b,c,key\nS,x,y,Yote hapo juu,C").unwrap();
+    assert!(unknown.paper.items[0].kind.options()[2].is_fixed);
+}
+
+#[test]
+fn the_signs_of_gift_and_of_documents_are_text_where_they_can_be_nothing_else() {
+    for (format, file, expected) in [
+        (Format::Gift, "S {=C# ~Java}", "[C# / Java]"),
+        (Format::Gift, "S {=Paris#Right ~Rome#No}", "[Paris / Rome]"),
+        (Format::Gift, "S {\n=F = ma\n~F=mv\n}", "[F = ma / F=mv]"),
+        (Format::Gift, "S {\n=a ~b\n~c ~d\n}", "[a / b / c / d]"),
+        (Format::Gift, "S {=cd ~/docs ~ls}", "`~` in `/docs`"),
+        (Format::Gift, "What does <br> do? {=a ~b}", "What does <br> do?"),
+        (
+            Format::Gift,
+            "What prints?\nif x:\n  y()\n{=a ~b}",
+            "if x:\n··y()",
+        ),
+        (
+            Format::Gift,
+            "[html]<b>What</b> is <script> for? {=a ~b}",
+            "is not closed",
+        ),
+        (
+            Format::Aiken,
+            "What prints?\nif x:\n    y()\nA. a\nB. b\nANSWER: A",
+            "if x:\n····y()",
+        ),
+        (Format::Text, "1. It is ____.\nAns: A*", r"= A\* "),
+        (
+            Format::Text,
+            "Directions: Choose.\n(a) He go.\n(b) He goes.\n1. Which?\n(a) x\n(b) y\nAns: b",
+            "has no number",
+        ),
+        (
+            Format::Text,
+            "1. Which?\n(a) x\n(b) y\nAns: a\nExplain the heart. (5 marks)\n3. Why?\n(a) x\n(b) y\nAns: b",
+            "may be a question",
+        ),
+    ] {
+        let found = first(format, "en", file);
+        assert!(found.contains(expected), "{file}: {found}");
+    }
+    let listed = report(Format::Gift, b"S {=fuel*oxygen =air}", "en").findings;
+    assert_eq!(
+        listed[0].problem,
+        "candidates must type `fuel…oxygen` with any text for … or `air`"
+    );
+}
+
+#[test]
+fn no_paper_of_any_kind_depends_on_its_key() {
+    for (kind, options, [one, other]) in [
+        ("choice", "w,x,y,z", ["A", "D"]),
+        ("choices", "w,x,y,z", ["A;B", "B;C;D"]),
+        ("choices", "w,x,y,z", ["A=50%;B=50%", "C=100%"]),
+        ("number", ",,,", ["1", "123456.5..200000"]),
+        ("text", ",,,", ["a", "a much longer answer|another"]),
+        ("order", "w,x,y,z", ["A;B;C;D", "D;B;A;C"]),
+        ("order", "w,x,w,z", ["A;B;C;D", "D;B;A;C"]),
+    ] {
+        let paper = |key| {
+            import(
+                Format::Csv,
+                "en",
+                format!("kind,key,stem,a,b,c,d\n{kind},{key},S,{options}"),
+            )
+            .unwrap()
+            .paper
+        };
+        assert_eq!(paper(one), paper(other), "{kind}");
+    }
+    // Where the file's own order is the key, the paper does not depend on that either.
+    for [one, other] in [
+        ["order,A;B;C,S,x,y,z", "order,A;B;C,S,z,x,y"],
+        ["match,,S,a -> x,b -> y,-> z", "match,,S,a -> z,b -> x,-> y"],
+    ] {
+        let paper = |row| {
+            import(Format::Csv, "en", format!("kind,key,stem,a,b,c\n{row}"))
+                .unwrap()
+                .paper
+        };
+        assert_eq!(paper(one), paper(other));
+    }
+}
+
+#[test]
+fn equal_items_count_in_either_order_and_a_correction_names_the_files_letters() {
+    let mut imported = import(
+        Format::Csv,
+        "en",
+        "kind,key,stem,a,b,c,d\norder,A;B;C;D,S,step,by,step,now",
+    )
+    .unwrap();
+    let right_orders = |paper: &protocol::paper::Paper, key: &papers::AnswerKey| {
+        let options = paper.items[0].kind.options();
+        let all = (0..256_usize).map(|code| [0, 2, 4, 6].map(|shift| &options[(code >> shift) % 4]));
+        let right = all.filter(|order| {
+            let response = Response::Order(order.iter().map(|option| option.id).collect());
+            score_answers(&key.items[&ItemNo(1)], &[Some(response)], None).marks > 0.into()
+        });
+        Vec::from_iter(right.map(|order| order.map(|option| option.text["en"].clone()).join(" ")))
+    };
+    assert_eq!(
+        right_orders(&imported.paper, &imported.key),
+        ["step by step now"; 2]
+    );
+    let (file, paper) = (b"item,key\n1,DABC\n", &imported.paper);
+    for corrected in [
+        correct_paper(&imported.key, paper, file),
+        correct_sealed(&imported.key, &paper.outline(), file),
+    ] {
+        assert_eq!(
+            right_orders(paper, &corrected.unwrap().key),
+            ["now step by step"; 2]
+        );
+    }
+    imported.key = correct_paper(&imported.key, paper, file).unwrap().key;
+    KeepOrder::All.keep(&mut imported);
+    let listed = imported.paper.items[0]
+        .kind
+        .options()
+        .iter()
+        .map(|option| &option.text["en"]);
+    assert!(listed.eq(["step", "by", "step", "now"]) && imported.paper.items[0].is_fixed);
+    assert_eq!(
+        right_orders(&imported.paper, &imported.key),
+        ["now step by step"; 2]
+    );
+}

@@ -225,7 +225,7 @@ impl Inputs {
             .filter(|one| one.publication > self.normalised_anew_after())
     }
 
-    /// Returns the format that the normalisation or the rules need, if that is newer than format 2. A publication gets
+    /// Returns the format that the keys, normalisation or rules need, if that is newer than format 2. A publication gets
     /// the oldest format that will do, so that older portals and verifiers can read it.
     pub fn needed_format(&self) -> Option<u16> {
         let Decisions {
@@ -234,6 +234,9 @@ impl Inputs {
             fixed_by,
             ..
         } = &self.decisions;
+        if self.keys.iter().any(KeyVersion::names_folding) {
+            return Some(5);
+        }
         let mut rules = self.rules.iter().map(|one| &one.rules);
         if self.signed_scale().is_some() || rules.clone().any(|one| !one.scale.is_empty()) {
             return Some(4);

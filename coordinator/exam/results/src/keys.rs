@@ -29,6 +29,19 @@ pub struct KeyVersion {
     pub set: KeySet,
 }
 
+impl KeyVersion {
+    /// Returns whether a typed answer in any medium is compared by Unicode's case folding.
+    pub(crate) fn names_folding(&self) -> bool {
+        let keys = self.set.mediums.values().chain([&self.set.common]);
+        let mut each = keys
+            .flat_map(|key| key.items.values())
+            .flat_map(|item| item.also.iter().chain([&item.key]));
+        each.any(
+            |key| matches!(key.itself(), papers::answer_key::Key::Texts(texts) if !texts.folding.is_lower()),
+        )
+    }
+}
+
 /// One part in which a version of a key differs from the previous version.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

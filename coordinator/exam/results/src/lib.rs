@@ -49,8 +49,9 @@ pub use table::{Attempt, Entry, Location, Table, TableBuilder};
 /// name them. Version 2 differs only in using the fields that format 2 added: each attempt's place, and who may have
 /// undelivered answers. So the same code acts as version 1 on files in format 1, and a publication's scoring version
 /// equals its format. Version 3 likewise differs only in using what format 3 added: the mean of the regular papers as
-/// the scale, and a fixed scale. Version 4 differs only in using the scale that officers have declared.
-pub const SCORING: u16 = 4;
+/// the scale, and a fixed scale. Version 4 differs only in using the scale that officers have declared, and
+/// version 5 in using the case folding that a key names.
+pub const SCORING: u16 = 5;
 
 /// Why a result cannot be computed, or a file cannot be read. The message says where the problem is.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

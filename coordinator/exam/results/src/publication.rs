@@ -180,7 +180,7 @@ impl Publication {
         }
         if let Some(needed) = inputs.needed_format().filter(|needed| manifest.format < *needed) {
             return Err(Error(format!(
-                "the publication has a normalisation or a rule that only format {needed} can have"
+                "the publication has a key, a normalisation or a rule that only format {needed} can have"
             )));
         }
         inputs.current_rules().check()?;

@@ -22,7 +22,8 @@ pub(crate) fn warnings(service: &Service, format: Option<u16>) -> Vec<String> {
         // The first version that reads the format, the versions from 0.6 on that do not, and the method of the exams
         // that were created since. An installation without an older exam has had no older portal.
         let (needed, too_old, since): (_, &[_], _) = match format {
-            Some(4..) => ("0.8", &["0.6", "0.7"], ScaleMethod::Declared),
+            Some(5..) => ("0.9", &["0.6", "0.7", "0.8"], ScaleMethod::Declared),
+            Some(4) => ("0.8", &["0.6", "0.7"], ScaleMethod::Declared),
             Some(3) => ("0.7", &["0.6"], ScaleMethod::Inferred),
             _ => ("0.6", &[], ScaleMethod::LargestPaper),
         };

@@ -40,10 +40,6 @@ pub struct TagOptions<'a> {
     pub title: &'a str,
 }
 
-/// The former name of [`TagOptions`].
-#[deprecated(since = "0.2.0", note = "renamed to `TagOptions`")]
-pub type Wish<'a> = TagOptions<'a>;
-
 /// Collects the tagged questions from a [packed](crate::folder::packed) folder. Errors are reported by file and line.
 pub fn paper(folder: &[u8], options: &TagOptions<'_>) -> Result<PartlyImported, ImportErrors> {
     paper_with_options(folder, options, &Options::default())

@@ -19,8 +19,9 @@ use crate::{
 
 /// The newest version of the manifest and of all files under it. Format 2 adds the undelivered sites and their
 /// candidates' status, and may be based on editions in format 2. Format 3 adds the method of normalisation, and the
-/// scale that earlier results have fixed. Format 4 adds the scale that officers have declared.
-pub const FORMAT: u16 = 4;
+/// scale that earlier results have fixed. Format 4 adds the scale that officers have declared, and format 5 a
+/// key's case folding.
+pub const FORMAT: u16 = 5;
 
 /// Leaf 0 of a publication. Every candidate gets a copy, so it names no candidate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -163,6 +163,17 @@ fn a_publication_must_repeat_what_the_closing_signed() {
 }
 
 #[test]
+fn a_key_that_names_its_case_folding_needs_format_5() {
+    let mut inputs = Exam::in_shifts(2, sheets(2, 40)).inputs;
+    for (folding, format) in [("lower", false), ("unicode", true)] {
+        let key = format!(r#"{{"texts":{{"accepted":[],"folding":"{folding}"}}}}"#);
+        let item = inputs.keys[0].set.common.items.values_mut().next().unwrap();
+        item.key = serde_json::from_str(&key).unwrap();
+        assert_eq!(inputs.needed_format() == Some(5), format);
+    }
+}
+
+#[test]
 fn an_older_exam_keeps_its_method_until_officers_declare() {
     let mut exam = with(Exam::in_shifts(2, sheets(2, 40)), |one| {
         one.inputs.decisions.normalisation = None;

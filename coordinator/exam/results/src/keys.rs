@@ -36,9 +36,7 @@ impl KeyVersion {
         let mut each = keys
             .flat_map(|key| key.items.values())
             .flat_map(|item| item.also.iter().chain([&item.key]));
-        each.any(
-            |key| matches!(key.itself(), papers::answer_key::Key::Texts(texts) if !texts.folding.is_lower()),
-        )
+        each.any(|key| matches!(key.itself(), Key::Texts(texts) if !texts.folding.is_lower()))
     }
 }
 

@@ -309,7 +309,8 @@ async fn answers_after_an_invigilators_hand_in_are_late_but_not_those_after_the_
     confirm(&board, &test).await;
     board.close_test(&test).await;
     assert_eq!(totals(&board, &test).await, ["withheld", "0"]);
-    let unwarned = board.post(ESHA, &test.path("held-marks"), json!({ "counts": true }));
+    let path = test.path("held-marks");
+    let unwarned = board.post(ESHA, &path, json!({ "counts": true }));
     refused(unwarned.await, "invigilator had handed in");
     decide(&board, &test, json!({ "counts": true, "despite_warning": true })).await;
     assert_eq!(totals(&board, &test).await, ["3", "0"]);

@@ -75,7 +75,7 @@ pub(crate) async fn run(
     script: &str,
     settings: &[(&str, &str)],
 ) -> anyhow::Result<Value> {
-    let answers = cluster.path(&format!("browser-answers-{}.json", sign_in.candidate));
+    let answers = cluster.path(format!("browser-answers-{}.json", sign_in.candidate));
     let sat = tokio::process::Command::new("node")
         .args(["--test", script])
         .current_dir(workspace().join("tests/browser"))

@@ -235,6 +235,10 @@ pub struct Person {
 
 /// A candidate's result in one publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts, as JSON shows them"
+)]
 pub struct MyResult {
     pub publication: Heading,
     /// The candidate's status, which is never `pending`.

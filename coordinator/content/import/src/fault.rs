@@ -311,7 +311,9 @@ pub(crate) enum Problem {
     EmptyCell(&'static str),
     #[error("is too long: {held} characters, at most {max}; shorten it")]
     TooLong { held: usize, max: usize },
-    #[error("holds a control character (code {0}); remove it")]
+    #[error(
+        "holds a control character (code {0}); remove it, or save the file as UTF-8 if it stands for a letter"
+    )]
     ControlCharacter(u32),
     #[error("`{given}` is not {expected}")]
     NotA { given: String, expected: &'static str },
@@ -329,7 +331,7 @@ pub(crate) enum Problem {
     )]
     OptionGap(char, char),
     #[error(
-        "a question of this kind has at least two options; fill columns a and b, or write another kind, such as `essay`, into a column `kind`"
+        "a question of this kind has at least two options; fill columns a and b, or write another kind, such as `number`, `text` or `essay`, into a column `kind`"
     )]
     TooFewOptions,
     #[error("a question that is answered by typing has no options; empty this column or change the kind")]

@@ -71,7 +71,7 @@ impl Declare for Act {
             Self::Subject(SubjectCommand::Rulings(RulingCommand::Rule(ruling, key))) => {
                 Declaration::new(ActKind::KeyCorrection, state.exam_of_paper(ruling.paper))
                     .with(|request| {
-                        request.what = format!("correcting the answer key of paper {}", ruling.paper)
+                        request.what = format!("correcting the answer key of paper {}", ruling.paper);
                     })
                     .preview(keys::preview_waiting_ruling(
                         service,
@@ -85,6 +85,7 @@ impl Declare for Act {
     }
 }
 
+#[expect(clippy::too_many_lines, reason = "a table with one entry for each command")]
 fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectCommand) -> Declaration<'a> {
     match command {
         SubjectCommand::Closing(

@@ -78,6 +78,10 @@ pub(crate) struct History {
 
 /// What all key corrections together mean for one copy of a question.
 #[derive(Default)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about the question"
+)]
 pub(crate) struct Decided {
     /// Whether a correction cancelled the question, or found one of its translations faulty.
     pub(crate) is_faulty: bool,

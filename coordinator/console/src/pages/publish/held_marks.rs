@@ -25,7 +25,7 @@ impl Held<'_> {
             .partition(|one| one.has_warning || one.reason == HoldReason::Unlisted);
         let with = |reason| others.iter().copied().filter(move |one| one.reason == reason);
         let groups = [HoldReason::LateAnswers, HoldReason::MissingAnswers]
-            .map(|reason| (reason, Vec::from_iter(with(reason))));
+            .map(|reason| (reason, with(reason).collect::<Vec<_>>()));
         groups
             .into_iter()
             .filter(|(_, people)| !people.is_empty())

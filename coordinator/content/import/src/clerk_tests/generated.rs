@@ -192,11 +192,10 @@ impl Case {
             (Format::Csv, _) => {
                 let separator = if self.language == "en" { "," } else { ";" };
                 let line = |row: Vec<String>| {
-                    Vec::from_iter(
-                        row.iter()
-                            .map(|cell| format!("\"{}\"", cell.replace('"', "\"\""))),
-                    )
-                    .join(separator)
+                    let cells = row
+                        .iter()
+                        .map(|cell| format!("\"{}\"", cell.replace('"', "\"\"")));
+                    cells.collect::<Vec<_>>().join(separator)
                 };
                 self.rows().map(line).join("\n")
             }

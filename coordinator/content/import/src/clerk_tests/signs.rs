@@ -110,6 +110,11 @@ fn a_table_is_read_as_it_is_meant_or_refused_with_the_cause() {
 #[test]
 fn the_signs_of_gift_and_of_documents_are_text_where_they_can_be_nothing_else() {
     for (format, file, expected) in [
+        (
+            Format::Csv,
+            "stem,a,b,key\n\"Hamlet\" is by,\"a\" or \"b\",\"c\",A",
+            r#""Hamlet" is by ["a" or "b" / c]"#,
+        ),
         (Format::Gift, "S {=C# ~Java}", "[C# / Java]"),
         (Format::Gift, "S {=Paris#Right ~Rome#No}", "[Paris / Rome]"),
         (Format::Gift, "S {\n=F = ma\n~F=mv\n}", "[F = ma / F=mv]"),
@@ -132,6 +137,23 @@ fn the_signs_of_gift_and_of_documents_are_text_where_they_can_be_nothing_else() 
             "if x:\n····y()",
         ),
         (Format::Text, "1. It is ____.\nAns: A*", r"= A\* "),
+        (Format::Text, "1. It is ____.\nAns: `F = ma`", "= F = ma "),
+        (Format::Text, "1. It is ____.\nAns:- sin x", "= sin x "),
+        (Format::Text, "1. It is ____.\nAns: –sin x", "may be part of it"),
+        (Format::Text, "1. What is 5 - 20?\nAns: - 15", "may be part of it"),
+        (Format::Text, "1. What is 20 - 5?\nAns:- 15", "= 15 "),
+        (Format::Text, "1. What is a third?\nAns: 0.333...", "refused"),
+        (
+            Format::Aiken,
+            "1. Which? [2 marks]\na) x\nb) y\nAns: a",
+            "Which? [x / y] = x (2 marks)",
+        ),
+        (Format::Gift, "S {=#FFFFFF ~#000000}", "[#FFFFFF / #000000]"),
+        (
+            Format::Gift,
+            r#"What does printf("a\nb") print? {=a ~b}"#,
+            "a line's end",
+        ),
         (
             Format::Text,
             "Directions: Choose.\n(a) He go.\n(b) He goes.\n1. Which?\n(a) x\n(b) y\nAns: b",
@@ -204,7 +226,9 @@ fn equal_items_count_in_either_order_and_a_correction_names_the_files_letters() 
             let response = Response::Order(order.iter().map(|option| option.id).collect());
             score_answers(&key.items[&ItemNo(1)], &[Some(response)], None).marks > 0.into()
         });
-        Vec::from_iter(right.map(|order| order.map(|option| option.text["en"].clone()).join(" ")))
+        right
+            .map(|order| order.map(|option| option.text["en"].clone()).join(" "))
+            .collect::<Vec<_>>()
     };
     assert_eq!(
         right_orders(&imported.paper, &imported.key),

@@ -257,9 +257,16 @@ pub(crate) fn is_beyond_aiken(bytes: &[u8]) -> bool {
         return false;
     };
     let has_marker = kinds::has_marker(&qti::text::decode(bytes));
-    // An explanation is no part of Aiken proper, so a numbered paper that has one is a typed paper.
-    let is_explained = strict.drafts.iter().any(|draft| draft.feedback.is_some());
-    if strict.refused.is_empty() && !has_marker && !is_explained {
+    // Explanations and marks are no part of Aiken proper, so a numbered paper that has them is a typed paper.
+    let has_marks = |text: String| {
+        text.rfind(['(', '['])
+            .is_some_and(|at| words::marks(&text[at..]).is_some())
+    };
+    let has_more = strict
+        .drafts
+        .iter()
+        .any(|draft| draft.feedback.is_some() || draft.stem.values().any(|stem| has_marks(stem.text())));
+    if strict.refused.is_empty() && !has_marker && !has_more {
         return false;
     }
     let Some(Content::Questions(document)) = read_text(bytes) else {
@@ -276,7 +283,7 @@ pub(crate) fn is_beyond_aiken(bytes: &[u8]) -> bool {
     is_marked
         || match (document.is_numbered, strict.drafts.len()) {
             (true, 0) => true,
-            (true, drafts) if is_explained => read >= drafts,
+            (true, drafts) if has_more || !document.keys.entries.is_empty() => read >= drafts,
             (true, drafts) | (false, drafts @ 0) => read > drafts,
             (false, _) => false,
         }

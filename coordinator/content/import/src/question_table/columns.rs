@@ -32,6 +32,7 @@ const NAMES: &str = "item, section, elective, minimum, kind, marks, penalty, key
 
 /// The layout of a paper's table. The numbers are column indices.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the table")]
 pub(crate) struct Columns {
     plain: BTreeMap<Plain, usize>,
     /// The text columns by language, including the main language.

@@ -368,9 +368,9 @@ impl Reading<'_> {
             return u16::try_from(place).ok().map(ItemNo);
         };
         let text = self.row.number(column);
-        // Accept the numbering of printed papers: `1.`, `Q1`, `(1)`.
+        // Accept the numbering of printed papers: `1.`, `Q1`, `(1)`. Programs write `1.0`.
         let bare = text.trim_matches(|letter: char| !letter.is_ascii_digit() && letter != '-');
-        match bare.parse::<u16>() {
+        match bare.strip_suffix(".0").unwrap_or(bare).parse::<u16>() {
             Ok(number) if number > 0 => Some(ItemNo(number)),
             Ok(_) | Err(_) => {
                 let problem =

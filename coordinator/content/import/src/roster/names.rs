@@ -41,7 +41,7 @@ const ROLLS: [&str; 4] = ["roll", "application", "number", "seat"];
 const ID_WORDS: [&str; 6] = ["prn", "usn", "urn", "uid", "htno", "gr"];
 
 /// A column mapping for headers that are clear in a class list, but too vague for a list of applicants.
-const CLASS_HEADERS: &str = "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\ntrainee=name\ntrainees=name\nparticipant=name\nparticipants=name\npupil=name\nlearner=name\nprn=application\nid=number";
+const CLASS_HEADERS: &str = "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\ntrainee=name\ntrainees=name\nparticipant=name\nparticipants=name\npupil=name\nlearner=name\nvorname=first_name\nnachname=last_name\nnombre=first_name\napellido=last_name\napellidos=last_name\nprénom=first_name\nnom=last_name\nnome=name\nprn=application\nid=number";
 
 /// Words in the headers of columns that divide a class into batches.
 const BATCH_WORDS: [&str; 8] = ["batch", "division", "div", "section", "तुकडी", "बॅच", "बैच", "गट"];

@@ -19,9 +19,9 @@ pub(crate) enum NumberFault {
     #[error("`{0}` is not a number; write digits without a unit, e.g. -3.5")]
     NotANumber(String),
     #[error(
-        "`{0}` can mean {1} or {2}; write it without a sign for thousands, or with one more decimal place, as in {3}"
+        "`{0}` can mean {1} or {2}; write it without a sign for thousands, or with one more decimal place, as in {0}0"
     )]
-    TwoReadings(String, Number, Number, String),
+    TwoReadings(String, String, String),
     #[error(
         "`{0}` can be one number or two; write a decimal point, or a semicolon between numbers that are each right"
     )]
@@ -42,10 +42,11 @@ pub(crate) fn key(text: &str, sign: FileSign) -> Result<Number, NumberFault> {
     let (text, quoted) = (&with_decimals(text.trim()), excerpt(text.trim()));
     let own = sign.unwrap_or_default();
     match [own, own.other()].map(|one| Number::read_strictly(text, one)) {
-        [Some(one), Some(other)] if sign.is_none() && one != other => {
-            let remedy = format!("{quoted}0");
-            Err(NumberFault::TwoReadings(quoted, one, other, remedy))
-        }
+        [Some(one), Some(other)] if sign.is_none() && one != other => Err(NumberFault::TwoReadings(
+            quoted,
+            one.to_string(),
+            other.to_string(),
+        )),
         [None, Some(_)] if sign == Some(DecimalSign::Point) && may_be_two(text) => {
             Err(NumberFault::MayBeTwo(quoted))
         }
@@ -74,7 +75,9 @@ pub(crate) fn of_program(text: &str) -> Result<Number, NumberFault> {
 /// Reads marks, in which either sign is a decimal sign: no question brings thousands.
 pub(crate) fn marks(text: &str) -> Result<Marks, NotMarks> {
     let plain = digits::plain(&with_decimals(text));
-    plain.replace(',', ".").parse().or_else(|_| plain.parse())
+    of_program(&plain.replace(',', "."))
+        .map_or(plain, |number| number.to_string())
+        .parse()
 }
 
 /// Says how a key was read, if programs differ on that: three digits follow a sign that is not a decimal point.

@@ -7,7 +7,7 @@ pub(crate) fn alternatives(key: &str) -> Vec<&str> {
     }
     let count = |signs: [char; 3]| key.matches(signs).count();
     let are_balanced = count(['(', '[', '{']) == count([')', ']', '}']);
-    let (mut depth, mut is_quoted, has_quotes) = (0, false, key.matches('`').count() % 2 == 0);
+    let (mut depth, mut is_quoted, has_quotes) = (0, false, key.matches('`').count().is_multiple_of(2));
     let pieces = key.split(move |sign| {
         is_quoted ^= has_quotes && sign == '`';
         depth += i32::from("([{".contains(sign)) - i32::from(")]}".contains(sign));

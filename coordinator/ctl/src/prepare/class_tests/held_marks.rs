@@ -45,5 +45,4 @@ pub(super) fn line(test: &str, one: &HeldMarks) -> String {
         one.text,
         one.candidate
     ))
-    .to_string()
 }

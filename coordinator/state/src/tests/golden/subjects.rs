@@ -90,19 +90,14 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::ClassLists(_)) {
             crate::class_lists::prepare_golden(&mut state);
         }
-        let mut founding = matches!(golden.commands[0].1, SubjectCommand::OnePc(_)).then(being_founded);
-        if matches!(golden.commands[0].1, SubjectCommand::Examiners(_)) {
-            founding = Some(crate::examiners::prepare_golden());
-        }
-        if matches!(golden.commands[0].1, SubjectCommand::TestBanks(_)) {
-            founding = Some(with_uploaded_banks());
-        }
-        if matches!(golden.commands[0].1, SubjectCommand::ShownMarks(_)) {
-            founding = Some(with_a_test());
-        }
-        if matches!(golden.commands[0].1, SubjectCommand::Zone(_)) {
-            founding = Some(with_two_officers());
-        }
+        let mut founding = match golden.commands[0].1 {
+            SubjectCommand::OnePc(_) => Some(being_founded()),
+            SubjectCommand::Examiners(_) => Some(crate::examiners::prepare_golden()),
+            SubjectCommand::TestBanks(_) => Some(with_uploaded_banks()),
+            SubjectCommand::ShownMarks(_) => Some(with_a_test()),
+            SubjectCommand::Zone(_) => Some(with_two_officers()),
+            _ => None,
+        };
         if matches!(golden.commands[0].1, SubjectCommand::HeldMarks(_)) {
             let state = founding.insert(with_a_test());
             must_apply(state, Command::FinishUpgrade { level: 13 });

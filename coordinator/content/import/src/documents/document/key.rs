@@ -28,7 +28,7 @@ use crate::{
     text::{numbers, typed_keys},
 };
 
-pub(super) const NO_OPTIONS: &str = "it has no options; write them below it as (a), (b) and so on, and the key below them. Without options the key is a number, `True` or `False`. If it is an essay, say so in the console";
+pub(super) const NO_OPTIONS: &str = "it has no options; write them below it as (a), (b) and so on, and the key below them. Without options the key is a number, `True` or `False`, or the text for a blank, between backticks if it has signs. If it is an essay, say so in the console";
 /// The ways in which people mark the right option.
 pub(super) const EMPHASES: [Style; 5] = [
     Style::BOLD,
@@ -80,7 +80,7 @@ impl Answer {
 
     /// Parses the key of a question without options as true, false or a number.
     pub(super) fn typed_in(key: &str, sign: DecimalSign) -> Option<Self> {
-        let key = key.trim_end_matches(['.', '।', '۔']);
+        let key = key.strip_suffix(['.', '।', '۔']).unwrap_or(key);
         let number = || {
             numbers::key(key, Some(sign))
                 .ok()
@@ -326,9 +326,13 @@ impl Split {
         let is_label = |word: &str| {
             word.is_empty() || lone_name(word).is_some() || after_word(word, words::AND_OR) == Some("")
         };
-        self.stem.last().and_then(Block::as_line).is_some_and(|line| {
+        let has_blank = self.stem.last().and_then(Block::as_line).is_some_and(|line| {
             words::has_blank(&line.text) && labels::within(&line.text).all(|(_, label)| !label.is_first())
-        }) && Answer::typed(key).is_none()
+        });
+        if !has_blank || typed_keys::quoted(key).is_some() {
+            return has_blank;
+        }
+        Answer::typed(key).is_none()
             && lone_name(key).is_none()
             && labelled_text(key).is_none()
             && !key.split([' ', ',', '&', '/']).all(is_label)

@@ -111,6 +111,20 @@ pub(super) fn written(key: &str, lines: &[&Line]) -> Written {
     }
 }
 
+/// Returns whether `line` has raised text, other than the ending that Word raises in `1st`.
+pub(super) fn has_power(line: &Line) -> bool {
+    let blocks = [Block::Line(line.clone())];
+    let is_ordinal = ["1st", "2nd", "3rd"].iter().any(|one| line.text.contains(one))
+        || line
+            .text
+            .match_indices("th")
+            .any(|(at, _)| line.text[..at].ends_with(char::is_numeric));
+    !is_ordinal
+        && crate::documents::blocks::styles(&blocks)
+            .iter()
+            .any(|style| style.has(Style::SUPERSCRIPT))
+}
+
 /// Parses a row of question numbers above a row of keys into (number, key) pairs.
 fn across<'a>(upper: &str, lower: &'a str) -> Option<Vec<(u16, &'a str)>> {
     let numbers: Vec<u16> = names(upper)?

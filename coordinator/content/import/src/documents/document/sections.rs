@@ -33,6 +33,8 @@ use crate::{
     fault::excerpt,
 };
 
+const DASHES: [char; 3] = ['-', '–', '—'];
+
 const SECTIONS_MAX: usize = 200;
 const QUOTED_MAX: usize = 20;
 
@@ -345,14 +347,25 @@ impl Reader<'_> {
             // The whole text is checked against the options, so it is preferred.
             key = if split.answer(key).is_ok() { key } else { short };
         }
-        let key = if split.options.is_empty()
-            && before.ends_with(['-', '–', '—', '.'])
-            && matches!(Answer::typed_in(key, split.sign), Some(Answer::Number(_)))
-        {
+        let is_number = matches!(Answer::typed_in(key, split.sign), Some(Answer::Number(_)));
+        let is_blank = split.options.is_empty() && split.fills_blank(key);
+        // The dash of `Ans:- 5` and `Ans - 5` belongs to the caption, but one that stands apart from a colon may not.
+        let is_apart = before.trim_end().strip_suffix(DASHES).is_some_and(|caption| {
+            caption.ends_with(' ')
+                && caption.contains(words::is_colon)
+                && (is_number || is_blank && !before.ends_with(' '))
+        });
+        let has_sign = is_apart || is_number && (before.ends_with(DASHES) || before.ends_with('.'));
+        let key = if split.options.is_empty() && has_sign {
             Err(format!(
                 "in `{}` the sign before the number may be part of it; write the key like `Ans: 5` or `Ans: -5`",
                 excerpt(&line.text)
             ))
+        } else if is_blank && key_list::has_power(line) {
+            Err(
+                "its key has a power, which candidates cannot type; write it as they should, e.g. `x^2`"
+                    .to_owned(),
+            )
         } else {
             key_list::written(key, &[line])
         };

@@ -61,6 +61,8 @@ pub(super) fn without_feedback<'a>(answers: &[&'a str]) -> Result<Vec<(&'a str, 
         let is_in_sentence = goes_on && text.ends_with(' ') && !is_verdict(feedback);
         match feedback.trim() {
             "" if is_note => Ok((answer, "")),
+            // Feedback needs an answer before it, so `#FFFFFF` is one.
+            _ if text.trim().is_empty() && !feedback.starts_with(char::is_whitespace) => Ok((answer, "")),
             rest if is_note && (!is_usual || rest.starts_with('#')) || is_in_sentence && !is_usual => Err((
                 index,
                 unclear(
@@ -113,7 +115,7 @@ pub(super) fn check_line_ends(text: &str) -> Result<(), LocatedFault> {
         let ends_string = after
             .strip_prefix(['"', '\''])
             .is_some_and(|rest| rest.starts_with([')', ',', ';']));
-        if is_path || ends_string {
+        if is_path || ends_string || word.contains("(\"") && !word.contains("\")\\n") {
             return Err((escape, Reason::SignsOrLineEnd(excerpt(word))));
         }
     }

@@ -231,9 +231,9 @@ fn hide_order(own: &mut Order, key: &mut ItemKey, draft: &Draft) -> Result<Vec<P
         return Err(Undeliverable::Doubt(doubt.to_owned()));
     }
     let mut options = own.options.clone();
-    options
-        .iter_mut()
-        .for_each(|option| option.is_fixed |= draft.is_fixed);
+    for option in &mut options {
+        option.is_fixed |= draft.is_fixed;
+    }
     let lines = ordering::renumber(&mut options);
     if !draft.is_fixed {
         own.options = options;

@@ -37,7 +37,7 @@ impl From<NotShown> for Problem {
 const TOO_LONG: f64 = 1e15;
 
 /// What a format code has if its digits are grouped as in India, which `ssfmt` does not know.
-const INDIAN: [&str; 4] = ["[$₹", "-4009]", "-439]", "-44E]"];
+const INDIAN: [&str; 5] = ["#,##,##0", "[$₹", "-4009]", "-439]", "-44E]"];
 
 /// Rounds to 15 significant digits as spreadsheets do, so that 3 * 1.1 is 3.3.
 pub(crate) fn exact(value: f64) -> Result<Decimal, NotShown> {
@@ -56,9 +56,9 @@ pub(crate) fn number(value: Decimal, code: &str) -> Result<String, NotShown> {
         return Ok(value.to_string());
     }
     let code = match value.abs().trunc().to_string().len() {
-        digits @ 6.. if INDIAN.iter().any(|sign| code.contains(sign)) => {
-            code.replace("#,##0", &format!("{}##0", r"##\,".repeat(digits / 2 - 1)))
-        }
+        digits @ 6.. if INDIAN.iter().any(|sign| code.contains(sign)) => code
+            .replace("#,##,##0", "#,##0")
+            .replace("#,##0", &format!("{}##0", r"##\,".repeat(digits / 2 - 1))),
         _ => code.to_owned(),
     };
     let value = value.to_string().parse().unwrap_or_default();

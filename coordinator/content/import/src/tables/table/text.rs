@@ -1,6 +1,6 @@
 //! Reads a delimited text file as rows, handling its encoding, its separator and its line ends.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, collections::BTreeMap};
 
 use csv::{ByteRecord, ReaderBuilder};
 use qti::number::DecimalSign;
@@ -133,9 +133,15 @@ impl Iterator for Rows<'_> {
                     .text
                     .get(before.byte() as usize..self.reader.position().byte() as usize);
                 let written = written.unwrap_or_default().trim_ascii();
-                if has_runaway_quote(written, self.separator) {
+                let Some(quoting) = quoting_cells(written, self.separator) else {
                     let last = line + written.split(|byte| *byte == b'\n').skip(1).count() as u64;
                     return Some(Err((line, Problem::OpenQuote(line, last))));
+                };
+                if !quoting.is_empty() {
+                    let cells = self.record.iter().enumerate();
+                    self.record = cells
+                        .map(|(place, cell)| *quoting.get(&place).unwrap_or(&cell))
+                        .collect();
                 }
                 Some(row(&self.record, line))
             }
@@ -149,27 +155,39 @@ impl Iterator for Rows<'_> {
     }
 }
 
-/// Returns whether a quoted cell spans a line break and is not properly closed. It has then swallowed the rows below.
-fn has_runaway_quote(row: &[u8], separator: u8) -> bool {
-    let mut bytes = row.iter().copied().peekable();
-    while bytes.peek().is_some() {
+/// Returns, by their index, the cells that only begin with a quotation, such as `"Hamlet" is by`. The CSV reader drops their
+/// marks. `None` if a quoted cell spans a line break and is not properly closed, so that it has swallowed the rows below.
+fn quoting_cells(row: &[u8], separator: u8) -> Option<BTreeMap<usize, &[u8]>> {
+    let (mut bytes, mut quoting) = (row.iter().copied().peekable(), BTreeMap::new());
+    for place in 0.. {
+        let (start, mut goes_on) = (row.len() - bytes.len(), false);
         if bytes.next_if_eq(&b'"').is_some() {
             let mut has_lines = false;
             loop {
                 match bytes.next() {
-                    None => return has_lines,
+                    None => return (!has_lines).then_some(quoting),
                     Some(b'"') if bytes.next_if_eq(&b'"').is_none() => break,
                     Some(byte) => has_lines |= byte == b'\n',
                 }
             }
             while bytes.next_if_eq(&b' ').is_some() {}
-            if has_lines && bytes.peek().is_some_and(|next| *next != separator) {
-                return true;
+            goes_on = bytes.peek().is_some_and(|next| *next != separator);
+            if has_lines && goes_on {
+                return None;
             }
         }
-        bytes.find(|byte| *byte == separator);
+        let is_last = !bytes.any(|byte| byte == separator);
+        if goes_on {
+            quoting.insert(
+                place,
+                &row[start..row.len() - bytes.len() - usize::from(!is_last)],
+            );
+        }
+        if is_last {
+            break;
+        }
     }
-    false
+    Some(quoting)
 }
 
 /// Counts the line breaks at offset `from`. The CSV reader's position is before the line ends and blank lines that it

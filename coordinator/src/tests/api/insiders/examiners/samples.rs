@@ -65,13 +65,12 @@ fn stage(operation: &str) -> Stage {
         "CloseExam" | "CloseTest" | "GetProgress" | "GetSitting" | "PreviewClosing" => Stage::Sat,
         "AdmitException" | "AnalyseItems" | "CheckClassTest" | "CorrectKey" | "CreateClassTest" | "CreateTestFromFile" | "GetEnding"
         | "GetResultProgress" | "ListArrivals" | "ListEditions" | "ListRules" | "PlanMakeUp" | "PreviewException"
-        | "PreviewKey" | "PreviewRules" | "SetRules"
+        | "PreviewKey" | "PreviewRules" | "SetRules" | "ChooseKey" | "GetCorrectionProgress" | "ListDisagreements" | "PreviewKeyChoice"
         | "ExplainResult" | "ExportExamResults" | "GetShownMarks" | "ListExamResults" | "ListMarkedSheets"
         | "ListHeldMarks" | "GetMarkList" | "GetReport" | "ListReportChoices" | "ListExplanations" | "ShowMarks" | "SummariseExam" => Stage::Closed,
         "GetMarkedQuestion" | "GetMarkingStatus" | "GetScript" | "GiveMark" => Stage::Essays,
         "DecideHeldMarks" => Stage::Late,
         "DecideReview" | "ListReviews" => Stage::Disputed,
-        "ChooseKey" | "GetCorrectionProgress" | "ListDisagreements" | "PreviewKeyChoice" => Stage::Closed,
         other => panic!("examiners may call {other}: give it a stage here, and a query or a body if it needs one"),
     }
 }

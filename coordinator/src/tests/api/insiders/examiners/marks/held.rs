@@ -322,6 +322,10 @@ async fn answers_after_an_invigilators_hand_in_are_late_but_not_those_after_the_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[expect(
+    clippy::too_many_lines,
+    reason = "one story, in which each step needs those before it"
+)]
 async fn after_a_restore_a_test_waits_and_admits_those_whom_its_list_lacks() {
     let board = Board::with_examiners().await;
     let (site, test) = (
@@ -387,7 +391,7 @@ async fn after_a_restore_a_test_waits_and_admits_those_whom_its_list_lacks() {
     let set = board.audit_set_of(&test.name, 3).await;
     let faults = verify::audit_set(&set, &Evidence::default()).unwrap().faults;
     assert_eq!(
-        Vec::from_iter(faults.iter().map(|one| one.kind)),
+        faults.iter().map(|one| one.kind).collect::<Vec<_>>(),
         [verify::FaultKind::AddedCandidate; 2]
     );
 

@@ -113,7 +113,7 @@ export function numberInput({ name, say, give, paper: { languages }, language },
 
   /** @param {ItemResponse | null} response */
   function show(response) {
-    input.value = response?.number.replace(".", sign) ?? "";
+    input.value = response?.number?.replace(".", sign) ?? "";
     given = response;
     settled = response;
     look();

@@ -274,24 +274,15 @@ fn texts() -> Vec<Hostile> {
         let units = std::iter::once(0xfeff).chain(text.encode_utf16());
         units.flat_map(u16::to_le_bytes).collect()
     };
-    let latin = b"number,name,district\n1,Jos\xe9,pune\n".to_vec();
     let quote = [b"number,name,district\n1,\"".to_vec(), vec![b'x'; 20 * MIB]].concat();
     vec![
         bytes(
             "utf16.csv",
             // Cut within a letter.
             [utf16("number,name,district\n1,Asha,pune\n"), vec![0]].concat(),
-            "UTF-16",
-            "UTF-16",
-        ),
-        bytes(
-            "utf16.gift",
-            utf16("::a:: b {=c ~d}\n"),
-            "UTF-16",
             "the first line must name",
+            "line 3",
         ),
-        bytes("latin.csv", latin, "", "the text is not UTF-8"),
-        bytes("latin.gift", b"::caf\xe9:: b {=c ~d}\n".to_vec(), "UTF-8", ""),
         bytes(
             "declared.xml",
             b"<?xml version=\"1.0\" encoding=\"UTF-7\"?><quiz/>".to_vec(),

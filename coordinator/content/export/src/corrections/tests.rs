@@ -224,7 +224,7 @@ fn a_refused_rows_key_still_means_its_option_among_the_workbooks_letters() {
 #[test]
 fn texts_that_a_spreadsheet_or_the_reader_would_change_come_back_as_they_were() {
     let file = "[plain]\\=SUM(A1\\:A3) gives? {=\\=1+1 ~+2 ~-3 ~@x ~007 ~1/2 ~TRUE}\n\n\
-                Which date? {=01-Feb ~02-Mar}\n\n\
+                Which date? {=01-Feb ~22-Mar}\n\n\
                 What is [map.png\\: a map]? {=A ~B}\n\n\
                 Name it. {=???? ~b}\n";
     let mut rows = goes_round("a.gift", file.as_bytes(), 0);
@@ -302,15 +302,8 @@ fn an_equation_is_written_as_tex() {
 }
 
 #[test]
-fn a_key_that_a_table_cannot_say_is_refused_instead_of_changed() {
-    let made = written("a.gift", b"Good? {=a ~b}\n\nWhich sign means or? {=a|b}");
-    let read = imported("c.xlsx", &made.bytes);
-    assert_eq!(questions(&read).len(), 1);
-    assert!(
-        read.errors.to_string().contains("rules for marks"),
-        "{}",
-        read.errors
-    );
+fn a_typed_key_with_a_bar_stays_one_answer() {
+    goes_round("a.gift", b"Good? {=a ~b}\n\nWhich sign means or? {=a|b}", 0);
 }
 
 #[test]

@@ -277,18 +277,14 @@ fn hostile_files_are_refused_by_name() {
         format!("<!DOCTYPE quiz [<!ENTITY a0 \"ha\">{levels}]><quiz><question>&a29;</question></quiz>")
     };
     let deep_xml = "<quiz>".repeat(500_000);
-    let deep_html = format!("Q [html]{} {{T}}", "<div>".repeat(3_000));
-    let utf16: Vec<u8> = "\u{feff}Q {T}"
-        .encode_utf16()
-        .flat_map(u16::to_le_bytes)
-        .collect();
+    let deep_html = format!("[html]Q {} {{T}}", "<div>".repeat(3_000));
     let braces = format!("Q {}", "{".repeat(4_000_000));
     let answers = format!("Q {{{}}}", "=a".repeat(2_000_000));
     let lines = "x\n".repeat(2_000_000);
     let cells = ",".repeat(4_000_000);
     let nested = "<table><tr><td>".repeat(1_000_000);
     let costly = format!("<quiz><![CDATA[{nested}]]></quiz>");
-    let cases: [(&str, &[u8], &str); 13] = [
+    let cases: [(&str, &[u8], &str); 10] = [
         ("a.xml", bomb.as_bytes(), "DOCTYPE"),
         ("a.xml", deep_xml.as_bytes(), "within each other"),
         ("a.xml", costly.as_bytes(), "more than 1000000 HTML tags"),
@@ -302,14 +298,7 @@ fn hostile_files_are_refused_by_name() {
             b"<!DOCTYPE quiz SYSTEM \"file:///etc/passwd\"><quiz>&x;</quiz>",
             "&x;",
         ),
-        (
-            "a.xml",
-            b"<?xml version=\"1.0\" encoding=\"windows-1252\"?><quiz>\xe9</quiz>",
-            "UTF-8",
-        ),
         ("a.gift", deep_html.as_bytes(), "too deeply nested"),
-        ("a.gift", &utf16, "UTF-16"),
-        ("a.gift", b"Q\xe9 {T}", "not UTF-8"),
         ("a.gift", braces.as_bytes(), "a brace stands"),
         ("a.gift", answers.as_bytes(), "more than 100 answers"),
         ("a.aiken", lines.as_bytes(), "more than 500 lines"),

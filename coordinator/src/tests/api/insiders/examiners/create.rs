@@ -205,7 +205,7 @@ async fn only_an_exact_repeat_succeeds_and_any_other_says_what_differs() {
         (
             "",
             json!({ "draw": { "rows": [{ "questions": 1 }] } }),
-            "its questions",
+            "other questions or keys",
         ),
     ] {
         let mut other = test.clone();

@@ -40,9 +40,16 @@ impl World {
         });
         let (bank, keys): (_, Vec<_>) = match source {
             Source::Upload(file) => {
-                let sealed = self
-                    .ask(owner.account(), "papers?title=Colours", &file.csv())
-                    .await?;
+                let (path, csv) = ("papers?title=Colours", file.csv());
+                let sealed = match self.board.send(owner.account(), path, &csv).await {
+                    Ok(sealed) => sealed,
+                    Err(why)
+                        if why.contains("first correct the key") && self.model.contradicts(owner, file) =>
+                    {
+                        return None;
+                    }
+                    Err(_) => self.ask(owner.account(), path, &csv).await?,
+                };
                 body["questions"] = json!({ "papers": [sealed["paper"]] });
                 (None, keys_in(file))
             }

@@ -90,6 +90,10 @@ impl World {
         let opened = self.model.sittings().filter(|one| one.phase != Phase::Planned);
         let opened: Vec<_> = opened.map(|one| SittingId(one.id)).collect();
         for id in opened.into_iter().filter(|_| !self.node.is_cut) {
+            // Records that come after a closing must be counted first. The confirmer does that a moment later.
+            for stale in self.board.read(|state| state.to_recount(id).collect::<Vec<_>>()) {
+                self.board.cluster.running.centre().load(stale).await.unwrap();
+            }
             let due = self.board.read(|state| {
                 state.due_confirmations(state.sitting(id).unwrap(), |one| (one == node).then_some(now))
             });

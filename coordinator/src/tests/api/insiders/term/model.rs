@@ -274,6 +274,16 @@ impl Model {
         all.filter(move |one| (one.owner, one.question) == (owner, question))
     }
 
+    /// Whether a ruling has another key than `file` for one of its questions, so that the file may be refused.
+    pub(super) fn contradicts(&self, owner: Examiner, file: File) -> bool {
+        file.questions().any(|question| {
+            let mut keys = self
+                .rulings_on(owner, question)
+                .filter_map(|one| one.accepted.as_ref());
+            keys.any(|accepted| *accepted != file.key(question).accepted)
+        })
+    }
+
     /// Returns the key of a question in a new paper of `test`.
     pub(super) fn ruled_key(&self, test: TestNo, question: Question, file_key: &Key) -> Key {
         let all = self.rulings_on(self.tests[&test].owner, question);

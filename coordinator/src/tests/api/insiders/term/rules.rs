@@ -213,7 +213,7 @@ impl World {
             }
             lists.insert(no, serde_json::from_value::<MarkList>(list).unwrap());
         }
-        let mut found = self.check_portal();
+        let mut found = self.check_portal(&lists);
         for no in &changed {
             found.extend(check_list(&self.model.tests[no], &lists[no]));
             found.extend(self.check_report(&[&self.model.tests[no]]).await);
@@ -231,14 +231,10 @@ impl World {
         self.breaches.extend(found);
     }
 
-    fn check_portal(&self) -> Breaches {
+    fn check_portal(&self, lists: &BTreeMap<TestNo, MarkList>) -> Breaches {
         let (mut found, mut replies) = (Vec::new(), BTreeMap::new());
-        for test in self
-            .model
-            .tests
-            .values()
-            .filter(|test| test.closed().next().is_some())
-        {
+        for (no, list) in lists {
+            let test = &self.model.tests[no];
             for (&student, (number, code)) in &test.slips {
                 let sign_in = || self.portal.my_exams(CandidateId(*number), code).unwrap();
                 let mut mine = replies.entry((number, code)).or_insert_with(sign_in).iter();
@@ -249,8 +245,11 @@ impl World {
                 let seen = result.map_or(Seen::Withheld, |one| {
                     Seen::new(one.status, marks.map(|own| own.counted))
                 });
-                // In both cases the test's page says why its students have no marks yet.
-                if marks.is_none() && (test.awaits_showing || self.model.is_key_in_doubt(test)) {
+                // Somebody whose exam server was awaited is absent only in the marks that are shown next.
+                let is_outdated = !list.is_current && test.due(student) == Due::Absent;
+                // In each case the test's page says why its students have no marks yet, or asks to show them again.
+                if marks.is_none() && (test.awaits_showing || is_outdated || self.model.is_key_in_doubt(test))
+                {
                     continue;
                 }
                 found.extend(judge(View::Portal, test, student, seen));

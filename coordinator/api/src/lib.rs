@@ -58,7 +58,8 @@ pub use machines::{
     members::{JoinTokenMade, MakeNodeToken, NodeInvitation, NodeRow, VenuesToInvite},
 };
 pub use mark::keys::{
-    CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain,
+    CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ReachedTest, ScoreAgain,
+    TestEffect,
 };
 pub use mark::marks::bodies::{
     ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, ScriptToMark, SetTolerance,

@@ -7,4 +7,5 @@ pub(crate) mod cases;
 pub(crate) mod days;
 pub(crate) mod deliveries;
 pub(crate) mod halls;
+pub(crate) mod outages;
 pub(crate) mod status;

@@ -12,6 +12,7 @@ pub mod deliveries;
 pub mod departures;
 pub mod differences;
 pub mod exam;
+mod examiner_id;
 pub mod examiners;
 pub mod hall_codes;
 pub mod held_marks;

@@ -3,7 +3,6 @@
 use protocol::ids::{CandidateId, SittingId};
 use serde::{Deserialize, Serialize};
 
-use super::corrections::ReachedTest;
 use crate::{Decided, InputError};
 
 /// The maximum number of candidates who are listed with their changed marks. The others are only counted.
@@ -141,4 +140,35 @@ pub struct MarksChange {
     /// status.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub why: String,
+}
+
+/// Another test that has a question which is being corrected.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct ReachedTest {
+    /// Its short name.
+    pub name: String,
+    /// Its title.
+    pub title: String,
+    /// What the correction does there.
+    pub effect: TestEffect,
+    /// How many of its candidates gain marks, and how many lose some. It is counted for the newest 20 tests that change.
+    pub gain_and_lose: Option<(u64, u64)>,
+}
+
+/// What a correction does in another test.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum TestEffect {
+    /// Its copy has other words or options, so the correction cannot be applied there.
+    Unfit,
+    /// Its key changes, and its marks follow.
+    Changes,
+    /// It gets the correction when it closes.
+    Planned,
+    /// It has this key already.
+    Same,
+    /// It keeps what it has, as the request asks.
+    LeftOut,
 }

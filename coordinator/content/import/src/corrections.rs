@@ -10,7 +10,6 @@ mod cell;
 mod columns;
 mod of_drafts;
 mod of_paper;
-pub(crate) mod pieces;
 mod same;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,8 +20,8 @@ use self::{cell::Writing, same::Question};
 pub use self::{
     cell::{Cell, Run},
     columns::{Column, Content},
-    pieces::Style,
 };
+pub use crate::markup::pieces::Style;
 use crate::{
     ImportErrors, Options,
     beside::{self, Beside},

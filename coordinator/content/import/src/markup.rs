@@ -3,6 +3,7 @@
 
 pub(crate) mod entities;
 pub mod formula;
+pub(crate) mod pieces;
 pub(crate) mod raw_text;
 pub mod sanitise;
 pub(crate) mod tex;

@@ -2,6 +2,7 @@
 //! order of options or questions.
 
 pub mod digits;
+pub(crate) mod lost;
 pub(crate) mod numbering;
 pub(crate) mod numbers;
 pub(crate) mod order;

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use clap::Args;
 use ops_api::mark::corrections::{
-    ChooseKey, Disagreements, GetCorrectionProgress, KeyChoice, KeyInUse, ListDisagreements,
-    PreviewKeyChoice, ReachedTest, TestEffect,
+    ChooseKey, Disagreements, GetCorrectionProgress, KeyChoice, KeyInUse, ListDisagreements, PreviewKeyChoice,
 };
+use ops_api::{ReachedTest, TestEffect};
 use papers::plural::counted;
 use protocol::{ids::ItemNo, wording::first_few};
 

@@ -6,6 +6,7 @@ mod by_hand;
 pub(crate) mod closer;
 pub(crate) mod patience;
 mod waits;
+mod wording;
 
 use ops_api::{
     close::endings::{Ending, EndingStep, GetEnding, TestWait, WaitKind},
@@ -15,8 +16,8 @@ use papers::plural;
 use protocol::exam::ExamId;
 use state::{State, irregularities::Kind};
 
-use self::waits::{Waits, wait};
-pub(crate) use self::{automatic::waits_for_examiner, by_hand::await_sheets};
+pub(crate) use self::automatic::waits_for_examiner;
+use self::{waits::Waits, wording::wait};
 use crate::{
     Caller, Handler, Service, ServiceError, lookup,
     publish::results::{handler::on_exam, held_marks},

@@ -9,7 +9,6 @@ mod make_up;
 mod naming;
 mod plan;
 mod questions;
-mod repeat;
 
 use std::collections::BTreeSet;
 

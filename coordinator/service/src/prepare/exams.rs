@@ -38,7 +38,6 @@ use state::{
 };
 
 pub(super) use self::possible::is_untouched;
-pub(crate) use self::slips::first_code_hash;
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     caller::Scope,

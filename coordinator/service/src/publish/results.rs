@@ -27,6 +27,7 @@ mod report;
 mod rules;
 mod scale;
 pub(crate) mod sheets;
+mod shown;
 mod stored;
 mod topics;
 mod trials;

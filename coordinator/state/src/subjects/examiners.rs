@@ -27,6 +27,7 @@ pub use self::command::{ExaminerCommand, NewTest};
 #[cfg(test)]
 pub(crate) use self::golden::{golden, prepare_golden};
 pub use self::limits::BATCH_MS_MAX;
+pub use super::examiner_id::ExaminerId;
 use crate::{
     model::effects::Changes,
     state::State,
@@ -39,10 +40,6 @@ pub const TESTS_LEVEL: u16 = 12;
 
 /// The short name of an examiner's test begins with this, so that she cannot take a name that the board wants.
 pub const TEST_NAME_PREFIX: &str = "test-";
-
-/// The number of an examiner's account.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct ExaminerId(pub u64);
 
 /// Whose an exam, a paper or a candidate number is. It is fixed at the creation, except that officers can give a test
 /// to another examiner.

@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 pub use self::command::{CorrectedKey, RulingCommand};
 #[cfg(test)]
 pub(crate) use self::golden::{golden, prepare_golden};
-use super::examiners::ExaminerId;
+use super::examiner_id::ExaminerId;
 use crate::{
     model::effects::Changes,
     state::State,

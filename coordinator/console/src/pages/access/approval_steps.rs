@@ -4,7 +4,7 @@
 //! The second officer's page renders its preview with the same [`show`], so the two cannot differ.
 
 use ops_api::{
-    Decided, access::approvals::ActPreview, close::closings::Confirmation, mark::corrections::TestEffect,
+    Decided, TestEffect, access::approvals::ActPreview, close::closings::Confirmation,
     prepare::sittings::ListSittings,
 };
 use service::Handler;

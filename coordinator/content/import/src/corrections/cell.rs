@@ -5,12 +5,10 @@ use std::sync::Arc;
 use protocol::paper::{Image, Node};
 use quick_xml::escape::partial_escape;
 
-use super::{
-    as_tex,
-    pieces::{self, Piece, Style},
-};
+use super::as_tex;
 use crate::{
     draft::{AttachedFile, Passage, Shown, file_named},
+    markup::pieces::{self, Piece, Style},
     question::{explanation, remains::missing},
     question_table::item::rich::HTML,
     sanitise::of_plain,

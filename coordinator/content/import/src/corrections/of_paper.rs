@@ -16,13 +16,14 @@ use quick_xml::escape::escape;
 use rust_decimal::Decimal;
 
 use super::{
-    Entry, Sheet, pieces,
+    Entry, Sheet,
     same::{Question, marks},
 };
 use crate::{
     csv::{Imported, PartlyImported},
     draft::{AttachedFile, Markup, Passage, Passages},
     exchange::remains::of_qti_item,
+    markup::pieces,
     question::{
         remains::{self, Remains, listed_key, missing, pair},
         tags,

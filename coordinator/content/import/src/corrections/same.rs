@@ -11,11 +11,9 @@ use protocol::{
 };
 use rust_decimal::Decimal;
 
-use super::{
-    as_tex,
-    pieces::{self, Piece, Style},
-};
+use super::as_tex;
 use crate::{
+    markup::pieces::{self, Piece, Style},
     question::{explanation::Explanation, tags::Tags},
     sanitise::of_plain,
     tables::table::{lowered, raised},

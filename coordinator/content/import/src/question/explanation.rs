@@ -7,7 +7,10 @@ use protocol::paper::{Element, Flow, Node, Text};
 use qti::html::is_block;
 
 use super::draft::{Passage, Shown, Typesetter};
-use crate::{corrections::pieces, markup::raw_text::Topic, sanitise::plain_of};
+use crate::{
+    markup::{pieces, raw_text::Topic},
+    sanitise::plain_of,
+};
 
 /// The maximum length of an explanation in one language. A longer one is cut, and ends with `…`.
 const CHARS_MAX: usize = 2_000;

@@ -11,7 +11,6 @@
 
 mod batches;
 mod drawings;
-mod lost;
 mod number_format;
 mod signs;
 mod text;
@@ -25,14 +24,15 @@ use qti::{
     number::DecimalSign,
 };
 
+use crate::text::lost;
+pub(crate) use crate::text::lost::{
+    accidental_date, has_lost_letters, has_lost_sign, is_shortened_number, legacy_font,
+};
 use crate::{
     digits,
     fault::{ImportErrors, Problem},
 };
 pub(crate) use batches::Batches;
-pub(crate) use lost::{
-    accidental_date, check_letters, has_lost_letters, has_lost_sign, is_shortened_number, legacy_font,
-};
 pub(crate) use signs::{lowered, raised};
 pub(crate) use text::{decoded, has_columns, read as read_text};
 pub(crate) use workbook::read as read_workbook;

@@ -6,7 +6,8 @@ use qti::{
 };
 use rust_decimal::Decimal;
 
-use crate::{digits, fault::excerpt, tables::table::is_shortened_number};
+use super::lost::is_shortened_number;
+use crate::{digits, fault::excerpt};
 
 /// The maximum length of a number with an exponent. Within this length, no digit is lost to rounding.
 const SCIENTIFIC_CHARS_MAX: usize = 28;

@@ -1,6 +1,6 @@
 //! Closes a test in one step: it shuts the absentees out, closes, and waits for the answer sheets.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::collections::BTreeSet;
 
 use ops_api::{
     close::{
@@ -14,11 +14,8 @@ use protocol::exam::ExamId;
 use super::waits::Waits;
 use crate::{
     APPLIED_WITHIN, Caller, Handler, Service, ServiceError, close::closings::differences,
-    exam_day::deliveries, lookup,
+    exam_day::deliveries, lookup, publish::results::sheets::await_sheets,
 };
-
-const SIGNED_WITHIN: Duration = Duration::from_secs(20);
-const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 impl Handler for CloseTest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -51,19 +48,6 @@ impl Handler for CloseTest {
         await_sheets(&service, exam).await;
         Ok(decided)
     }
-}
-
-/// Waits until the test's last edition is signed. A timeout is no error, because the leader goes on writing the sheets.
-pub(crate) async fn await_sheets(service: &Service, exam: ExamId) {
-    let signed = async {
-        while service
-            .centre
-            .read(|state| state.editions(exam).any(|row| row.signature().is_none()))
-        {
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
-    };
-    let _ = tokio::time::timeout(SIGNED_WITHIN, signed).await;
 }
 
 async fn require_ready(service: &Service, exam: ExamId, without_missing: bool) -> Result<(), ServiceError> {

@@ -11,7 +11,7 @@ use state::{
     held_marks::{HELD_MARKS_LEVEL, HeldMarksCommand},
 };
 
-use crate::{Service, ServiceError, close::endings::patience, query};
+use crate::{Service, ServiceError, exam_day::outages, query};
 
 const PAUSE_MS_MIN: u64 = 500;
 const PAUSE_MS_MAX: u64 = 3_000;
@@ -80,7 +80,7 @@ fn outage(service: &Service, state: &State, sitting: SittingId) -> Option<HeldMa
         .filter(|_| state.level() >= HELD_MARKS_LEVEL)?;
     let nodes = state.nodes_ever_at(test.district.into());
     let runs: Vec<_> = nodes.filter_map(|node| service.gateway.run_of(node)).collect();
-    let cut_off = patience::newly_cut_off(state, state.sitting(sitting)?, &runs, service.now());
+    let cut_off = outages::newly_cut_off(state, state.sitting(sitting)?, &runs, service.now());
     (!cut_off.is_empty()).then_some(HeldMarksCommand::NoteOutage(sitting, cut_off))
 }
 

@@ -1,9 +1,6 @@
 //! Describes what a drafted ruling would do in the other papers that have its questions. Blocks the thread.
 
-use ops_api::{
-    KeyPreview,
-    mark::corrections::{ReachedTest, TestEffect},
-};
+use ops_api::{KeyPreview, ReachedTest, TestEffect};
 use papers::KeySet;
 use protocol::exam::ExamId;
 

@@ -1,6 +1,8 @@
 //! Checks a request for a class test, and fills in its defaults. Whatever can be refused is refused here, so that a
 //! mistake leaves no test half created.
 
+mod repeat;
+
 use std::sync::Arc;
 
 use ops_api::{
@@ -27,12 +29,12 @@ use state::{
     examiners::{ExaminerCommand, ExaminerId, NewTest, TestOptions},
 };
 
+use self::repeat::{Difference, HeldBatch};
 use super::{
     batches::{self, Timing},
     file::QuestionFile,
     naming,
     questions::Questions,
-    repeat::{self, Difference, HeldBatch},
 };
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,

@@ -15,11 +15,8 @@ use state::{
     slips::SlipCommand,
 };
 
-use super::{
-    listed_people::{ListReader, Person},
-    slips::derived_code,
-};
-use crate::{Caller, Handler, Service, ServiceError, lookup};
+use super::listed_people::{ListReader, Person};
+use crate::{Caller, Handler, Service, ServiceError, lookup, prepare::slip_codes::derived_code};
 
 impl Handler for RegisterNames {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {

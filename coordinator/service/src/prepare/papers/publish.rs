@@ -37,7 +37,6 @@ use protocol::{
 use state::{
     Command, Outcome, Rejection, State, SubjectCommand,
     banks::BankCommand,
-    examiners::ExaminerId,
     examiners::{ExaminerCommand, Side},
     languages::LanguageCommand,
 };
@@ -48,7 +47,7 @@ use super::{
     sides,
     tags::{self, Notes},
 };
-use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, prepare::questions::rulings, query};
+use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
 
 /// The maximum number of attempts to publish a paper. Another coordinator may take the next number between the lookup
 /// and the proposal, and the paper is then sealed again.
@@ -118,37 +117,22 @@ pub(crate) fn opened(service: &Service, paper: PaperRef) -> Result<Paper, Servic
     seal::open(&sealed, &key).map_err(ServiceError::fault)
 }
 
-impl Handler for ImportPaper {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let owner = service
-            .centre
-            .read(|state| crate::lookup::test_owner(state, &caller));
-        let side = owner
-            .filter(|_| self.for_test == Some(true))
-            .map_or(Side::Board, Side::Examiner);
-        let owner = owner.filter(|_| side != Side::Board || caller.examiner().is_some());
-        import(&service, &caller, self, (side, owner)).await
-    }
-}
-
-/// Seals a file as one paper, or as several if it has more than 1,000 questions. Its keys are compared with the rulings of
-/// `owner`. A bank has none here, because its own preview asks about them.
+/// Seals a file as one paper, or as several if it has more than 1,000 questions. `check` may refuse the file, or warn of it.
 pub(crate) async fn import(
     service: &Service,
     caller: &Caller,
     file: ImportPaper,
-    (side, owner): (Side, Option<ExaminerId>),
+    side: Side,
+    check: impl FnOnce(&[Part]) -> Result<Vec<InputError>, ServiceError> + Send + 'static,
 ) -> Result<PaperImported, ServiceError> {
     service.has_room()?;
     let (title, version_of) = (
         file.title.clone().unwrap_or_default(),
         file.version_of.map(PaperId),
     );
-    let worker = service.clone();
     let read = move || {
         let (parts, skipped) = read_parts(&file)?;
-        let replaced = owner.map(|owner| rulings::check_file(&worker, owner, &parts));
-        Ok::<_, ServiceError>((replaced.transpose()?.unwrap_or_default(), parts, skipped))
+        Ok::<_, ServiceError>((check(&parts)?, parts, skipped))
     };
     let (mut warnings, parts, skipped) = blocking::run(read).await??;
     let (count, mut sealed) = (parts.len(), Vec::new());

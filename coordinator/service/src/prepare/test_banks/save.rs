@@ -71,7 +71,11 @@ async fn carry_out(
         held.papers.iter().copied().collect()
     } else {
         let side = owner.map_or(Side::Shared, Side::Examiner);
-        let imported = publish::import(service, caller, asked.import(&reply.title), (side, None)).await?;
+        // The bank's own preview has asked about rulings.
+        let imported = publish::import(service, caller, asked.import(&reply.title), side, |_| {
+            Ok(Vec::new())
+        })
+        .await?;
         reply.warnings = imported.warnings;
         let rows = std::iter::once(imported.row).chain(imported.further);
         rows.map(|row| lookup::paper_ref(&row.paper))

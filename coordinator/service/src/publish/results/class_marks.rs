@@ -13,11 +13,18 @@ use ops_api::{
         publications::{NewPublication, Publish},
     },
 };
-use protocol::{exam::ExamId, sitting::Sitting, time::Instant};
+use protocol::{exam::ExamId, sitting::Sitting};
 use results::Status;
 use state::{Act, State, SubjectCommand, examiners::ExaminerId, shown_marks::ShownMarksCommand};
 
-use super::{handler::on_exam, marks_only, publications::publish, stored, trials, view::View};
+use super::{
+    handler::on_exam,
+    marks_only,
+    publications::publish,
+    shown::{last_shown, live_publication, published_as},
+    trials,
+    view::View,
+};
 use crate::{
     Caller, Handler, Service, ServiceError,
     access::approvals,
@@ -34,14 +41,6 @@ const SHOW_TRIES_MAX: usize = 3;
 const OBJECTION_DAYS_MAX: u16 = 60;
 const NO_PORTAL: &str =
     "there is no portal on which candidates could see their marks; invite one under Machines";
-
-/// What the candidates were shown last.
-pub(super) struct LastShown {
-    pub(super) at: Instant,
-    /// Whether it has the present marks.
-    pub(super) is_current: bool,
-    pub(super) has_answers: bool,
-}
 
 impl Handler for GetShownMarks {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -232,35 +231,6 @@ fn marks_blockers(service: &Service, view: &View) -> Result<Vec<String>, Service
     Ok(found)
 }
 
-/// Returns the number of the newest publication that is live, and when it went live.
-fn live_publication(service: &Service, exam: ExamId) -> Option<(u32, Instant)> {
-    let now = service.now();
-    service.centre.read(|state| {
-        let all = state.timings(exam).map(|(number, one)| (number, one.live_at));
-        all.filter(|(_, at)| *at <= now).max()
-    })
-}
-
-/// Chooses between the live publication and the marks only as the portal does: the later one is shown.
-pub(super) fn last_shown(service: &Service, view: &View) -> Result<Option<LastShown>, ServiceError> {
-    let exam = view.sheets.exam;
-    let live = live_publication(service, exam);
-    let marks = service.centre.read(|state| state.marks_only(exam).cloned());
-    if let Some(marks) = marks.filter(|marks| live.is_none_or(|(_, at)| at < marks.at)) {
-        return Ok(Some(LastShown {
-            at: marks.at,
-            is_current: marks_only::is_current(service, view, &marks)?,
-            has_answers: false,
-        }));
-    }
-    let published = published_as(service, view)?;
-    Ok(live.map(|(number, at)| LastShown {
-        at,
-        is_current: published == Some(number),
-        has_answers: true,
-    }))
-}
-
 fn lacks_portal(service: &Service) -> bool {
     service.centre.read(State::portal_board).portals.is_empty()
 }
@@ -273,14 +243,6 @@ fn next_stage(state: &State, exam: ExamId) -> (Stage, &'static str) {
     } else {
         (Stage::Interim, "")
     }
-}
-
-/// Returns the number of the latest publication, if it declares exactly this result.
-fn published_as(service: &Service, view: &View) -> Result<Option<u32>, ServiceError> {
-    let last = stored::last(service, view.sheets.exam)?;
-    let same =
-        last.filter(|one| one.manifest.heading.stage.has_results() && publish::is_unchanged(one, view));
-    Ok(same.map(|one| one.manifest.heading.number))
 }
 
 /// Returns the titles of the coming sittings that have some of the same questions. It looks only at exams of the same

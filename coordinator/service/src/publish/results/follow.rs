@@ -3,7 +3,7 @@
 use ops_api::publish::class_marks::{ShowMarks, Showing};
 use state::{Act, SubjectCommand, shown_marks::ShownMarksCommand};
 
-use super::{class_marks::last_shown, handler::on_exam, marks_only, stored, view::View};
+use super::{handler::on_exam, marks_only, shown::last_shown, stored, view::View};
 use crate::{Caller, ErrorKind, Handler as _, Service, ServiceError, access::approvals};
 
 /// Shows a test's present marks in the way in which they were last shown. It does nothing if none were shown, or if the

@@ -5,13 +5,11 @@
 
 mod decision;
 pub(crate) mod keeper;
-pub(super) mod left_out;
 
 use std::collections::BTreeMap;
 
 use ops_api::publish::held_marks::{HeldMarks, HoldReason, ListHeldMarks};
 use papers::plural::counted;
-use portal_format::marks::OwnMarks;
 use protocol::{
     exam::ExamId,
     hash::Hash,
@@ -19,9 +17,9 @@ use protocol::{
     time::Instant,
 };
 use results::{Decisions, Entry, Status};
-use state::{State, held_marks::Held};
+use state::State;
 
-use super::{handler::on_exam, view::View};
+use super::{handler::on_exam, sheets::left_out, view::View};
 use crate::{Caller, Handler, Service, ServiceError, lookup};
 
 pub(super) type Holds = BTreeMap<CandidateId, Hold>;
@@ -208,26 +206,6 @@ fn lacks_answers(state: &State, exam: ExamId, sitting: SittingId) -> bool {
         && !state.shortfalls(original, |_| true).is_empty()
 }
 
-/// Replaces the marks of everybody whom the state holds back, for the portals' marks file. They get a row even if the
-/// test was shown only with its answers, because that row hides the publication from them.
-pub(super) fn withdraw(service: &Service, exam: ExamId, mut all: Vec<OwnMarks>) -> Vec<OwnMarks> {
-    service.centre.read(|state| {
-        let held = state.held_marks(exam).map(Held::all).unwrap_or_default();
-        all.retain(|own| !held.contains(&own.candidate));
-        all.extend(held.into_iter().filter_map(|candidate| {
-            let one = state.registered(exam, candidate)?.registration.clone();
-            Some(OwnMarks::being_checked(
-                candidate,
-                one.name,
-                one.roll,
-                one.choices.medium,
-            ))
-        }));
-    });
-    all.sort_by_key(|own| own.candidate);
-    all
-}
-
 impl View {
     /// Computes the result that lists show: the one that `publication` declared, or else the present one without the
     /// marks that are held back.
@@ -245,7 +223,8 @@ impl View {
 
     /// Withholds the marks that a test holds back. The result is then no longer one that can be signed or shown.
     pub(super) fn without_held_marks(mut self, service: &Service) -> Result<Self, ServiceError> {
-        self.holds = find(service, &self)?;
+        let holds = find(service, &self)?.into_iter();
+        self.holds = holds.map(|(id, hold)| (id, hold.remark())).collect();
         let entries = self.sheets.table.entries();
         for (entry, row) in entries.iter().zip(&mut self.results.rows) {
             let is_nameless = |state: &State| {

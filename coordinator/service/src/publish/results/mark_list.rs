@@ -7,7 +7,7 @@ use protocol::exam::ExamId;
 use results::{Entry, Points, Scorer};
 use state::State;
 
-use super::{class_marks::last_shown, explain::require_class_size, handler::on_exam, topics, view::View};
+use super::{explain::require_class_size, handler::on_exam, shown::last_shown, topics, view::View};
 use crate::{Caller, Handler, Service, ServiceError, lookup};
 
 impl Handler for GetMarkList {

@@ -7,7 +7,10 @@ use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use ops_api::publish::results::{ExamResult, SectionResult};
 use portal_format::marks::{self, Head, OwnMarks, Published, Rank, SectionMarks};
 use protocol::{exam::ExamId, time::Instant};
-use state::shown_marks::{MARKS_BYTES_MAX, MarksOnly};
+use state::{
+    held_marks::Held,
+    shown_marks::{MARKS_BYTES_MAX, MarksOnly},
+};
 
 use super::{explanations, stored, topics, view::View};
 use crate::{Service, ServiceError};
@@ -111,7 +114,7 @@ pub(crate) fn write_marks_file(service: &Service, name: &str, out: impl Write) -
     let (revision, head, shown) =
         found.ok_or_else(|| ServiceError::not_found(format!("the portals show no test {name}")))?;
     let all = shown.as_ref().map(unpack).transpose()?.unwrap_or_default();
-    let all = super::held_marks::withdraw(service, exam, all);
+    let all = withdraw(service, exam, all);
     let (centre, board) = (service.cluster_key.portal_key(), service.cluster_key.board_key());
     let published = published(service, exam, revision)?;
     marks::write(
@@ -162,4 +165,24 @@ fn published(service: &Service, exam: ExamId, revision: Instant) -> Result<Publi
         }
     }
     Ok(all)
+}
+
+/// Replaces the marks of everybody whom the state holds back, for the portals' marks file. They get a row even if the
+/// test was shown only with its answers, because that row hides the publication from them.
+fn withdraw(service: &Service, exam: ExamId, mut all: Vec<OwnMarks>) -> Vec<OwnMarks> {
+    service.centre.read(|state| {
+        let held = state.held_marks(exam).map(Held::all).unwrap_or_default();
+        all.retain(|own| !held.contains(&own.candidate));
+        all.extend(held.into_iter().filter_map(|candidate| {
+            let one = state.registered(exam, candidate)?.registration.clone();
+            Some(OwnMarks::being_checked(
+                candidate,
+                one.name,
+                one.roll,
+                one.choices.medium,
+            ))
+        }));
+    });
+    all.sort_by_key(|own| own.candidate);
+    all
 }

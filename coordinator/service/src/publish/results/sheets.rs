@@ -1,6 +1,8 @@
 //! An exam's answer sheets as of one signed edition, parsed and with the candidates' names.
 
-use std::{collections::BTreeMap, sync::Arc};
+pub(super) mod left_out;
+
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use exams::{sheet::Sheet, tlog::Tree, tree::Proof};
 use protocol::{
@@ -16,7 +18,8 @@ use results::{
 use serde::Deserialize;
 use state::{State, closings::StoredSheet};
 
-use super::{held_marks::left_out::AllLeftOut, recent::Recent};
+use self::left_out::AllLeftOut;
+use super::recent::Recent;
 use crate::{Service, ServiceError, mark::doubts::Finding};
 
 /// The number of sheets that are copied while holding the state's lock.
@@ -223,4 +226,20 @@ fn parse(
         }
     }
     Ok((builder, names))
+}
+
+const SIGNED_WITHIN: Duration = Duration::from_secs(20);
+const LOOK_EVERY: Duration = Duration::from_millis(100);
+
+/// Waits until the test's last edition is signed. A timeout is no error, because the leader goes on writing the sheets.
+pub(crate) async fn await_sheets(service: &Service, exam: ExamId) {
+    let signed = async {
+        while service
+            .centre
+            .read(|state| state.editions(exam).any(|row| row.signature().is_none()))
+        {
+            tokio::time::sleep(LOOK_EVERY).await;
+        }
+    };
+    let _ = tokio::time::timeout(SIGNED_WITHIN, signed).await;
 }

@@ -128,7 +128,7 @@ fn undecided(service: &Service, sheets: &Sheets) -> Result<Arc<Unadmitted>, Serv
         return Ok(all);
     }
     let (left_out, mut all) = (
-        super::held_marks::left_out::of(service, sheets)?,
+        super::sheets::left_out::of(service, sheets)?,
         Unadmitted::clone(&all),
     );
     all.retain(|attempt, _| {

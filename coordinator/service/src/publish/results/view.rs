@@ -1,27 +1,24 @@
 //! A computed result of an exam, together with the sheets and inputs that produced it. Computing one blocks the thread.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use exams::Hold;
 use ops_api::publish::results::{ExamResult, SectionResult};
 use protocol::{exam::ExamId, ids::CandidateId};
 use results::{Inputs, Order, Results, Row, Status, publication::Publication, summary::Summary};
 
-use super::{
-    differing_keys,
-    held_marks::{Hold as HeldMark, Holds},
-    inputs,
-    sheets::Sheets,
-    stored,
-};
+use super::{differing_keys, inputs, sheets::Sheets, stored};
 use crate::{Service, ServiceError};
 
 pub(super) struct View {
     pub(super) sheets: Arc<Sheets>,
     pub(super) inputs: Inputs,
     pub(super) results: Results,
-    /// Empty unless the view comes from [`Self::without_held_marks`].
-    pub(super) holds: Holds,
+    /// The remark for everybody whose marks are held back. Empty unless the view comes from [`Self::without_held_marks`].
+    pub(super) holds: BTreeMap<CandidateId, String>,
 }
 
 impl View {
@@ -61,7 +58,7 @@ impl View {
             sheets,
             inputs,
             results,
-            holds: Holds::new(),
+            holds: BTreeMap::new(),
         })
     }
 
@@ -189,7 +186,7 @@ impl View {
             Status::Withheld => self
                 .holds
                 .get(&entry.candidate)
-                .map(HeldMark::remark)
+                .cloned()
                 .or(reason(Hold::Withhold)),
             Status::Disqualified => reason(Hold::Disqualify).or(Some("taken out of the exam".into())),
             Status::Absent => entry.removed.then(|| "taken out of the exam".into()),

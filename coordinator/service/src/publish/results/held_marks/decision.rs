@@ -16,10 +16,9 @@ use super::{Holds, keeper, of_test};
 use crate::{
     APPLIED_WITHIN, Caller, Handler, Service, ServiceError,
     access::approvals,
-    close::endings::await_sheets,
     lookup,
-    prepare::exams::first_code_hash,
-    publish::results::{follow, handler::on_exam},
+    prepare::slip_codes::first_code_hash,
+    publish::results::{follow, handler::on_exam, sheets::await_sheets},
 };
 
 const REASON: &str = "The examiner counts the answers that came late.";

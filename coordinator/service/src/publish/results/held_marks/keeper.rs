@@ -17,7 +17,7 @@ use state::{
 
 use crate::{
     Service, ServiceError, blocking,
-    publish::results::{class_marks::last_shown, inputs, sheets::Sheets, view::View},
+    publish::results::{inputs, sheets::Sheets, shown::last_shown, view::View},
 };
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);

@@ -5,8 +5,10 @@ use crate::{
     draft::{AcceptedText, Draft, Interaction, Markup, Passage, Shown},
     fault::{Problem, excerpt},
     markup::raw_text::Topic,
-    tables::table::{accidental_date, check_letters},
-    text::typed_keys,
+    text::{
+        lost::{accidental_date, check_letters},
+        typed_keys,
+    },
 };
 
 /// Words of a question whose answers may be a spreadsheet's error values.

@@ -44,7 +44,7 @@ impl Style {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Piece<'a> {
+pub(crate) enum Piece<'a> {
     Letter(char, Style),
     Break,
     Formula(&'a Element),
@@ -54,7 +54,7 @@ pub(super) enum Piece<'a> {
     Close(&'a str),
 }
 
-pub(super) fn of_nodes(nodes: &[Node]) -> Vec<Piece<'_>> {
+pub(crate) fn of_nodes(nodes: &[Node]) -> Vec<Piece<'_>> {
     let mut pieces = Vec::new();
     add(nodes, Style::default(), &mut pieces);
     trim_end(&mut pieces);

@@ -15,7 +15,7 @@ use protocol::{
 use state::{State, class_lists::ListRow, exam::Exam};
 
 pub(super) use self::questions::{compare_questions, unused_draw};
-use super::plan::Plan;
+use super::Plan;
 use crate::{ServiceError, prepare::exams::listed_people::Person};
 
 /// Times that are closer than this are the same. People give and read them in whole minutes.
@@ -24,15 +24,15 @@ const SAME_TIME_MS: i64 = 60_000;
 const NAMED_MAX: usize = 3;
 
 /// A batch as it is now, after any change of its time or its paper.
-pub(super) struct HeldBatch {
+pub(crate) struct HeldBatch {
     sitting: SittingId,
     title: String,
-    pub(super) opens: Instant,
-    pub(super) closes: Instant,
+    pub(crate) opens: Instant,
+    pub(crate) closes: Instant,
     duration_ms: u32,
     district: Option<DistrictId>,
     is_cancelled: bool,
-    pub(super) paper: PaperRef,
+    pub(crate) paper: PaperRef,
 }
 
 /// What the test has, and how that is changed.

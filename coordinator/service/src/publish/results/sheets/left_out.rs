@@ -24,12 +24,12 @@ pub(in crate::publish::results) struct LeftOut {
     /// The hash of those answers.
     pub(in crate::publish::results) hash: Hash,
     /// The number of questions whose answers differ from the sheet's.
-    pub(super) answers: usize,
+    pub(in crate::publish::results) answers: usize,
     /// When an exam server took the attempt's last answer.
-    pub(super) last: Option<Instant>,
+    pub(in crate::publish::results) last: Option<Instant>,
     /// Whether its sheet has no name. Up to 0.8.0, a closing wrote such a sheet for somebody whom the list lacked.
-    pub(super) is_nameless: bool,
-    pub(super) is_handed_in_by_invigilator: bool,
+    pub(in crate::publish::results) is_nameless: bool,
+    pub(in crate::publish::results) is_handed_in_by_invigilator: bool,
 }
 
 pub(in crate::publish::results) fn of(

@@ -58,7 +58,7 @@ const LEGACY_PIECES: [&str; 14] = [
 ];
 
 /// Refuses a cell whose text was lost to question marks or decoded with the wrong encoding.
-pub(super) fn check(text: &str) -> Result<(), Problem> {
+pub(crate) fn check(text: &str) -> Result<(), Problem> {
     if text.is_ascii() && !text.contains('?') {
         return Ok(());
     }
@@ -138,7 +138,7 @@ pub(crate) fn has_lost_letters(name: &str) -> bool {
 }
 
 /// Returns whether `font` is known to draw other characters than its text contains.
-pub(super) fn is_legacy(font: &str) -> bool {
+pub(crate) fn is_legacy(font: &str) -> bool {
     let font = font.to_lowercase();
     LEGACY_FONTS.iter().any(|legacy| font.starts_with(legacy))
 }

@@ -1,0 +1,51 @@
+//! Finds which marks a test's candidates were shown last, and whether those are still its marks.
+
+use protocol::{exam::ExamId, time::Instant};
+
+use super::{marks_only, publications::publish, stored, view::View};
+use crate::{Service, ServiceError};
+
+/// What the candidates were shown last.
+pub(super) struct LastShown {
+    pub(super) at: Instant,
+    /// Whether it has the present marks.
+    pub(super) is_current: bool,
+    pub(super) has_answers: bool,
+}
+
+/// Returns the number of the newest publication that is live, and when it went live.
+pub(super) fn live_publication(service: &Service, exam: ExamId) -> Option<(u32, Instant)> {
+    let now = service.now();
+    service.centre.read(|state| {
+        let all = state.timings(exam).map(|(number, one)| (number, one.live_at));
+        all.filter(|(_, at)| *at <= now).max()
+    })
+}
+
+/// Chooses between the live publication and the marks only as the portal does: the later one is shown.
+pub(super) fn last_shown(service: &Service, view: &View) -> Result<Option<LastShown>, ServiceError> {
+    let exam = view.sheets.exam;
+    let live = live_publication(service, exam);
+    let marks = service.centre.read(|state| state.marks_only(exam).cloned());
+    if let Some(marks) = marks.filter(|marks| live.is_none_or(|(_, at)| at < marks.at)) {
+        return Ok(Some(LastShown {
+            at: marks.at,
+            is_current: marks_only::is_current(service, view, &marks)?,
+            has_answers: false,
+        }));
+    }
+    let published = published_as(service, view)?;
+    Ok(live.map(|(number, at)| LastShown {
+        at,
+        is_current: published == Some(number),
+        has_answers: true,
+    }))
+}
+
+/// Returns the number of the latest publication, if it declares exactly this result.
+pub(super) fn published_as(service: &Service, view: &View) -> Result<Option<u32>, ServiceError> {
+    let last = stored::last(service, view.sheets.exam)?;
+    let same =
+        last.filter(|one| one.manifest.heading.stage.has_results() && publish::is_unchanged(one, view));
+    Ok(same.map(|one| one.manifest.heading.number))
+}

@@ -59,6 +59,10 @@ impl Exam {
                 if items.len() == count {
                     break;
                 }
+                // A few real items have their right option twice, and the import refuses those.
+                if (1..4).any(|one| (one + 1..5).any(|other| row[one] == row[other])) {
+                    continue;
+                }
                 let letter = row[5].trim().bytes().next().context("a row has a key")?;
                 let known = Known {
                     kind: ResponseKind::Choice { options: 4 },
@@ -99,7 +103,7 @@ impl Exam {
                     "choice",
                     "C".to_owned(),
                     Response::Choice(OptionId(3)),
-                    format!("{no},{},{},{}", no + 1, no * 2, no + 7),
+                    format!("{no},{},{},{}", no * 2 + 1, no * 2, no * 2 + 7),
                 ),
                 _ => {
                     let right = Response::Choices([OptionId(1), OptionId(4)].into());

@@ -39,7 +39,7 @@ const ALLOWED = [
   [/^Post|^Upload|^Roster/u, "officer"],
   [/candidates.*export$|debarred/u, "officer auditor"],
   [/candidates|trouble/u, "district officer auditor"],
-  [/requests|people|results|term|exams\//u, "officer auditor"],
+  [/requests|people|results|term|corrections|exams\//u, "officer auditor"],
   [/today|readiness|exams|venues|sittings|machines/u, WATCHERS],
 ];
 const ROUTES = [...readFileSync(new URL("../../../coordinator/console/src/routes.rs", import.meta.url), "utf8").matchAll(/(Get|Post|Upload|Roster) "(.+)", (?:\w+::)+(\w+)/gu)];

@@ -35,8 +35,8 @@ async function isRefused(officer, fields, words) {
 async function mistakesMakeNothing(officer) {
   await begin(officer, { Title: TITLE });
   await isRefused(officer, {}, "Choose a class list, or type the names");
-  await isRefused(officer, { "Or type": "Asha Patil\n17", Start: inIndia(Date.now() - DAY) }, "The start has passed");
-  await officer.fill({ Start: inIndia(Date.now() + DAY) });
+  await isRefused(officer, { "Or type": "Asha Patil", Start: inIndia(Date.now() - DAY) }, "The start has passed");
+  await officer.fill({ "Or type": "Asha Patil\n17", Start: inIndia(Date.now() + DAY) });
   await checkAndSettle(officer);
   await isRefused(officer, {}, "Mend the list of names");
   await officer.look("new-exam-refused");

@@ -115,6 +115,7 @@ async function correctsKey(teacher, fields) {
 const marksOn = async ({ page }) => (await page.locator("tbody td:nth-child(3)").allInnerTexts()).map((text) => text.replace(" of 2", ""));
 
 async function holdsMakeUp(teacher, lab, [, ravi, , vijay]) {
+  await teacher.fill({ "With the answers": true });
   await teacher.sees("2 were absent");
   await looks(teacher, "class-marks");
   await counted("a make-up for two, with its closing", 6, async () => {
@@ -170,14 +171,9 @@ const seesMarks = ({ page }, slip) => telling(page, async () => {
 
 async function correctsBothKeys(teacher, lab, [, ravi]) {
   await correctsKey(teacher, { "A second answer": true, "Question number": 2, "Right answer": "WHERE" });
-  await teacher.press("Correct it there too…");
-  await teacher.sees("Confirm");
-  await teacher.look("class-shared-key");
-  await teacher.follow("Confirm");
-  assert.equal(await teacher.page.locator("[name=what]:checked").inputValue(), "marks");
-  await teacher.fill({ "With the answers": true });
-  await teacher.follow("Show them the new marks");
   await eventually(async () => assert.equal((await (await ask(lab, "api/v1/me", ravi)).json())[0].result.marks.counted.total, "2"));
+  await teacher.page.reload();
+  await teacher.sees("can see their marks");
 }
 
 async function prints(teacher) {

@@ -12,9 +12,10 @@ use super::{Board, CORRECTED, ESHA, Held, QUIZ, RIGHT};
 use crate::{harness::LONG, tests::api::wait_until};
 
 async fn hold_and_show(board: &Board, count: usize) -> Vec<Held> {
+    // One at a time, because the main server refuses an import while too many others are under way.
     let held =
-        stream::iter(0..count).map(async |n| Box::pin(board.hold(ESHA, &format!("Test {n}"), QUIZ)).await);
-    let tests: Vec<_> = held.buffered(8).collect().await;
+        stream::iter(0..count).then(async |n| Box::pin(board.hold(ESHA, &format!("Test {n}"), QUIZ)).await);
+    let tests: Vec<_> = held.collect().await;
     for test in &tests {
         board.answer(test, &[CORRECTED, RIGHT]).await;
     }

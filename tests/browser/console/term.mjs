@@ -124,6 +124,7 @@ async function holdsMakeUp(teacher, lab, [, ravi, , vijay]) {
     await teacher.follow("Plan the make-up");
     assert.equal(await teacher.page.getByText("to mend").count(), 0);
     await teacher.page.goto("/exams/unit-1/ranking");
+    await teacher.page.getByLabel("With the answers").check();
     await teacher.sees("“Unit 1: Make-up” is not over");
     await teacher.page.goBack();
     await sits(lab, ravi, /Queue|WHERE/u);

@@ -58,9 +58,9 @@ pub enum HeldMarksCommand {
 /// The people of one test whose marks the portals do not show.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Held {
-    /// Those on whom the examiner has yet to decide.
+    /// The candidates whose marks are withheld until the examiner decides about their answers.
     pub undecided: BTreeSet<CandidateId>,
-    /// Those whose late answers count, but are not in the marks that were shown last.
+    /// The candidates whose late answers now count. Their marks stay withheld until new marks are shown.
     pub outdated: BTreeSet<CandidateId>,
 }
 

@@ -22,7 +22,7 @@ pub(super) struct File {
     pub(super) lacks: usize,
     /// The question whose key differs from that in most files. It may be a number that no question has.
     pub(super) differs: usize,
-    /// By how many places the options, and the questions, are rotated.
+    /// The file rotates its questions and their options by this many places, so that copies differ in order.
     pub(super) turn: usize,
 }
 

@@ -70,7 +70,7 @@ pub(super) enum MakeUpPaper {
     Drawn,
 }
 
-/// Which of two keys the examiner holds to be right.
+/// The examiner's choice when two copies of a question have different keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Right {
     Older,

@@ -245,6 +245,10 @@ pub(crate) enum Problem {
         "has wrong letters: a UTF-8 file was opened as another and saved; open the first file by Data, From Text, as `65001: Unicode (UTF-8)`"
     )]
     WrongLetters,
+    #[error(
+        "has wrong letters, as in Excel's CSV for Macintosh or MS-DOS; save the file as `CSV UTF-8`, or as a workbook"
+    )]
+    OldCodePage,
     #[error("is written in {0}, which shows Latin letters as another script; convert the text to Unicode")]
     LegacyFont(String),
     #[error(
@@ -483,7 +487,8 @@ impl Problem {
 /// Merges the repeats of a file-wide fault into one error, on the first affected line. A fault is file-wide if it is a
 /// wrong encoding, or if most rows have it. `good_rows` is the number of rows without an error.
 pub fn condensed(errors: Vec<RowError>, good_rows: usize) -> Vec<RowError> {
-    let encoding = [Problem::Undecoded, Problem::WrongLetters].map(|problem| problem.to_string());
+    let encoding =
+        [Problem::Undecoded, Problem::WrongLetters, Problem::OldCodePage].map(|problem| problem.to_string());
     let rows = good_rows
         + errors
             .iter()

@@ -24,6 +24,7 @@ fn the_roll_number_is_what_tells_people_apart() {
         ("1 Asha\n2 Ravi\n1 Uma\n2 Om", "Asha/1/ Ravi/2/ Uma/1/ Om/2/"),
         ("1\tFY07\tAsha\n2\tFY08\tRavi", "Asha/FY07/ Ravi/FY08/"),
         ("Names\nPatil, Asha", "Patil Asha//"),
+        ("Name;Vorname\nWeber;Anna", "Weber/Anna/"),
         ("Sr No,U.S.N.,Name\n1,X7,Asha", "Asha/X7/"),
         ("Exam Seat No,Name\nS7,Asha", "Asha/S7/"),
         (

@@ -160,7 +160,7 @@ fn sheets_become_sections_whose_numbers_a_correction_can_use() {
     let plain = csv::paper(one_sheet.as_bytes(), "T").unwrap();
     assert!(read.paper == plain.paper && read.key == plain.key);
     assert_eq!(
-        key_correction::correct_paper(&read.key, &read.paper, b"section,item,key\nArt,1,A\n")
+        key_correction::tests::correct_paper(&read.key, &read.paper, b"section,item,key\nArt,1,A\n")
             .unwrap()
             .changed,
         1

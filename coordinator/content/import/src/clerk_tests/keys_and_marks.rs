@@ -1,7 +1,7 @@
 //! Tests that key corrections and marks are read from every file format in which they come back.
 
 use super::{assert_refused, bytes, imported};
-use crate::{key_correction::correct, marks};
+use crate::{key_correction::tests::correct, marks};
 
 #[test]
 fn a_key_is_corrected_by_whatever_file_the_corrections_are_in() {

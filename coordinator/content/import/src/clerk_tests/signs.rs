@@ -7,7 +7,7 @@ use crate::{
     KeepOrder,
     csv::Imported,
     format::Format,
-    key_correction::{correct_paper, correct_sealed},
+    key_correction::tests::{correct_paper, correct_sealed},
     paper::{Source, read},
     report::report,
 };
@@ -54,6 +54,11 @@ fn a_table_is_read_as_it_is_meant_or_refused_with_the_cause() {
         ("en", "kind;key;stem;marks\nnumber;2,5;S;1,5", "= 2.5 (1.5 marks)"),
         ("en", "kind;key;stem\nnumber;1,125;S", "can mean 1125 or 1.125"),
         ("de", "kind;key;stem\nnumber;1,125..2.500;S", "= 1.125 to 2500 "),
+        (
+            "de",
+            "kind;key;stem\nnumber;3.142;S\nnumber;0.5;T",
+            "can mean 3.142 or 3142",
+        ),
         ("en", "kind,key,stem\ntext,char*,S", "between backticks"),
         ("en", "kind,key,stem\ntext,`ls | wc`|`A*`,S", r"= ls | wc | A\* "),
         ("en", "kind,key,stem\ntext,A*|A star,S", "can be a sign"),
@@ -116,6 +121,22 @@ fn the_signs_of_gift_and_of_documents_are_text_where_they_can_be_nothing_else() 
             r#""Hamlet" is by ["a" or "b" / c]"#,
         ),
         (Format::Gift, "S {=C# ~Java}", "[C# / Java]"),
+        (
+            Format::Gift,
+            "What prints?\n// x = 1\nprint(x) {=a ~b}",
+            "line 2 begins with `//`",
+        ),
+        (
+            Format::Gift,
+            "What prints?\n\\// none\nprint(x) {=a ~b}",
+            "// none",
+        ),
+        (Format::Gift, "::N::\n// old\nS {\n// why\n=a ~b}", "S [a / b]"),
+        (Format::Gift, "S {=COUNT(*)}", "can be a sign"),
+        (Format::Text, "1. Five is ____.\nAns: 0101", "a number or a text"),
+        (Format::Text, "1. Five is ____.\nAns: `0101`", "= 0101 "),
+        (Format::Text, "1. The speed is ____.\nAns: 5 m/s", "= 5 m/s "),
+        (Format::Text, "1. Was?\na) x\nb) y\nAntwort: b", "= y "),
         (Format::Gift, "S {=Paris#Right ~Rome#No}", "[Paris / Rome]"),
         (Format::Gift, "S {\n=F = ma\n~F=mv\n}", "[F = ma / F=mv]"),
         (Format::Gift, "S {\n=a ~b\n~c ~d\n}", "[a / b / c / d]"),
@@ -255,5 +276,45 @@ fn equal_items_count_in_either_order_and_a_correction_names_the_files_letters() 
     assert_eq!(
         right_orders(&imported.paper, &imported.key),
         ["now step by step"; 2]
+    );
+}
+
+#[test]
+fn a_table_in_an_old_code_page_is_refused() {
+    // `José` and `Müller` as Excel writes them for the Macintosh and for MS-DOS.
+    for name in [&b"Jos\x8e"[..], b"M\x9fller", b"Jos\x82", b"M\x81ller"] {
+        let found = first(
+            Format::Csv,
+            "en",
+            [b"stem,a,b,key\nWho wrote it?,", name, b",Asha,A"].concat(),
+        );
+        assert!(found.contains("Macintosh or MS-DOS"), "{found}");
+    }
+}
+
+#[test]
+fn a_file_whose_right_option_is_always_first_does_not_give_that_away() {
+    let each = |question: &dyn Fn(u8) -> String| (1..=40).map(question).collect::<String>();
+    let gift = each(&|no| format!("Question {no}? {{=right ~red ~green ~blue}}\n\n"));
+    let Imported { paper, key, .. } = import(Format::Gift, "en", gift).unwrap();
+    let mut places = [0; 4];
+    for item in &paper.items {
+        assert!(words(item, &key.items[&item.no], &paper.languages).starts_with("right"));
+        places[item
+            .kind
+            .options()
+            .iter()
+            .position(|one| one.text["en"] == "right")
+            .unwrap()] += 1;
+    }
+    assert!(places.iter().all(|count| (4..=16).contains(count)), "{places:?}");
+    let table = each(&|no| format!("\nQuestion {no}?,right,red,green,A"));
+    let warnings = import(Format::Csv, "en", format!("stem,a,b,c,key{table}"))
+        .unwrap()
+        .warnings;
+    assert!(
+        warnings[0]
+            .problem
+            .starts_with("option A is right in nearly every question")
     );
 }

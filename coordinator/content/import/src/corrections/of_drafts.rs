@@ -147,7 +147,6 @@ fn parts(draft: &Draft, no: ItemNo, questions: &Questions) -> Remains {
 fn add_answers(draft: &Draft, parts: &mut Remains) {
     let texts = |options: &[DraftOption]| options.iter().map(|option| option.text.clone()).collect();
     let language = draft.stem.keys().next().cloned().unwrap_or_default();
-    let one = |text: &Passage| Passages::from([(language.clone(), text.clone())]);
     (parts.kind, parts.options, parts.key) = match &draft.interaction {
         // Without a key it is not known how many options are right, so the key that is typed decides.
         Interaction::Choices(options, _) if shares(options).is_empty() => ("", texts(options), String::new()),
@@ -162,7 +161,7 @@ fn add_answers(draft: &Draft, parts: &mut Remains) {
             let right: Vec<String> = right.map(|(letter, _)| letter).collect();
             ("choices", texts(options), right.join(";"))
         }
-        Interaction::TrueFalse { is_true, .. } => {
+        Interaction::TrueFalse(is_true) => {
             let words = true_and_false(&draft.stem).unwrap_or_default().into_iter();
             let plain = |(language, text)| (language, Passage::of_cell(text));
             let options = words.map(|word| word.text.into_iter().map(plain).collect());
@@ -188,13 +187,7 @@ fn add_answers(draft: &Draft, parts: &mut Remains) {
             ("text", Vec::new(), listed_key("text", texts))
         }
         Interaction::Matching(pairs) => {
-            let cells = pairs
-                .iter()
-                .map(|own| pair(own.prompt.as_ref().map(one).as_ref(), &one(&own.answer)));
-            ("match", cells.collect(), String::new())
-        }
-        Interaction::MatchingRows(rows) => {
-            let cells = rows.iter().map(|(prompt, answer)| pair(prompt.as_ref(), answer));
+            let cells = pairs.iter().map(|own| pair(own.prompt.as_ref(), &own.answer));
             ("match", cells.collect(), String::new())
         }
         Interaction::Order { options, right } => {

@@ -116,7 +116,7 @@ pub fn docx_of(text: &str) -> std::io::Result<Vec<u8>> {
 mod tests {
     use super::*;
     use crate::{
-        key_correction::correct,
+        key_correction::tests::correct,
         paper::{Source, read},
     };
 

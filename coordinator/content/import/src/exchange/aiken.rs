@@ -12,7 +12,7 @@ use crate::{
     fault::excerpt,
     files::text_file,
     markup::raw_text::Topic,
-    question::{explanation, remains::Remains},
+    question::explanation,
     text::numbering,
 };
 
@@ -68,15 +68,6 @@ struct Reading<'a> {
 
 /// Parses an Aiken file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
-    read_with_remains(bytes, language, &mut Vec::new())
-}
-
-/// Like [`read`], but also adds what can be read of each refused question to `left`.
-pub(crate) fn read_with_remains(
-    bytes: &[u8],
-    language: &str,
-    left: &mut Vec<Remains>,
-) -> Result<Drafts, Refusal> {
     let text = text_file::text(bytes)?;
     let blocks = blocks(&text)?;
     let stems: Vec<String> = blocks
@@ -106,7 +97,7 @@ pub(crate) fn read_with_remains(
                 if let Some(text) = block.explanation.as_ref().filter(|_| is_last) {
                     explanation::add(&mut parts.explanation, language, text);
                 }
-                left.push(parts.refused(refusal.why.clone(), None));
+                drafts.remains.push(parts.refused(refusal.why.clone(), None));
             }
             drafts.add(draft.map(|draft| Draft {
                 feedback: block.explanation.clone(),
@@ -336,7 +327,6 @@ impl<'a> Reading<'a> {
                 } else {
                     Fraction::NONE
                 },
-                feedback: None,
             })
         });
         let options = options.collect::<Result<Vec<DraftOption>, Reason>>()?;

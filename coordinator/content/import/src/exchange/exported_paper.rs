@@ -167,7 +167,7 @@ fn foreign_in(nodes: &[Node]) -> Option<String> {
 mod tests {
     use super::*;
     use crate::{
-        key_correction::correct_paper,
+        key_correction::tests::correct_paper,
         paper::{Source, read},
         template::TABLE,
     };

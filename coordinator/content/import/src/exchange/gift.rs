@@ -1,9 +1,9 @@
 //! Parses questions in GIFT, the text format of Moodle and other programs. `parikshactl paper check` calls it.
 //!
 //! It supports question names, the markups `[html]`, `[moodle]`, `[plain]` and `[markdown]`, escapes
-//! (`\~ \= \# \{ \} \: \\ \n`), categories, and comments with ids, tags and marks. The question types are single and
+//! (`\~ \= \# \{ \} \: \\ \n`), categories, and comments with tags and marks. The question types are single and
 //! multiple choice with weights, true/false, short text, numbers with tolerances and ranges, matching, essays, and
-//! descriptions. Answers may be embedded in the stem. Feedback is stored separately.
+//! descriptions. Answers may be embedded in the stem. Only general feedback is kept.
 //!
 //! As in Moodle, a question ends at a blank line, and its answers' braces must be closed before that. If a blank line
 //! is missing, the questions are still read if their `::name::` separates them. Otherwise each of them is refused with
@@ -24,7 +24,6 @@ use crate::{
     drafts::{Drafts, Reason, Refusal, refused_question},
     files::text_file,
     markup::raw_text::Topic,
-    question::remains::Remains,
     text::numbering,
 };
 use blocks::{Block, Entry};
@@ -36,15 +35,6 @@ const GAP: &str = "_____";
 
 /// Parses a GIFT file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
-    read_with_remains(bytes, language, &mut Vec::new())
-}
-
-/// Like [`read`], but also adds what can be read of each refused question to `left`.
-pub(crate) fn read_with_remains(
-    bytes: &[u8],
-    language: &str,
-    left: &mut Vec<Remains>,
-) -> Result<Drafts, Refusal> {
     let text = text_file::text(bytes)?;
     text_file::check_markup(text.as_bytes())?;
     let mut drafts = Drafts::default();
@@ -52,7 +42,7 @@ pub(crate) fn read_with_remains(
     for entry in blocks::entries(&text) {
         match entry {
             Entry::Category(name) => category = Some(name),
-            Entry::Question(block) => add(&mut drafts, &block, category.as_deref(), language, left)?,
+            Entry::Question(block) => add(&mut drafts, &block, category.as_deref(), language)?,
         }
     }
     take_numbers_off(&mut drafts.drafts);
@@ -64,15 +54,9 @@ pub(crate) fn read_with_remains(
 }
 
 /// Adds the question in `block` to `drafts`. If the block contains several questions, refuses each of them.
-fn add(
-    drafts: &mut Drafts,
-    block: &Block,
-    category: Option<&str>,
-    language: &str,
-    left: &mut Vec<Remains>,
-) -> Result<(), Refusal> {
-    let mut keep = |range, reason: &Reason| {
-        left.push(remains::of_question(block, range, language).refused(reason.to_string(), category));
+fn add(drafts: &mut Drafts, block: &Block, category: Option<&str>, language: &str) -> Result<(), Refusal> {
+    let remains = |range, reason: &Reason| {
+        remains::of_question(block, range, language).refused(reason.to_string(), category)
     };
     let later = starts::later_starts(&block.text);
     if later.is_empty() {
@@ -82,7 +66,7 @@ fn add(
             ..draft
         });
         if let Err((_, reason)) = &draft {
-            keep(0..block.text.len(), reason);
+            drafts.remains.push(remains(0..block.text.len(), reason));
         }
         let refused = |(place, reason)| refused_question(block.line_at(place), &block.name_at(0), &reason);
         drafts.add(draft.map_err(refused));
@@ -92,7 +76,7 @@ fn add(
     let ends = later.iter().copied().chain([block.text.len()]);
     for (start, end) in std::iter::once(0).chain(later.iter().copied()).zip(ends) {
         drafts.check_room()?;
-        keep(start..end, &reason);
+        drafts.remains.push(remains(start..end, &reason));
         drafts.add(Err(refused_question(
             block.line_at(start),
             &block.name_at(start),
@@ -125,19 +109,20 @@ fn question(block: &Block, language: &str) -> Result<Draft, LocatedFault> {
     if let Some(place) = category_in(text) {
         return Err((place, Reason::CategoryInText));
     }
+    if let Some(line) = block.comment_in_text {
+        return Err(whole(Reason::CommentInText(line)));
+    }
     let (title, body_from) = rich::title(text).ok_or_else(|| whole(Reason::OpenTitle))?;
     let cut = rich::cut(text, body_from)?;
     signs::check_line_ends(text)?;
     let (markup, mut stem) = rich::rich(cut.before, Markup::Moodle);
     let interaction;
     let mut feedback = None;
-    let mut is_embedded = false;
     if let Some((from, answers)) = cut.answers {
         let in_answers = |(place, reason)| (from + place, reason);
         let read = answers::read(answers, markup, language).map_err(in_answers)?;
         (interaction, feedback) = (read.interaction, read.feedback);
         if !cut.after.trim().is_empty() {
-            is_embedded = true;
             stem = format!("{stem} {GAP} {}", rich::written(cut.after, markup));
         }
     } else {
@@ -152,12 +137,11 @@ fn question(block: &Block, language: &str) -> Result<Draft, LocatedFault> {
         let topic = Topic::of([stem.text()]);
         let checked = pairs
             .iter()
-            .try_for_each(|pair| topic.check_html(pair.answer.written()));
+            .try_for_each(|pair| topic.check_html(pair.answer[language].written()));
         checked.map_err(|raw| whole(Reason::Raw("a pair", raw)))?;
     }
     let mut draft = Draft::new(block.line_at(0), texts(language, stem), interaction);
-    (draft.title, draft.feedback, draft.is_embedded) = (title, feedback, is_embedded);
-    (draft.id, draft.tags) = (block.id.clone(), block.tags.clone());
+    (draft.title, draft.feedback, draft.tags) = (title, feedback, block.tags.clone());
     if let Some(marks) = &block.marks {
         draft.marks = crate::text::numbers::marks(marks).map_err(|error| whole(Reason::Marks(error)))?;
     }

@@ -19,22 +19,12 @@ use crate::{
     drafts::{Drafts, Reason, Refusal, refused_file, refused_question},
     fault::excerpt,
     files::text_file,
-    question::remains::Remains,
 };
 
 const TAGS_MAX: usize = 50;
 
 /// Parses a Moodle XML file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
-    read_with_remains(bytes, language, &mut Vec::new())
-}
-
-/// Like [`read`], but also adds what can be read of each refused question to `left`.
-pub(crate) fn read_with_remains(
-    bytes: &[u8],
-    language: &str,
-    left: &mut Vec<Remains>,
-) -> Result<Drafts, Refusal> {
     text_file::check_markup(bytes)?;
     let root =
         xml::parse_with_entities(bytes, crate::markup::entities::characters).map_err(|error| Refusal {
@@ -64,7 +54,7 @@ pub(crate) fn read_with_remains(
             ..draft
         });
         if let Err(reason) = &draft {
-            left.push(
+            drafts.remains.push(
                 remains::of_question(element, language).refused(reason.to_string(), category.as_deref()),
             );
         }
@@ -123,8 +113,7 @@ fn question(element: &Element, language: &str) -> Result<Draft, Reason> {
     texts::count_files(element, &mut files)?;
     let mut draft = Draft::new(u64::from(element.line), texts::of(language, stem), interaction);
     draft.files = files;
-    draft.feedback = texts::feedback(element, "generalfeedback")?;
-    draft.id = Some(own_text(element, "idnumber")).filter(|id| !id.is_empty());
+    draft.feedback = texts::feedback(element);
     draft.marks = marks(element)?;
     draft.remarks = unread::remarks(element);
     draft.is_fixed = matches!(own_text(element, "shuffleanswers").as_str(), "false" | "0");
@@ -144,7 +133,7 @@ fn interaction(element: &Element, language: &str) -> Result<Interaction, Reason>
         "truefalse" => answers::true_false(element),
         "shortanswer" => answers::short_text(element),
         "numerical" => answers::numbers(element),
-        "matching" => answers::pairs(element),
+        "matching" => answers::pairs(element, language),
         "essay" => unread::essay(element).map(|()| Interaction::ExtendedText),
         "description" => Ok(Interaction::Description),
         other => Err(Reason::UnknownType(excerpt(other))),

@@ -18,7 +18,6 @@ use crate::{
     drafts::{Drafts, Reason, Refusal, refused_file, refused_question},
     fault::excerpt,
     files::text_file,
-    question::remains::Remains,
 };
 
 /// Sibling elements of items that affect neither what a question shows nor how it is scored.
@@ -43,15 +42,6 @@ type Group = Result<Option<qti::marks::Marks>, Fault>;
 
 /// Parses a QTI 1.2 file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
-    read_with_remains(bytes, language, &mut Vec::new())
-}
-
-/// Like [`read`], but also adds what can be read of each refused question to `left`.
-pub(crate) fn read_with_remains(
-    bytes: &[u8],
-    language: &str,
-    left: &mut Vec<Remains>,
-) -> Result<Drafts, Refusal> {
     text_file::check_markup(bytes)?;
     let root = xml::parse(bytes).map_err(|error| Refusal {
         line: u64::from(error.line),
@@ -61,7 +51,7 @@ pub(crate) fn read_with_remains(
         return Err(refused_file(&Fault::Root(excerpt(&root.name)).into()));
     }
     let mut drafts = Drafts::default();
-    collect(&root, &Ok(None), language, &mut drafts, left)?;
+    collect(&root, &Ok(None), language, &mut drafts)?;
     if root
         .first("assessment")
         .and_then(|pool| pool.first("assessmentmetadata")?.first("bbmd_assessmenttype"))
@@ -75,13 +65,7 @@ pub(crate) fn read_with_remains(
 }
 
 /// Adds the items below `parent` to `drafts`. The XML reader's depth limit bounds the recursion.
-fn collect(
-    parent: &Element,
-    group: &Group,
-    language: &str,
-    drafts: &mut Drafts,
-    left: &mut Vec<Remains>,
-) -> Result<(), Refusal> {
+fn collect(parent: &Element, group: &Group, language: &str, drafts: &mut Drafts) -> Result<(), Refusal> {
     for element in parent
         .elements()
         .filter(|element| !IGNORED.contains(&element.name.as_str()))
@@ -101,7 +85,7 @@ fn collect(
                 let draft =
                     draft.map_err(|fault| refused_question(line, &item::name(element), &fault.into()));
                 if let Err(refusal) = &draft {
-                    left.push(
+                    drafts.remains.push(
                         super::remains::of_qti12_item(element, language).refused(refusal.why.clone(), None),
                     );
                 }
@@ -111,7 +95,7 @@ fn collect(
                 let inner = group.clone().and_then(|outer| Ok(group_of(element)?.or(outer)));
                 match inner {
                     Err(fault) if members(element) == 0 => drafts.add(Err(refused(fault))),
-                    inner => collect(element, &inner, language, drafts, left)?,
+                    inner => collect(element, &inner, language, drafts)?,
                 }
             }
             "rubric" | "presentation_material"

@@ -40,7 +40,7 @@ pub struct Part {
 }
 
 /// Reads up to [`DRAFTS_MAX`] questions. For a file that fits into one paper, the paper and errors are the same as from
-/// [`paper::read_with_decisions`].
+/// [`paper::read_with`].
 pub fn read(
     source: paper::Source<'_>,
     options: &Options,

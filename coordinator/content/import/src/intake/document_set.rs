@@ -182,7 +182,7 @@ impl<'a> DocumentSet<'a> {
         Some(Drafts {
             drafts,
             refused,
-            more_refused: 0,
+            ..Drafts::default()
         })
     }
 

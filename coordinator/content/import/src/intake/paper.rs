@@ -14,21 +14,17 @@ use super::{
     report::drafts_of,
 };
 use crate::{
-    aiken,
     beside::{self, Beside, held_beside},
     check::{self, Pictures},
     csv::{self, Imported, PartlyImported},
     decisions::Decisions,
-    drafts::{Drafts, Refusal},
+    drafts::Drafts,
     exported_paper,
     fault::{ImportErrors, Problem, RowError},
-    gift, moodle,
     options::Options,
     package::paper_partly,
-    qti12,
     question::{
         questions::{Collected, Questions},
-        remains::Remains,
         tags,
     },
 };
@@ -74,27 +70,17 @@ pub fn read(source: Source<'_>) -> Result<Imported, ImportErrors> {
 /// Imports the faultless questions, and lists the errors of the others. Fails if no question is faultless, or if the
 /// file as a whole is invalid.
 pub fn read_partly(source: Source<'_>) -> Result<PartlyImported, ImportErrors> {
-    read_with_options(source, &beside::nothing, &Options::default())
+    read_with(
+        source,
+        &beside::nothing,
+        &Options::default(),
+        &Decisions::default(),
+    )
 }
 
-/// Like [`read`], but also looks up pictures through `beside`. The result is the same as importing the file's folder,
-/// if that had no other questions.
-pub fn read_with(source: Source<'_>, beside: Beside<'_>) -> Result<Imported, ImportErrors> {
-    read_with_options(source, beside, &Options::default())?.whole()
-}
-
-/// Like [`read_partly`], but with a lookup for pictures and with import options.
-pub fn read_with_options(
-    source: Source<'_>,
-    beside: Beside<'_>,
-    options: &Options,
-) -> Result<PartlyImported, ImportErrors> {
-    read_with_decisions(source, beside, options, &Decisions::default())
-}
-
-/// Like [`read_with_options`], but applies the setter's decisions on how to read the lines of a Word or text paper. A
-/// decision that matches no line is an error.
-pub fn read_with_decisions(
+/// Like [`read_partly`], but looks up pictures through `beside`, and applies the setter's decisions on how to read the
+/// lines of a Word or text paper. A decision that matches no line is an error.
+pub fn read_with(
     source: Source<'_>,
     beside: Beside<'_>,
     options: &Options,
@@ -137,16 +123,11 @@ pub(crate) fn content(
             csv::collect(source.bytes, source.language, beside, &options.columns, rows_max).map(Content::from)
         }
         Format::Gift | Format::Aiken | Format::MoodleXml | Format::Qti12 => {
-            let mut read = drafts_of(format, source.bytes, source.language, options);
-            if let Ok(drafts) = &mut read {
-                format.attach(&mut drafts.drafts, beside);
-            }
-            let mut all = of_drafts(read, &source)?;
-            if !all.questions.errors.is_empty() {
-                all.questions.remains = remains_of(format, &source);
-                beside::attach_to_remains(&mut all.questions.remains, beside);
-            }
-            Ok(all.into())
+            let mut drafts = drafts_of(format, source.bytes, source.language, options)
+                .map_err(|refusal| ImportErrors::from(Refusals::from(refusal)))?;
+            format.attach(&mut drafts.drafts, beside);
+            beside::attach_to_remains(&mut drafts.remains, beside);
+            Ok(of_drafts(drafts, source.language).into())
         }
         Format::QtiItem => of_qti(&Package::single(source.name, source.bytes), &source).map(Content::from),
         Format::Exported => Ok(PartlyImported {
@@ -189,21 +170,9 @@ fn whole(why: &str) -> ImportErrors {
     ImportErrors::only(0, &Problem::Message(why.to_owned()))
 }
 
-/// Reads a file again for what is left of its refused questions, which [`Drafts`] cannot carry.
-fn remains_of(format: Format, source: &Source<'_>) -> Vec<Remains> {
-    let read = match format {
-        Format::Gift => gift::read_with_remains,
-        Format::Aiken => aiken::read_with_remains,
-        Format::MoodleXml => moodle::read_with_remains,
-        _ => qti12::read_with_remains,
-    };
-    let mut remains = Vec::new();
-    read(source.bytes, source.language, &mut remains).map_or_else(|_| Vec::new(), |_| remains)
-}
-
-fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Collected, ImportErrors> {
-    let drafts = read.map_err(|refusal| ImportErrors::from(Refusals::from(refusal)))?;
+fn of_drafts(drafts: Drafts, language: &str) -> Collected {
     let mut questions = Questions::default();
+    questions.remains = drafts.remains;
     let findings = check::by_draft(&drafts.drafts, Pictures::Shared);
     for ((no, draft), findings) in (1..=u16::MAX).map(ItemNo).zip(&drafts.drafts).zip(findings) {
         let levels = tags::levels(draft.category.as_deref().unwrap_or_default());
@@ -213,11 +182,11 @@ fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Colle
     let refused = drafts.refused.into_iter().map(RowError::from);
     questions.errors.errors.extend(refused);
     questions.errors.more += drafts.more_refused;
-    Ok(Collected {
+    Collected {
         questions,
-        languages: vec![source.language.to_owned()],
+        languages: vec![language.to_owned()],
         ..Collected::default()
-    })
+    }
 }
 
 /// Reads a zip archive. It may contain a paper's documents, a QTI package, or one file of another format with its

@@ -25,7 +25,7 @@ use crate::{
     check::{self, Finding, Severity},
     csv,
     decisions::Decisions,
-    draft::{Draft, Passage, Seen, delivered},
+    draft::{Draft, Passage, Seen, delivered, order},
     drafts::{Drafts, REFUSALS_MAX, Reason, Refusal, refused_file, refused_question},
     fault::{ImportErrors, RowError},
     gift, moodle,
@@ -105,16 +105,11 @@ impl Format {
 
 /// Checks a file in the given format. `language` is assumed if the file does not state one.
 pub fn report(format: Format, bytes: &[u8], language: &str) -> FileReport {
-    report_beside(format, bytes, language, &beside::nothing)
-}
-
-/// Like [`report`], but looks up neighbouring files such as pictures through `beside`.
-pub fn report_beside(format: Format, bytes: &[u8], language: &str, beside: Beside<'_>) -> FileReport {
     report_with_options(
         format,
         bytes,
         language,
-        beside,
+        &beside::nothing,
         &Options::default(),
         &Decisions::default(),
     )
@@ -171,10 +166,10 @@ pub(crate) fn drafts_of(
 ) -> Result<Drafts, Refusal> {
     match format {
         Format::Csv | Format::Xlsx => Ok(csv::drafts_in(bytes, language, &options.columns)),
-        Format::Gift => gift::read(bytes, language).map(remark_on_fonts),
+        Format::Gift => gift::read(bytes, language).map(without_letters),
         Format::Aiken => aiken::read(bytes, language).map(remark_on_fonts),
-        Format::MoodleXml => moodle::read(bytes, language).map(remark_on_fonts),
-        Format::Qti12 => qti12::read(bytes, language).map(remark_on_fonts),
+        Format::MoodleXml => moodle::read(bytes, language).map(without_letters),
+        Format::Qti12 => qti12::read(bytes, language).map(without_letters),
         Format::Package => Err(refused_file(&Reason::ArchiveWithin)),
         Format::Docx
         | Format::Text
@@ -186,6 +181,12 @@ pub(crate) fn drafts_of(
         | Format::QtiManifest
         | Format::QtiPart => Err(refused_file(&Reason::NoTags)),
     }
+}
+
+/// Finishes the drafts of a format whose options have no letters, so that no key correction names them by their place.
+fn without_letters(mut read: Drafts) -> Drafts {
+    order::hide_usual_place(&mut read.drafts);
+    remark_on_fonts(read)
 }
 
 /// Warns about questions that seem to be typed for a legacy font whose name an editor has removed. The table importer

@@ -84,6 +84,7 @@ pub(crate) fn by_draft(drafts: &[Draft], pictures: Pictures) -> Vec<Vec<Finding>
         neighbours::electives(drafts.iter()),
     ]
     .concat();
+    of_file.extend(neighbours::usual_key(drafts));
     // A document states which questions a passage covers.
     if pictures == Pictures::Shared {
         of_file.extend(neighbours::passages(drafts.iter()));

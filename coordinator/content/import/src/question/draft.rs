@@ -1,5 +1,5 @@
-//! A draft is an importer's result for one question, before it becomes part of a paper. It keeps everything that the
-//! file says, including features that nodes cannot deliver yet. [`deliver`] converts it to an item and its key, or
+//! A draft is an importer's result for one question, before it becomes part of a paper. It keeps what candidates
+//! would see and what decides their marks, even if nodes cannot deliver it. [`deliver`] converts it to an item and its key, or
 //! explains why that is impossible.
 //!
 //! A draft contains the right answers. It must stay with whoever prepares the paper, and its `Debug` output reveals
@@ -34,8 +34,6 @@ pub const ANSWERS_MAX: usize = 100;
 pub struct Draft {
     /// The line of the file on which the question begins, from 1.
     pub line: u64,
-    /// The question's identifier in the file.
-    pub id: Option<String>,
     /// The question's name, which candidates do not see.
     pub title: Option<String>,
     /// The question's category or section.
@@ -50,8 +48,6 @@ pub struct Draft {
     pub about: Passages,
     /// The question's own text, without its options.
     pub stem: Passages,
-    /// Whether the answer belongs inside the stem, at a blank shown as underscores.
-    pub is_embedded: bool,
     /// How the question is answered, and which answers are right.
     pub interaction: Interaction,
     /// Whether the options keep the file's order for everybody. Even if it is `false`, a choice question's options are
@@ -78,13 +74,8 @@ pub enum Interaction {
     Choice(Vec<DraftOption>),
     /// Choose any options.
     Choices(Vec<DraftOption>, ChoicesRule),
-    /// Say whether the stem is true.
-    TrueFalse {
-        /// Whether the right answer is "true".
-        is_true: bool,
-        /// The file's first and second feedback texts, which candidates never see.
-        feedback: [Option<Passage>; 2],
-    },
+    /// Say whether the stem is true. Carries the right answer.
+    TrueFalse(bool),
     /// Type a number.
     Number(Vec<AcceptedNumber>),
     /// Type a short text.
@@ -96,9 +87,6 @@ pub enum Interaction {
     },
     /// Match each prompt with its answer.
     Matching(Vec<Pair>),
-    /// Like [`Self::Matching`], but in several languages. Each row is a prompt and its answer. A row without a prompt
-    /// is a distractor.
-    MatchingRows(Vec<(Option<Passages>, Passages)>),
     /// Put the options in order.
     Order {
         /// The options, in the file's order.
@@ -128,8 +116,6 @@ pub struct DraftOption {
     pub text: Passages,
     /// The fraction of the marks that choosing the option earns.
     pub fraction: Fraction,
-    /// The file's feedback for this answer; it is read, but candidates never see it.
-    pub feedback: Option<Passage>,
 }
 
 /// A number that is accepted.
@@ -139,8 +125,6 @@ pub struct AcceptedNumber {
     pub range: NumberRange,
     /// The fraction of the marks that a number in the range earns.
     pub fraction: Fraction,
-    /// The file's feedback for this answer; it is read, but candidates never see it.
-    pub feedback: Option<Passage>,
 }
 
 /// A text that is accepted.
@@ -150,17 +134,15 @@ pub struct AcceptedText {
     pub text: Passage,
     /// The fraction of the marks that the text earns.
     pub fraction: Fraction,
-    /// The file's feedback for this answer; it is read, but candidates never see it.
-    pub feedback: Option<Passage>,
 }
 
 /// A prompt and its answer.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Pair {
     /// The text to be matched. `None` for an answer that belongs to no prompt.
-    pub prompt: Option<Passage>,
+    pub prompt: Option<Passages>,
     /// The right answer for the prompt.
-    pub answer: Passage,
+    pub answer: Passages,
 }
 
 /// A file, such as a picture, that is embedded in the imported file or stored next to it.
@@ -179,7 +161,6 @@ impl Draft {
     pub fn new(line: u64, stem: Passages, interaction: Interaction) -> Self {
         Self {
             line,
-            id: None,
             title: None,
             category: None,
             elective: None,
@@ -187,7 +168,6 @@ impl Draft {
             tags: Vec::new(),
             about: Passages::new(),
             stem,
-            is_embedded: false,
             interaction,
             is_fixed: false,
             fixed_options: Vec::new(),
@@ -218,19 +198,8 @@ impl Draft {
                 shown.extend(named.map(|(place, option)| (option_name(place), option.text.clone())));
             }
             Interaction::Matching(pairs) => {
-                // These pairs have a single language, which is the stem's.
-                let language = self.stem.keys().next().cloned().unwrap_or_default();
                 for (number, pair) in (1..).zip(pairs) {
-                    let texts = pair.prompt.iter().chain([&pair.answer]);
-                    shown.extend(texts.map(|text| {
-                        let texts = Passages::from([(language.clone(), text.clone())]);
-                        (format!("pair {number}"), texts)
-                    }));
-                }
-            }
-            Interaction::MatchingRows(rows) => {
-                for (number, (prompt, answer)) in (1..).zip(rows) {
-                    let texts = prompt.iter().chain([answer]).cloned();
+                    let texts = pair.prompt.iter().chain([&pair.answer]).cloned();
                     shown.extend(texts.map(|texts| (format!("pair {number}"), texts)));
                 }
             }
@@ -238,7 +207,7 @@ impl Draft {
                 let named = options.iter().enumerate();
                 shown.extend(named.map(|(place, option)| (option_name(place), option.clone())));
             }
-            Interaction::TrueFalse { .. }
+            Interaction::TrueFalse(_)
             | Interaction::Number(_)
             | Interaction::ShortText { .. }
             | Interaction::ExtendedText
@@ -262,10 +231,10 @@ impl Interaction {
         match self {
             Self::Choice(_) => "choice",
             Self::Choices(..) => "choices",
-            Self::TrueFalse { .. } => "true-false",
+            Self::TrueFalse(_) => "true-false",
             Self::Number(_) => "number",
             Self::ShortText { .. } => "short-text",
-            Self::Matching(_) | Self::MatchingRows(_) => "matching",
+            Self::Matching(_) => "matching",
             Self::Order { .. } => "order",
             Self::ExtendedText => "extended-text",
             Self::Description => "description",

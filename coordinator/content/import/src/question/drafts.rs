@@ -2,7 +2,10 @@
 
 use qti::{marks::NotMarks, xml::XmlFault};
 
-use super::draft::{Draft, NotAFraction, PassageFault};
+use super::{
+    draft::{Draft, NotAFraction, PassageFault},
+    remains::Remains,
+};
 use crate::{fault::excerpt, markup::raw_text::RawText, text::numbers::NumberFault};
 
 /// The maximum number of questions in one file.
@@ -14,7 +17,7 @@ pub use qti::{REFUSALS_MAX, Refusal};
 const NAME_WORDS_MAX: usize = 30;
 
 /// The questions of a file.
-#[derive(Clone, PartialEq, Eq, Default)]
+#[derive(Clone, Default)]
 pub struct Drafts {
     /// The questions that were read, in the file's order.
     pub drafts: Vec<Draft>,
@@ -23,6 +26,8 @@ pub struct Drafts {
     pub refused: Vec<Refusal>,
     /// The number of further faults in a table that are not listed.
     pub more_refused: usize,
+    /// What could be read of the refused questions.
+    pub(crate) remains: Vec<Remains>,
 }
 
 pub(crate) fn refused_file(reason: &Reason) -> Refusal {
@@ -158,6 +163,10 @@ pub(crate) enum Reason {
         "`$CATEGORY:` stands within the question, and candidates would see it; give the category a line of its own"
     )]
     CategoryInText,
+    #[error(
+        "line {0} begins with `//`, and may be a comment or part of the question; move a comment above the question, or write \\// for the signs"
+    )]
+    CommentInText(u64),
     // Faults specific to Aiken.
     #[error("`{0}` is no part of a question, and candidates would see it; delete the line")]
     Remark(String),

@@ -101,21 +101,6 @@ const USUAL: [Usual; 11] = [
 /// The columns that apply to a single item.
 const ITEM_COLUMNS: [&str; 7] = ["key", "also", "dropped", "bonus", "marks", "penalty", "case"];
 
-/// A corrected key, with counts of the changes.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Corrected {
-    /// The complete key after the correction.
-    pub key: AnswerKey,
-    /// The number of rows that changed something.
-    pub changed: usize,
-    /// The number of items that are now dropped, including those dropped earlier.
-    pub dropped: usize,
-    /// The number of items that are now a bonus.
-    pub bonus: usize,
-    /// Warnings about rows that were accepted but look like mistakes.
-    pub warnings: Vec<RowError>,
-}
-
 /// The corrected keys of all mediums, with counts of the changes.
 #[derive(Debug, PartialEq, Eq)]
 pub struct CorrectedSet {
@@ -146,29 +131,12 @@ pub fn correct_set(held: &KeySet, paper: &Paper, bytes: &[u8]) -> Result<Correct
     )
 }
 
-/// Applies a correction file to a paper's key. The file is accepted whole or not at all.
-pub fn correct_paper(held: &AnswerKey, paper: &Paper, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
-    apply_to_common(held, &paper.outline(), Some(paper), bytes, Scope::Open)
-}
-
-/// Like [`correct_paper`], but for a caller that lacks the paper's texts. Options and pairs then cannot be named by
-/// their words, and an essay that has a key is not recognised as an essay.
-pub fn correct(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
-    apply_to_common(held, outline, None, bytes, Scope::Open)
-}
-
-/// Like [`correct`], but for use while the key must stay secret. Apart from the returned key, nothing in the result
-/// depends on the right answers or on a question's words. Every row counts as a change, there are no warnings, and the
-/// column `also` is refused, because its effect depends on the key.
-pub fn correct_sealed(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
-    apply_to_common(held, outline, None, bytes, Scope::Sealed)
-}
-
 /// How much of the key the caller may learn, and what a correction may change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Scope {
-    /// The reply must not depend on the key; see [`correct_sealed`].
+    /// The reply must not depend on the key or on a question's words. Every row counts as a change, there are no warnings,
+    /// and the column `also` is refused, because its effect depends on the key.
     Sealed,
     /// The key may be revealed, and all rows apply to everybody.
     Open,
@@ -207,30 +175,6 @@ impl Scope {
         }
         mediums::of_row(row)
     }
-}
-
-fn apply_to_common(
-    held: &AnswerKey,
-    outline: &Outline,
-    paper: Option<&Paper>,
-    bytes: &[u8],
-    scope: Scope,
-) -> Result<Corrected, ImportErrors> {
-    let made = apply(
-        &held.clone().into(),
-        outline,
-        paper,
-        bytes,
-        &ColumnMapping::default(),
-        scope,
-    )?;
-    Ok(Corrected {
-        key: made.set.common,
-        changed: made.changed,
-        dropped: made.dropped,
-        bonus: made.bonus,
-        warnings: made.warnings,
-    })
 }
 
 /// Applies a correction file within `scope`, with the user's column `mapping`. With [`Scope::Sealed`], `paper` is
@@ -482,4 +426,4 @@ impl Correction<'_> {
 #[cfg(test)]
 mod after_exam_tests;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

@@ -372,7 +372,13 @@ fn layout(row: &Row, mapping: &ColumnMapping) -> Option<Layout> {
     let known = header
         .read()
         .filter_map(|(place, name)| Some((place, READ.into_iter().find(|own| *own == name)?)));
-    let read: Vec<_> = known.collect();
+    let mut read: Vec<_> = known.collect();
+    // Beside `Vorname`, the German `Name` is the surname.
+    if row.cells.iter().any(|cell| cell.eq_ignore_ascii_case("vorname")) {
+        read.iter_mut()
+            .filter(|(_, name)| *name == "name")
+            .for_each(|(_, name)| *name = "last_name");
+    }
     let (has_names, width) = (read.iter().any(|(_, name)| is_name(name)), header.named_width());
     (has_names && !header::is_unsplit(row)).then_some(Layout { read, width })
 }

@@ -75,14 +75,31 @@ pub(crate) fn check(text: &str) -> Result<(), Problem> {
     check_letters(text)
 }
 
-/// Refuses a text that was UTF-8 and has been decoded as Windows-1252.
+/// Refuses a text in UTF-8, or in a code page of MS-DOS or the old Macintosh, that has been decoded as Windows-1252.
 pub(crate) fn check_letters(text: &str) -> Result<(), Problem> {
     if text.contains(['à', 'Â', 'Ã', 'â', 'Ø', 'Ù', 'Û'])
         && (WRONG_LETTERS.iter().any(|letters| text.contains(letters)) || has_wrong_signs(text))
     {
         return Err(Problem::WrongLetters);
     }
+    if !text.is_ascii() && has_old_code_page(text) {
+        return Err(Problem::OldCodePage);
+    }
     Ok(())
+}
+
+/// Returns whether a word has a sign or a capital in place of an accented letter, as `Jos‚` and `JosŽ` have.
+fn has_old_code_page(text: &str) -> bool {
+    let letters: Vec<char> = text.chars().chain([' ', ' ']).collect();
+    letters.windows(4).any(|four| match *four {
+        [_, '\u{80}'..='\u{9f}', ..]
+        | ['a'..='z', '‚' | 'Ž' | 'Ÿ' | 'Š' | 'Õ' | 'А'..='Я', ..]
+        | ['0'..='9', '¡' | 'ø', 'C' | 'F', _] => true,
+        [before, '‚' | '„' | '‡' | '¤' | '¢' | '¡' | 'Ž' | 'Ÿ' | 'Š' | 'Õ', 'a'..='z', _]
+        // Two such bytes can also pass for one Chinese sign.
+        | [before, '\u{3000}'..='\u{9fff}', 'a'..='z', 'a'..='z'] => before.is_ascii_alphabetic(),
+        _ => false,
+    })
 }
 
 /// Returns whether a question mark stands where no question ends, as in `2?r`, `?ABC` or `x ? 5`.

@@ -38,6 +38,12 @@ pub(crate) fn agreed(language: &str, own: DecimalSign) -> FileSign {
     Some(own).filter(|own| *own == DecimalSign::of_language(language))
 }
 
+/// Returns whether `text` is a number that has the other decimal sign than `own`, as `0.5` has in a German file.
+pub(crate) fn contradicts(text: &str, own: DecimalSign) -> bool {
+    let is_read = |sign| Number::read_strictly(text, sign).is_some();
+    !is_read(own) && is_read(own.other()) && !may_be_two(text)
+}
+
 /// Reads a number that a person has typed. Beyond what candidates may type, it may have an exponent or end in `½`.
 pub(crate) fn key(text: &str, sign: FileSign) -> Result<Number, NumberFault> {
     let (text, quoted) = (&with_decimals(text.trim()), excerpt(text.trim()));

@@ -254,6 +254,12 @@ impl Split {
         if self.fills_blank(key) {
             return Ok(Answer::Text(key.trim_end_matches(['.', '।', '۔']).to_owned()));
         }
+        if matches!(key.as_bytes(), [b'0', b'0'..=b'9', ..]) && !key.contains(['.', ',']) {
+            return Err(format!(
+                "its key `{}` may be a number or a text; write a number without the first zero, and a blank's text between backticks",
+                excerpt(key)
+            ));
+        }
         let answer = Answer::typed_in(key, self.sign)
             .ok_or_else(|| format!("its key is `{}`, but {NO_OPTIONS}", excerpt(key)))?;
         if self.may_have_lost_options(key) {
@@ -324,7 +330,12 @@ impl Split {
             text.contains(char::is_alphabetic) && text.split_whitespace().nth(BLANK_WORDS_MAX).is_none()
         };
         let is_label = |word: &str| {
-            word.is_empty() || lone_name(word).is_some() || after_word(word, words::AND_OR) == Some("")
+            let is_early = |name| {
+                Sequence::all().any(|all| all.place(name).is_some_and(|place| place < LABEL_MAX.into()))
+            };
+            word.is_empty()
+                || lone_name(word).is_some_and(is_early)
+                || after_word(word, words::AND_OR) == Some("")
         };
         let has_blank = self.stem.last().and_then(Block::as_line).is_some_and(|line| {
             words::has_blank(&line.text) && labels::within(&line.text).all(|(_, label)| !label.is_first())

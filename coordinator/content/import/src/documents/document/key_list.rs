@@ -23,6 +23,9 @@ use crate::{
 /// The maximum size of a list of keys, including its explanations.
 const LIST_BYTES_MAX: usize = 1024 * 1024;
 
+pub(super) const POWER: &str =
+    "its key has a power, which candidates cannot type; write it as they should, e.g. `x^2`";
+
 #[derive(Clone)]
 pub(super) struct Entry {
     /// The heading above the entry, as an index into [`KeyList::headings`].
@@ -109,6 +112,16 @@ pub(super) fn written(key: &str, lines: &[&Line]) -> Written {
         }
         None => Ok(key.to_owned()),
     }
+}
+
+/// Like [`written`], for a key in a list, which may fill a blank unless it has a label.
+fn listed(key: &str, lines: &[&Line]) -> Written {
+    let has_label =
+        Label::at(key).is_some() || key.split(['\t', ',', ' ']).next().and_then(lone_name).is_some();
+    if !has_label && lines.iter().any(|line| has_power(line)) {
+        return Err(POWER.to_owned());
+    }
+    written(key, lines)
 }
 
 /// Returns whether `line` has raised text, other than the ending that Word raises in `1st`.
@@ -297,7 +310,7 @@ impl KeyList {
             self.entries.extend(entries.map(|(number, key)| Entry {
                 heading,
                 number,
-                key: written(key, &source.lines),
+                key: listed(key, &source.lines),
                 at: source.lines.first().map_or(0, |line| line.at),
             }));
             if self.entries.len() > DRAFTS_MAX {

@@ -362,10 +362,7 @@ impl Reader<'_> {
                 excerpt(&line.text)
             ))
         } else if is_blank && key_list::has_power(line) {
-            Err(
-                "its key has a power, which candidates cannot type; write it as they should, e.g. `x^2`"
-                    .to_owned(),
-            )
+            Err(key_list::POWER.to_owned())
         } else {
             key_list::written(key, &[line])
         };

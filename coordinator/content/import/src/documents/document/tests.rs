@@ -15,8 +15,9 @@ use papers::answer_key::Key;
 use crate::{
     Options,
     csv::Imported,
+    decisions::Decisions,
     documents::word::writer,
-    paper::{Source, read_with_options},
+    paper::{Source, read_with},
 };
 
 fn source<'a>(name: &'a str, bytes: &'a [u8]) -> Source<'a> {
@@ -30,7 +31,7 @@ fn source<'a>(name: &'a str, bytes: &'a [u8]) -> Source<'a> {
 }
 
 fn import_with(name: &str, bytes: &[u8], options: &Options) -> Result<Imported, String> {
-    let read = read_with_options(source(name, bytes), &|_| None, options)
+    let read = read_with(source(name, bytes), &|_| None, options, &Decisions::default())
         .and_then(crate::csv::PartlyImported::whole);
     read.map_err(|errors| errors.to_string())
 }

@@ -16,7 +16,8 @@ pub(super) const NUMBER: &str = "numbers|number|nos|no|क्रमांक|क
 /// Headers for a column of question numbers, besides those in [`QUESTION`] and [`NUMBER`].
 pub(super) const SERIAL: &str = "sr|sl|s|item|qno|#|अ.क्र|अ. क्र|अनुक्रमांक";
 pub(super) const ANSWER: &str = "answer|ans|key|answer key|correct|correct answer|correct ans|correct option|right answer|the correct answer is|\
-    correct answer is|the answer is|correct option is|the correct option is|उत्तर|सही उत्तर|सही विकल्प|योग्य उत्तर|बरोबर उत्तर|अचूक उत्तर|योग्य पर्याय|अचूक पर्याय|जवाब|جواب|صحیح جواب|درست جواب|صحيح جواب|\
+    correct answer is|the answer is|correct option is|the correct option is|antwort|richtige antwort|respuesta|respuesta correcta|resposta|resposta correta|réponse|bonne réponse|\
+    उत्तर|सही उत्तर|सही विकल्प|योग्य उत्तर|बरोबर उत्तर|अचूक उत्तर|योग्य पर्याय|अचूक पर्याय|जवाब|جواب|صحیح جواب|درست جواب|صحيح جواب|\
     উত্তর|সঠিক উত্তর|જવાબ|સાચો જવાબ|ઉત્તર|ಉತ್ತರ|ಸರಿಯಾದ ಉತ್ತರ|సమాధానం|సరైన సమాధానం|జవాబు|விடை";
 pub(super) const OPTION: &str = "option|option no.|choice|पर्याय क्र.|पर्याय क्र|पर्याय क्रमांक|पर्याय|विकल्प|آپشن";
 pub(super) const KEY_HEADING: &str = "answer key|answer keys|answer-key|answers|answer sheet|key|keys|key answers|correct answers|solutions|answers and explanations|\

@@ -1,12 +1,11 @@
-//! Parses each answer of a GIFT question: its sign (`=` or `~`), weight, text and feedback.
+//! Parses each answer of a GIFT question: its sign (`=` or `~`), weight and text.
 
 use super::{
-    passage,
-    rich::{LocatedFault, find, rich, unescaped},
+    rich::{LocatedFault, find, unescaped},
     signs,
 };
 use crate::{
-    draft::{ANSWERS_MAX, Fraction, Markup, Passage},
+    draft::{ANSWERS_MAX, Fraction},
     drafts::Reason,
     fault::excerpt,
 };
@@ -19,29 +18,18 @@ pub(super) struct Answer<'a> {
     /// The fraction of the marks that the answer earns.
     pub(super) fraction: Fraction,
     pub(super) text: &'a str,
-    pub(super) feedback: &'a str,
 }
 
 impl Answer<'_> {
-    fn split_feedback(self) -> Self {
-        let (text, feedback) = self
-            .text
-            .split_at(find(self.text, "#").unwrap_or(self.text.len()));
-        let feedback = feedback.get(1..).unwrap_or_default();
-        Self {
-            text,
-            feedback,
-            ..self
-        }
+    fn without_feedback(self) -> Self {
+        let text = before_feedback(self.text);
+        Self { text, ..self }
     }
 }
 
-pub(super) fn feedback(text: &str, markup: Markup) -> Result<Option<Passage>, Reason> {
-    let (markup, text) = rich(text, markup);
-    if text.is_empty() {
-        return Ok(None);
-    }
-    passage("the feedback", markup, &text).map(Some)
+/// Cuts off an answer's feedback, which nobody is shown.
+pub(super) fn before_feedback(text: &str) -> &str {
+    &text[..find(text, "#").unwrap_or(text.len())]
 }
 
 /// Splits `=… ~…` into answers.
@@ -49,8 +37,8 @@ pub(super) fn split(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
     let mut answers = with_feedback(body, &signs::answer_starts(body, marks(body)?)?)?;
     let texts: Vec<&str> = answers.iter().map(|answer| answer.text).collect();
     let parts = signs::without_feedback(&texts).map_err(|(index, reason)| (answers[index].place, reason))?;
-    for (answer, parts) in answers.iter_mut().zip(parts) {
-        (answer.text, answer.feedback) = parts;
+    for (answer, text) in answers.iter_mut().zip(parts) {
+        answer.text = text;
     }
     Ok(answers)
 }
@@ -58,7 +46,7 @@ pub(super) fn split(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
 /// Splits the answers of a numeric question, in which every sign is syntax.
 pub(super) fn split_numbers(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
     let answers = with_feedback(body, &marks(body)?)?;
-    Ok(answers.into_iter().map(Answer::split_feedback).collect())
+    Ok(answers.into_iter().map(Answer::without_feedback).collect())
 }
 
 /// Returns the offsets of the signs that may begin an answer.
@@ -121,7 +109,7 @@ pub(super) fn split_cloze(body: &str) -> Result<Vec<Answer<'_>>, LocatedFault> {
         }
         let written = body[start..end].trim_start();
         if !written.is_empty() {
-            let read = answer(body, end - written.len(), end)?.split_feedback();
+            let read = answer(body, end - written.len(), end)?.without_feedback();
             if find(read.text, "=").is_some() {
                 return Err((start, Reason::EqualsInGap));
             }
@@ -158,7 +146,6 @@ fn answer(body: &str, mark: usize, end: usize) -> Result<Answer<'_>, LocatedFaul
         is_right,
         fraction,
         text,
-        feedback: "",
     })
 }
 

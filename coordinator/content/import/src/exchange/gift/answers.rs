@@ -3,7 +3,7 @@
 use qti::number::DecimalSign;
 
 use super::{
-    answer::{Answer, feedback, split, split_cloze},
+    answer::{Answer, before_feedback, split, split_cloze},
     numbers, passage,
     rich::{LocatedFault, find, rich, written},
     texts,
@@ -21,12 +21,14 @@ pub(super) struct Answers {
 
 /// Parses the text between the braces. Texts that declare no markup of their own use the question's `markup`.
 pub(super) fn read(text: &str, markup: Markup, language: &str) -> Result<Answers, LocatedFault> {
-    let at_start = |reason| (0, reason);
     let (body, general) = match find(text, "####") {
         Some(place) => (&text[..place], &text[place + 4..]),
         None => (text, ""),
     };
-    let feedback = feedback(general, markup).map_err(at_start)?;
+    let (markup_of_it, general) = rich(general, markup);
+    let feedback = Passage::new(markup_of_it, &general)
+        .ok()
+        .filter(|text| !text.is_empty());
     let interaction = if body.trim().is_empty() {
         Interaction::ExtendedText
     } else if let Some(numeric) = body.trim_start().strip_prefix('#') {
@@ -34,11 +36,10 @@ pub(super) fn read(text: &str, markup: Markup, language: &str) -> Result<Answers
         // GIFT has a decimal point and no groups, so a comma or a language that writes one leaves `1,125` in doubt.
         let sign = crate::text::numbers::agreed(language, DecimalSign::Point)
             .filter(|_| !has_decimal_comma(numeric));
-        let accepted =
-            numbers::read(numeric, markup, sign).map_err(|(place, reason)| (offset + place, reason))?;
+        let accepted = numbers::read(numeric, sign).map_err(|(place, reason)| (offset + place, reason))?;
         Interaction::Number(accepted)
-    } else if let Some(truth) = true_or_false(body, markup) {
-        truth.map_err(at_start)?
+    } else if let truth @ ("T" | "TRUE" | "F" | "FALSE") = before_feedback(body).trim() {
+        Interaction::TrueFalse(truth.starts_with('T'))
     } else if let Some(gap) = cloze(body, &["MC", "MULTICHOICE"]) {
         Interaction::Choice(options(&split_cloze(gap)?, markup, language)?)
     } else if let Some(gap) = cloze(body, &["SA", "SHORTANSWER"]) {
@@ -66,24 +67,6 @@ fn cloze<'a>(body: &'a str, types: &[&str]) -> Option<&'a str> {
     (matches!(weight, "" | "1") && types.contains(&name)).then_some(answers)
 }
 
-fn true_or_false(body: &str, markup: Markup) -> Option<Result<Interaction, Reason>> {
-    let mut parts = body.splitn(2, '#');
-    let is_true = match parts.next()?.trim() {
-        "T" | "TRUE" => true,
-        "F" | "FALSE" => false,
-        _ => return None,
-    };
-    let rest = parts.next().unwrap_or_default();
-    let (first, second) = match find(rest, "#") {
-        Some(place) => (&rest[..place], &rest[place + 1..]),
-        None => (rest, ""),
-    };
-    Some(feedback(first, markup).and_then(|first| {
-        let feedback = [first, feedback(second, markup)?];
-        Ok(Interaction::TrueFalse { is_true, feedback })
-    }))
-}
-
 fn listed(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Interaction, LocatedFault> {
     if answers.iter().any(|answer| !answer.is_right) {
         return choices(answers, markup, language);
@@ -93,7 +76,7 @@ fn listed(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Inte
         .filter(|answer| find(answer.text, "->").is_some())
         .count();
     if pairs == answers.len() {
-        return matching(answers, markup);
+        return matching(answers, markup, language);
     }
     if pairs > 0 {
         return Err((answers[0].place, Reason::MixedPairs));
@@ -107,7 +90,6 @@ fn short_text(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, Loc
         Ok(AcceptedText {
             text: passage("an answer", markup_of_it, &text)?,
             fraction: answer.fraction,
-            feedback: feedback(answer.feedback, markup)?,
         })
     });
     let accepted: Result<Vec<AcceptedText>, Reason> = accepted.collect();
@@ -121,11 +103,9 @@ fn options(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Vec
     let options = answers.iter().map(|answer| {
         let (markup_of_it, text) = rich(answer.text, markup);
         let text = passage("an option", markup_of_it, &text).map_err(|reason| (answer.place, reason))?;
-        let feedback = feedback(answer.feedback, markup).map_err(|reason| (answer.place, reason))?;
         Ok(DraftOption {
             text: texts(language, text),
             fraction: answer.fraction,
-            feedback,
         })
     });
     options.collect()
@@ -141,7 +121,7 @@ fn choices(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Int
     }
 }
 
-fn matching(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, LocatedFault> {
+fn matching(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Interaction, LocatedFault> {
     let pair = |answer: &Answer<'_>| {
         let arrow = find(answer.text, "->").unwrap_or(answer.text.len());
         let (prompt, rest) = answer.text.split_at(arrow);
@@ -152,11 +132,11 @@ fn matching(answers: &[Answer<'_>], markup: Markup) -> Result<Interaction, Locat
         let (markup_of_it, prompt) = rich(prompt, markup);
         let prompt = match prompt.as_str() {
             "" => None,
-            prompt => Some(passage("a pair", markup_of_it, prompt)?),
+            prompt => Some(texts(language, passage("a pair", markup_of_it, prompt)?)),
         };
         Ok(Pair {
             prompt,
-            answer: passage("a pair", Markup::Plain, &given)?,
+            answer: texts(language, passage("a pair", Markup::Plain, &given)?),
         })
     };
     let pairs = answers

@@ -22,14 +22,13 @@ pub(super) struct Block {
     pub(super) text: String,
     /// For each line, its byte offset in `text` and its line number in the file.
     lines: Vec<(usize, u64)>,
-    /// The value of `[id:…]` in a comment.
-    pub(super) id: Option<String>,
     /// The values of `[tag:…]` in comments.
     pub(super) tags: Vec<String>,
     /// The value of `[marks:…]` in a comment. This is Pariksha's own extension.
     pub(super) marks: Option<String>,
-    /// Whether the last unescaped brace so far is a closing one.
-    is_answered: bool,
+    /// The line of a comment between the question's text and its answers, which may be a line of a program.
+    pub(super) comment_in_text: Option<u64>,
+    last_brace: Option<char>,
 }
 
 const TAGS_MAX: usize = 50;
@@ -62,17 +61,26 @@ impl<'a, Lines: Iterator<Item = (u64, &'a str)>> Iterator for Entries<'a, Lines>
         while let Some(&(number, line)) = self.lines.peek() {
             let category = category_of(line);
             let has_text = !block.lines.is_empty();
-            if has_text && (category.is_some() || (block.is_answered && begins_with_name(line))) {
+            if has_text && (category.is_some() || (block.last_brace == Some('}') && begins_with_name(line))) {
                 return Some(Entry::Question(block));
             }
             self.lines.next();
             if let Some(category) = category {
                 return Some(Entry::Category(category.to_owned()));
             } else if let Some(comment) = line.trim_start().strip_prefix("//") {
+                let is_in_text =
+                    has_text && block.last_brace.is_none() && !block.text.trim_end().ends_with("::");
+                if is_in_text
+                    && !["[id:", "[tag:", "[marks:"]
+                        .iter()
+                        .any(|mark| comment.contains(mark))
+                {
+                    block.comment_in_text.get_or_insert(number);
+                }
                 self.comments.push(comment);
             } else if !line.trim().is_empty() {
                 block.take_comments(&mut self.comments);
-                block.push(number, &formulas::escape(line));
+                block.push(number, &formulas::escape(&line.replacen(r"\//", "//", 1)));
             } else if has_text {
                 break;
             } else {
@@ -100,16 +108,13 @@ impl Block {
         self.lines.push((self.text.len(), number));
         self.text.push_str(line);
         let braces = unescaped(line).filter(|(_, character)| matches!(character, '{' | '}'));
-        if let Some((_, last)) = braces.last() {
-            self.is_answered = last == '}';
-        }
+        self.last_brace = braces.last().map(|(_, last)| last).or(self.last_brace);
     }
 
     fn take_comments(&mut self, comments: &mut Vec<&str>) {
         let marks = comments.drain(..).flat_map(|comment| comment.split('[').skip(1));
         for mark in marks.filter_map(|mark| mark.split(']').next()) {
             match mark.split_once(':') {
-                Some(("id", value)) => self.id = Some(value.trim().to_owned()),
                 Some(("marks", value)) => self.marks = Some(value.trim().to_owned()),
                 Some(("tag", value)) if self.tags.len() < TAGS_MAX => self.tags.push(value.trim().to_owned()),
                 Some(_) | None => {}

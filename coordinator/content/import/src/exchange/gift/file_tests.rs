@@ -48,17 +48,15 @@ fn every_file_means_what_its_expected_parse_says() {
     assert!(equal > 0 && differing.is_empty(), "{}", differing.join("\n"));
 }
 
-/// Returns the fields that are compared: id, tags, type, title, stem (text and markup), whether the answer is embedded
-/// in the stem, general feedback, and the answers with their fraction, text, markup and feedback.
+/// Returns the fields that are compared: tags, type, title, stem (text and markup), general feedback, and the answers
+/// with their fraction, text and markup.
 fn meaning(draft: &Draft) -> Value {
     let (kind, answers) = answers(&draft.interaction);
     json!({
-        "id": draft.id,
         "tags": draft.tags,
         "type": kind,
         "title": draft.title,
         "stem": text(&draft.stem["en"]),
-        "embedded": draft.is_embedded,
         "feedback": draft.feedback.as_ref().map(text),
         "answers": answers,
     })
@@ -74,18 +72,12 @@ fn text(passage: &Passage) -> Value {
     json!({ "format": markup, "text": passage.written() })
 }
 
-fn answer(fraction: Fraction, answer: &Value, feedback: Option<&Passage>) -> Value {
-    json!({ "percent": fraction.percent().to_string(), "answer": answer, "feedback": feedback.map(text) })
+fn answer(fraction: Fraction, answer: &Value) -> Value {
+    json!({ "percent": fraction.percent().to_string(), "answer": answer })
 }
 
 fn options(options: &[DraftOption]) -> Value {
-    let option = |option: &DraftOption| {
-        answer(
-            option.fraction,
-            &text(&option.text["en"]),
-            option.feedback.as_ref(),
-        )
-    };
+    let option = |option: &DraftOption| answer(option.fraction, &text(&option.text["en"]));
     options.iter().map(option).collect()
 }
 
@@ -93,34 +85,26 @@ fn answers(interaction: &Interaction) -> (&'static str, Value) {
     match interaction {
         Interaction::Choice(listed) => ("MC, one", options(listed)),
         Interaction::Choices(listed, _) => ("MC, several", options(listed)),
-        Interaction::TrueFalse { is_true, feedback } => {
-            let feedback = feedback.each_ref().map(|feedback| feedback.as_ref().map(text));
-            ("TF", json!([is_true, feedback]))
-        }
+        Interaction::TrueFalse(is_true) => ("TF", json!(is_true)),
         Interaction::Number(accepted) => {
-            let number = |number: &crate::draft::AcceptedNumber| {
-                answer(number.fraction, &range(&number.range), number.feedback.as_ref())
-            };
+            let number =
+                |number: &crate::draft::AcceptedNumber| answer(number.fraction, &range(&number.range));
             ("Numerical", accepted.iter().map(number).collect())
         }
         Interaction::ShortText { accepted, .. } => {
-            let accepted = accepted.iter().map(|accepted| {
-                answer(
-                    accepted.fraction,
-                    &text(&accepted.text),
-                    accepted.feedback.as_ref(),
-                )
-            });
+            let accepted = accepted
+                .iter()
+                .map(|accepted| answer(accepted.fraction, &text(&accepted.text)));
             ("Short", accepted.collect())
         }
         Interaction::Matching(pairs) => {
             let pairs = pairs.iter().map(|pair| {
-                let prompt = pair.prompt.as_ref().map(text);
-                json!([prompt, pair.answer.written()])
+                let prompt = pair.prompt.as_ref().map(|prompt| text(&prompt["en"]));
+                json!([prompt, pair.answer["en"].written()])
             });
             ("Matching", pairs.collect())
         }
-        Interaction::MatchingRows(_) | Interaction::Order { .. } => unreachable!("GIFT has no such kinds"),
+        Interaction::Order { .. } => unreachable!("GIFT has no orders"),
         Interaction::ExtendedText => ("Essay", Value::Null),
         Interaction::Description => ("Description", Value::Null),
     }
@@ -160,10 +144,7 @@ fn expected_meaning(node: &Value) -> Value {
             )
         }
         "Numerical" => ("Numerical", expected_numbers(&node["choices"])),
-        "TF" => (
-            "TF",
-            json!([node["isTrue"], [node["trueFeedback"], node["falseFeedback"]]]),
-        ),
+        "TF" => ("TF", node["isTrue"].clone()),
         "Matching" => {
             let pairs = node["matchPairs"].as_array().unwrap().iter();
             ("Matching", pairs.map(expected_pair).collect())
@@ -173,12 +154,10 @@ fn expected_meaning(node: &Value) -> Value {
         other => panic!("the expected parse has an unknown type {other}"),
     };
     json!({
-        "id": node["id"],
         "tags": node["tags"].as_array().cloned().unwrap_or_default(),
         "type": kind,
         "title": node["title"],
         "stem": node["stem"],
-        "embedded": node["hasEmbeddedAnswers"],
         "feedback": node["globalFeedback"],
         "answers": answers,
     })
@@ -191,7 +170,7 @@ fn expected_answer(choice: &Value, answer: &Value) -> Value {
         Value::Null => "0".to_owned(),
         weight => weight.to_string(),
     };
-    json!({ "percent": percent, "answer": answer, "feedback": choice["feedback"] })
+    json!({ "percent": percent, "answer": answer })
 }
 
 fn expected_numbers(choices: &Value) -> Value {
@@ -200,7 +179,7 @@ fn expected_numbers(choices: &Value) -> Value {
             .iter()
             .map(|choice| expected_answer(choice, &expected_range(&choice["text"])))
             .collect(),
-        None => json!([{ "percent": "100", "answer": expected_range(choices), "feedback": null }]),
+        None => json!([{ "percent": "100", "answer": expected_range(choices) }]),
     }
 }
 

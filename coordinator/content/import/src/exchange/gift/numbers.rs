@@ -1,33 +1,26 @@
 //! Parses the numeric answers of GIFT: `#3`, `#3:0.5`, `#1..5`, or several of them with weights and feedback.
 
-use super::rich::{LocatedFault, find, unescaped};
+use super::rich::{LocatedFault, unescaped};
 use crate::{
-    draft::{AcceptedNumber, Fraction, Markup, NumberRange},
+    draft::{AcceptedNumber, Fraction, NumberRange},
     drafts::Reason,
     exchange::number_range,
-    gift::answer::{feedback, split_numbers},
+    gift::answer::{before_feedback, split_numbers},
     text::numbers::{self, FileSign},
 };
 
 /// Parses the text after the first `#`.
-pub(super) fn read(text: &str, markup: Markup, sign: FileSign) -> Result<Vec<AcceptedNumber>, LocatedFault> {
+pub(super) fn read(text: &str, sign: FileSign) -> Result<Vec<AcceptedNumber>, LocatedFault> {
     let body = text.trim();
     let is_listed = body.starts_with(['=', '~']);
     // The first number may omit its `=` even if other answers or their feedback follow, as in `3:0~#…`.
     if !is_listed && unescaped(body).any(|(_, mark)| matches!(mark, '=' | '~')) {
-        return read(&format!("={body}"), markup, sign);
+        return read(&format!("={body}"), sign);
     }
     if !is_listed {
-        let (number, comment) = match find(body, "#") {
-            Some(place) => (&body[..place], &body[place + 1..]),
-            None => (body, ""),
-        };
-        let at_start = |reason| (0, reason);
-        return Ok(vec![AcceptedNumber {
-            range: range(number, sign).map_err(at_start)?,
-            fraction: Fraction::ALL,
-            feedback: feedback(comment, markup).map_err(at_start)?,
-        }]);
+        let range = range(before_feedback(body), sign).map_err(|reason| (0, reason))?;
+        let fraction = Fraction::ALL;
+        return Ok(vec![AcceptedNumber { range, fraction }]);
     }
     let mut accepted = Vec::new();
     for answer in split_numbers(text)? {
@@ -39,7 +32,6 @@ pub(super) fn read(text: &str, markup: Markup, sign: FileSign) -> Result<Vec<Acc
         accepted.push(AcceptedNumber {
             range: range(answer.text, sign).map_err(at_it)?,
             fraction: answer.fraction,
-            feedback: feedback(answer.feedback, markup).map_err(at_it)?,
         });
     }
     Ok(accepted)

@@ -41,12 +41,12 @@ pub(super) fn answer_starts(body: &str, mut marks: Vec<usize>) -> Result<Vec<usi
     }
 }
 
-/// Splits each of `answers` into its text and its feedback. The error has the index of the answer.
-pub(super) fn without_feedback<'a>(answers: &[&'a str]) -> Result<Vec<(&'a str, &'a str)>, (usize, Reason)> {
+/// Cuts the feedback off each of `answers`. The error has the index of the answer.
+pub(super) fn without_feedback<'a>(answers: &[&'a str]) -> Result<Vec<&'a str>, (usize, Reason)> {
     let is_usual = answers.len() > 1 && answers.iter().all(|answer| find(answer, "#").is_some());
     let split = |(index, &answer): (usize, &&'a str)| {
         let Some(place) = find(answer, "#") else {
-            return Ok((answer, ""));
+            return Ok(answer);
         };
         let (text, feedback) = (&answer[..place], &answer[place + 1..]);
         let word = text
@@ -60,9 +60,9 @@ pub(super) fn without_feedback<'a>(answers: &[&'a str]) -> Result<Vec<(&'a str, 
         // People put spaces on both sides of the sign or on neither, and `# right` is feedback for a right answer.
         let is_in_sentence = goes_on && text.ends_with(' ') && !is_verdict(feedback);
         match feedback.trim() {
-            "" if is_note => Ok((answer, "")),
+            "" if is_note => Ok(answer),
             // Feedback needs an answer before it, so `#FFFFFF` is one.
-            _ if text.trim().is_empty() && !feedback.starts_with(char::is_whitespace) => Ok((answer, "")),
+            _ if text.trim().is_empty() && !feedback.starts_with(char::is_whitespace) => Ok(answer),
             rest if is_note && (!is_usual || rest.starts_with('#')) || is_in_sentence && !is_usual => Err((
                 index,
                 unclear(
@@ -73,7 +73,7 @@ pub(super) fn without_feedback<'a>(answers: &[&'a str]) -> Result<Vec<(&'a str, 
                 )
                 .1,
             )),
-            _ => Ok((text, feedback)),
+            _ => Ok(text),
         }
     };
     answers.iter().enumerate().map(split).collect()

@@ -47,7 +47,6 @@ pub(super) fn choices(question: &Element, language: &str) -> Result<Interaction,
         Ok(DraftOption {
             text: texts::of(language, texts::passage("an option", answer, &mut Vec::new())?),
             fraction: fraction(answer)?,
-            feedback: texts::feedback(answer, "feedback")?,
         })
     });
     let options = options.collect::<Result<Vec<DraftOption>, Reason>>()?;
@@ -60,20 +59,18 @@ pub(super) fn choices(question: &Element, language: &str) -> Result<Interaction,
 
 pub(super) fn true_false(question: &Element) -> Result<Interaction, Reason> {
     let mut right = None;
-    let mut feedback = [None, None];
     for answer in listed(question, "answer")? {
         let says = match own_text(answer, "text").as_str() {
             "true" => true,
             "false" => false,
             _ => return Err(Reason::NotTrueFalse),
         };
-        feedback[usize::from(!says)] = texts::feedback(answer, "feedback")?;
         if fraction(answer)? == Fraction::ALL && right.replace(says).is_some() {
             return Err(Reason::NotTrueFalse);
         }
     }
     let is_true = right.ok_or(Reason::NotTrueFalse)?;
-    Ok(Interaction::TrueFalse { is_true, feedback })
+    Ok(Interaction::TrueFalse(is_true))
 }
 
 pub(super) fn short_text(question: &Element) -> Result<Interaction, Reason> {
@@ -84,7 +81,6 @@ pub(super) fn short_text(question: &Element) -> Result<Interaction, Reason> {
             // A typed answer is compared as plain text, whatever the `format` attribute says.
             text: Passage::new(Markup::Plain, &written).map_err(|fault| Reason::Passage { part, fault })?,
             fraction: fraction(answer)?,
-            feedback: texts::feedback(answer, "feedback")?,
         })
     });
     Ok(Interaction::ShortText {
@@ -113,16 +109,12 @@ pub(super) fn numbers(question: &Element) -> Result<Interaction, Reason> {
             "" | "0" => NumberRange::Exactly(of_program(&number)?),
             tolerance => number_range::within(of_program(&number)?, of_program(tolerance)?)?,
         };
-        accepted.push(AcceptedNumber {
-            range,
-            fraction,
-            feedback: texts::feedback(answer, "feedback")?,
-        });
+        accepted.push(AcceptedNumber { range, fraction });
     }
     Ok(Interaction::Number(accepted))
 }
 
-pub(super) fn pairs(question: &Element) -> Result<Interaction, Reason> {
+pub(super) fn pairs(question: &Element, language: &str) -> Result<Interaction, Reason> {
     let pairs = listed(question, "subquestion")?.into_iter().map(|pair| {
         let part = "a pair";
         let prompt = texts::passage(part, pair, &mut Vec::new())?;
@@ -133,9 +125,10 @@ pub(super) fn pairs(question: &Element) -> Result<Interaction, Reason> {
         if given.is_empty() {
             return Err(Reason::PairWithoutAnswer(excerpt(prompt.written())));
         }
+        let answer = Passage::new(Markup::Plain, &given).map_err(|fault| Reason::Passage { part, fault })?;
         Ok(Pair {
-            prompt: Some(prompt).filter(|prompt| !prompt.is_empty()),
-            answer: Passage::new(Markup::Plain, &given).map_err(|fault| Reason::Passage { part, fault })?,
+            prompt: (!prompt.is_empty()).then(|| texts::of(language, prompt)),
+            answer: texts::of(language, answer),
         })
     });
     Ok(Interaction::Matching(

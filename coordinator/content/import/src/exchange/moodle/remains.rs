@@ -71,7 +71,7 @@ pub(super) fn of_question(question: &Element, language: &str) -> Remains {
     );
     let named = question.elements_named("tags").flat_map(Element::elements);
     parts.filed = tags::of_kind("tag", named.take(TAGS_MAX).map(|tag| own_text(tag, "text")));
-    if let Ok(Some(feedback)) = texts::feedback(question, "generalfeedback") {
+    if let Some(feedback) = texts::feedback(question) {
         explanation::add(&mut parts.explanation, language, &feedback);
     }
     parts.files = files;

@@ -42,10 +42,7 @@ const CHOICE: &str = r#"<question type="category"><category><text>$course$/Geogr
 #[test]
 fn a_choice_is_read_with_everything_that_it_says() {
     let draft = one(CHOICE);
-    assert_eq!(
-        (draft.line, draft.title.as_deref(), draft.id.as_deref()),
-        (4, Some("Rivers"), Some("R1"))
-    );
+    assert_eq!((draft.line, draft.title.as_deref()), (4, Some("Rivers")));
     assert_eq!(
         (draft.category.as_deref(), draft.tags.as_slice()),
         (Some("$course$/Geography"), &["rivers".to_owned()][..])
@@ -106,7 +103,7 @@ fn every_type_that_is_documented_is_read() {
             Interaction::Choices(options, rule) => {
                 assert!(rule == ChoicesRule::SumOfFractions && options.len() == 2);
             }
-            Interaction::TrueFalse { is_true, .. } => assert!(!is_true),
+            Interaction::TrueFalse(is_true) => assert!(!is_true),
             Interaction::ShortText {
                 accepted,
                 is_case_sensitive,
@@ -115,10 +112,9 @@ fn every_type_that_is_documented_is_read() {
             }
             Interaction::Number(accepted) => assert_eq!(accepted.len(), 1),
             Interaction::Matching(pairs) => {
-                assert!(pairs[1].prompt.is_none() && pairs[0].answer.written() == "1");
+                assert!(pairs[1].prompt.is_none() && pairs[0].answer["en"].written() == "1");
             }
             Interaction::Choice(_)
-            | Interaction::MatchingRows(_)
             | Interaction::Order { .. }
             | Interaction::ExtendedText
             | Interaction::Description => {}

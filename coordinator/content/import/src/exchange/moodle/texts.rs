@@ -61,15 +61,14 @@ fn written(text: &Element, markup: Markup) -> String {
     written
 }
 
-/// Reads the feedback element `name`. Returns `None` if it is absent or empty.
-///
-/// Known gap: feedback that cannot be read makes the import refuse the question, although feedback is never shown.
-pub(super) fn feedback(element: &Element, name: &str) -> Result<Option<Passage>, Reason> {
-    let Some(element) = element.first(name) else {
-        return Ok(None);
-    };
-    let passage = passage("the feedback", element, &mut Vec::new())?;
-    Ok(Some(passage).filter(|passage| !passage.is_empty()))
+/// Reads a question's general feedback. `None` if it is absent, empty or unreadable, because it must refuse no question.
+pub(super) fn feedback(question: &Element) -> Option<Passage> {
+    let passage = passage(
+        "the feedback",
+        question.first("generalfeedback")?,
+        &mut Vec::new(),
+    );
+    passage.ok().filter(|passage| !passage.is_empty())
 }
 
 /// Appends the files of all the question's children to `files`, except those of `questiontext`, which were already
@@ -87,11 +86,8 @@ fn files_of(element: &Element, files: &mut Vec<AttachedFile>) -> Result<(), Reas
         let is_base64 = file
             .attribute("encoding")
             .is_none_or(|encoding| encoding == "base64");
-        let text = file.text();
-        let bytes = decoded_length(&text).filter(|_| is_base64);
-        let content = bytes
-            .filter(|bytes| *bytes <= FILE_BYTES_MAX && files.len() < FILES_MAX)
-            .and_then(|_| decoded(&text));
+        let content = decoded(&file.text())
+            .filter(|content| is_base64 && content.len() <= FILE_BYTES_MAX && files.len() < FILES_MAX);
         match content {
             Some(content) => files.push(AttachedFile {
                 name,
@@ -112,40 +108,4 @@ fn files_of(element: &Element, files: &mut Vec<AttachedFile>) -> Result<(), Reas
 fn decoded(text: &str) -> Option<Vec<u8>> {
     let packed: String = text.split_ascii_whitespace().collect();
     STANDARD.decode(packed).ok()
-}
-
-/// Returns the decoded size of a base64 text without decoding it. `None` if the text is not valid base64.
-fn decoded_length(text: &str) -> Option<usize> {
-    let mut characters: usize = 0;
-    let mut padding: usize = 0;
-    for byte in text.bytes().filter(|byte| !byte.is_ascii_whitespace()) {
-        match byte {
-            b'=' => padding += 1,
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'+' | b'/' if padding == 0 => {}
-            _ => return None,
-        }
-        characters += 1;
-    }
-    let is_whole = characters.is_multiple_of(4) && padding <= 2;
-    is_whole.then(|| characters / 4 * 3 - padding)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn base64_is_measured_without_being_decoded() {
-        for (text, bytes) in [
-            ("", Some(0)),
-            ("QQ==", Some(1)),
-            ("QUI=", Some(2)),
-            ("QUJD\nQUJD", Some(6)),
-        ] {
-            assert_eq!(decoded_length(text), bytes, "{text}");
-        }
-        for text in ["Q", "QQ", "Q===", "QQ==QQ==", "Q!==", "एक=="] {
-            assert_eq!(decoded_length(text), None, "{text}");
-        }
-    }
 }

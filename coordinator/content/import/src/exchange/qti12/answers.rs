@@ -54,11 +54,7 @@ pub(super) fn choice(field: &Element, rules: &Rules<'_>, language: &str) -> Resu
     let options = |fractions: Vec<Fraction>| -> Result<Vec<DraftOption>, Fault> {
         let option = |(label, fraction): (&&Element, Fraction)| {
             let text = Passages::from([(language.to_owned(), passage("an option", &contents(label))?)]);
-            Ok(DraftOption {
-                text,
-                fraction,
-                feedback: None,
-            })
+            Ok(DraftOption { text, fraction })
         };
         labels.iter().zip(fractions).map(option).collect()
     };
@@ -129,7 +125,6 @@ pub(super) fn short_text(field: &Element, rules: &Rules<'_>) -> Result<Interacti
                 accepted.push(AcceptedText {
                     text,
                     fraction: rule.fraction,
-                    feedback: None,
                 });
             }
         }
@@ -142,7 +137,9 @@ pub(super) fn short_text(field: &Element, rules: &Rules<'_>) -> Result<Interacti
 
 /// Reads a matching question. Canvas writes one response field per prompt, all with the same options, and one rule per
 /// prompt that adds an equal part of the points.
-pub(super) fn matching(rows: &[&Element], rules: &Rules<'_>) -> Result<Interaction, Fault> {
+pub(super) fn matching(rows: &[&Element], rules: &Rules<'_>, language: &str) -> Result<Interaction, Fault> {
+    let passage =
+        |parts: &[&Element]| Ok::<_, Fault>([(language.to_owned(), passage("a pair", parts)?)].into());
     if rows.len() > ANSWERS_MAX {
         return Err(TOO_MANY);
     }
@@ -164,15 +161,15 @@ pub(super) fn matching(rows: &[&Element], rules: &Rules<'_>) -> Result<Interacti
         let right = options[place_of(test, row, &options)?];
         used.insert(text_of(&right)?);
         pairs.push(Pair {
-            prompt: Some(passage("a pair", &prompt)?),
-            answer: passage("a pair", &contents(right))?,
+            prompt: Some(passage(&prompt)?),
+            answer: passage(&contents(right))?,
         });
     }
     for label in &options {
         if used.insert(text_of(label)?) {
             pairs.push(Pair {
                 prompt: None,
-                answer: passage("a pair", &contents(label))?,
+                answer: passage(&contents(label))?,
             });
         }
     }

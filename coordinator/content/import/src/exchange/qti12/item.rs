@@ -50,7 +50,7 @@ pub(super) fn draft(item: &Element, group_marks: Option<Marks>, language: &str) 
     let interaction = match (&kind, fields.as_slice()) {
         (Kind::Description, _) => Interaction::Description,
         (Kind::Essay, [] | [_]) => Interaction::ExtendedText,
-        (Kind::Matching, rows) => answers::matching(rows, &rules)?,
+        (Kind::Matching, rows) => answers::matching(rows, &rules, language)?,
         (_, [field]) if field.name == "response_lid" => answers::choice(field, &rules, language)?,
         (_, [field]) if is_numeric(field)? || matches!(kind, Kind::Number) => {
             numbers::accepted(field, &rules)?

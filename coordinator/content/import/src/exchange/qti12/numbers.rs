@@ -61,11 +61,9 @@ pub(super) fn accepted(field: &Element, rules: &Rules<'_>) -> Result<Interaction
     if ranges.len() > ANSWERS_MAX {
         return Err(Reason::TooManyAnswers(ANSWERS_MAX).into());
     }
-    let accepted = ranges.into_iter().map(|(range, fraction)| AcceptedNumber {
-        range,
-        fraction,
-        feedback: None,
-    });
+    let accepted = ranges
+        .into_iter()
+        .map(|(range, fraction)| AcceptedNumber { range, fraction });
     Ok(Interaction::Number(accepted.collect()))
 }
 

@@ -20,8 +20,7 @@ pub(super) fn missing(draft: &Draft) -> Option<Finding> {
             let problem = "no answer belongs to a prompt; write what it is matched with".to_owned();
             return (!has_prompt).then(|| Finding::blocks(draft, problem));
         }
-        Interaction::TrueFalse { .. }
-        | Interaction::MatchingRows(_)
+        Interaction::TrueFalse(_)
         | Interaction::Order { .. }
         | Interaction::ExtendedText
         | Interaction::Description => return None,

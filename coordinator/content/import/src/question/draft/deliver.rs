@@ -284,7 +284,7 @@ fn answered(draft: &Draft, writer: &mut Writer<'_>) -> Result<(ItemKind, Rule), 
             let texts = super::lettering::option_texts(draft, options);
             Ok((ItemKind::Choices(choices(texts.iter(), writer)?), rule?))
         }
-        Interaction::TrueFalse { is_true, .. } => {
+        Interaction::TrueFalse(is_true) => {
             let key = Key::Choice(OptionId(if *is_true { 1 } else { 2 }));
             plain(ItemKind::Choice(true_and_false(&draft.stem)?), key)
         }
@@ -297,12 +297,7 @@ fn answered(draft: &Draft, writer: &mut Writer<'_>) -> Result<(ItemKind, Rule), 
             keys::of_texts(accepted, *is_case_sensitive, &draft.stem)?,
         ),
         Interaction::Matching(pairs) => {
-            let language = draft.stem.keys().next().map_or("", String::as_str);
-            let (kind, key) = pairs::of_pairs(pairs, language, draft.marks, writer)?;
-            plain(kind, key)
-        }
-        Interaction::MatchingRows(rows) => {
-            let (kind, key) = pairs::of_rows(rows, draft.marks, writer)?;
+            let (kind, key) = pairs::matched(pairs, draft.marks, writer)?;
             plain(kind, key)
         }
         Interaction::Order { options, right } => {

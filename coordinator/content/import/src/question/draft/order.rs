@@ -1,10 +1,54 @@
-//! Numbers the items of an ordering question by a hash of their texts. Files often list them in their right order, so the
-//! file's numbers would be the solution. The file's order is kept with the key, for corrections.
+//! Keeps a file's order from giving its keys away, because the exam page gets each option's number. Files often list an
+//! order's items in their right order, or the right option first. Such items and options are sorted by a hash of their texts.
 
 use papers::answer_key::{ALSO_MAX, Key, PairLine};
 use protocol::{hash::Hash, ids::OptionId, paper::Choice};
 
-/// Sorts and renumbers `options`, except those that keep their place. Returns their lines in the file's former order.
+use super::{Draft, DraftOption, Interaction, Passage};
+use crate::text::order::{has_phrases, may_refer_to_others};
+
+/// The fewest shuffled choices in which one place of the right option is a habit, and no chance.
+const HABIT_QUESTIONS_MIN: usize = 8;
+
+/// Returns the options of a choice whose candidates get all of them shuffled.
+fn shuffled(draft: &Draft) -> Option<&[DraftOption]> {
+    let (Interaction::Choice(options) | Interaction::Choices(options, _)) = &draft.interaction else {
+        return None;
+    };
+    let mut texts = options.iter().flat_map(|option| option.text.values());
+    let is_fixed = draft.is_fixed
+        || !draft.fixed_options.is_empty()
+        || texts.any(|text| may_refer_to_others(&text.text()));
+    (!is_fixed).then_some(options)
+}
+
+/// Returns the index at which nine in ten of a file's shuffled choices have their first right option, if there is one.
+pub(crate) fn usual_place(drafts: &[Draft]) -> Option<usize> {
+    let right = |options: &[DraftOption]| options.iter().position(|option| option.fraction.is_positive());
+    let mut places: Vec<usize> = drafts.iter().filter_map(shuffled).filter_map(right).collect();
+    places.sort_unstable();
+    let usual = *places.get(places.len() / 2)?;
+    let count = places.iter().filter(|place| **place == usual).count();
+    (places.len() >= HABIT_QUESTIONS_MIN && count * 10 >= places.len() * 9).then_some(usual)
+}
+
+/// Sorts the options of every shuffled choice, if the file has a [`usual_place`].
+pub(crate) fn hide_usual_place(drafts: &mut [Draft]) {
+    let Some(usual) = usual_place(drafts) else { return };
+    for draft in drafts.iter_mut().filter(|draft| shuffled(draft).is_some()) {
+        let stem: String = draft.stem.values().map(Passage::sense).collect();
+        let is_last_kept = !draft.stem.keys().any(|language| has_phrases(language));
+        if let Interaction::Choice(options) | Interaction::Choices(options, _) = &mut draft.interaction {
+            let count = options.len() - usize::from(is_last_kept && options.len() > 2.max(usual + 1));
+            options[..count].sort_by_cached_key(|option| {
+                let text: String = option.text.values().map(Passage::sense).collect();
+                Hash::blake3((text + &stem).as_bytes())
+            });
+        }
+    }
+}
+
+/// Sorts and renumbers `options`, except those that keep their place. Returns their lines in the file's order, for corrections.
 pub(crate) fn renumber(options: &mut [Choice]) -> Vec<PairLine> {
     let listed = options.to_vec();
     let places = || (0..listed.len()).filter(|place| !listed[*place].is_fixed);

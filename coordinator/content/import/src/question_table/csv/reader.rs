@@ -332,7 +332,13 @@ fn prepare(
     let own = table
         .decimal_sign
         .unwrap_or(DecimalSign::of_language(&columns.main));
-    columns.sign = numbers::agreed(&columns.main, own);
+    let has_other_sign = columns.place(Plain::Key).is_some_and(|key| {
+        let mut typed = table.rows[first..]
+            .iter()
+            .filter(|row| !row.numbers.contains_key(&key));
+        typed.any(|row| numbers::contradicts(row.cell(key), own))
+    });
+    columns.sign = numbers::agreed(&columns.main, own).filter(|_| !has_other_sign);
     unread::warn(&table.rows[first..], columns, warnings);
     for row in &mut table.rows[first..] {
         item::strip_key_caption(row, columns);

@@ -95,7 +95,6 @@ fn weighed(options: Vec<Passages>, named: &Named) -> Vec<DraftOption> {
             .shares
             .get(&OptionId(id))
             .map_or(Fraction::NONE, |share| Fraction::from(*share)),
-        feedback: None,
     };
     (1..).zip(options).map(option).collect()
 }
@@ -105,7 +104,6 @@ fn number(number: NumberShare) -> AcceptedNumber {
     AcceptedNumber {
         range: NumberRange::Between { from, to },
         fraction: Fraction::from(share),
-        feedback: None,
     }
 }
 
@@ -113,6 +111,5 @@ fn text(text: TextShare) -> AcceptedText {
     AcceptedText {
         text: Passage::of_cell(text.text),
         fraction: Fraction::from(text.share),
-        feedback: None,
     }
 }

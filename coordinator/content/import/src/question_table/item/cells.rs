@@ -94,10 +94,7 @@ impl Reading<'_> {
             .iter()
             .position(|word| word.text.values().any(|text| *text == key));
         let place = own.or(["true", "false", "t", "f"].iter().position(|word| *word == key))?;
-        Some(Interaction::TrueFalse {
-            is_true: place % 2 == 0,
-            feedback: [None, None],
-        })
+        Some(Interaction::TrueFalse(place % 2 == 0))
     }
 
     /// Records a fault for each text in which a `?` may stand for a sign that the file's code page lacks.

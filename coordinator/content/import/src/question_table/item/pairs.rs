@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::{
-    draft::{Interaction, Markup, Passage, Passages},
+    draft::{Interaction, Markup, Pair, Passage, Passages},
     fault::{Problem, excerpt},
 };
 
@@ -14,15 +14,13 @@ const ARROWS: [&str; 8] = ["-->", "->", "=>", "→", "⇒", "--&gt;", "-&gt;", "
 /// cell.
 pub(super) fn matched(cells: &[Passages]) -> Result<Interaction, (usize, Problem)> {
     let line = |(place, cell)| halves(cell).map_err(|problem| (place, problem));
-    let lines: Vec<(Option<Passages>, Passages)> =
-        cells.iter().enumerate().map(line).collect::<Result<_, _>>()?;
-    let answers: Vec<&Passages> = lines.iter().map(|(_, answer)| answer).collect();
+    let lines: Vec<Pair> = cells.iter().enumerate().map(line).collect::<Result<_, _>>()?;
+    let answers: Vec<&Passages> = lines.iter().map(|pair| &pair.answer).collect();
     check_same(&answers).map_err(|problem| (0, problem))?;
-    if answers.iter().all(|answer| *answer == answers[0]) || lines.iter().all(|(prompt, _)| prompt.is_none())
-    {
+    if answers.iter().all(|answer| *answer == answers[0]) || lines.iter().all(|pair| pair.prompt.is_none()) {
         return Err((0, Problem::TooFewPairs));
     }
-    Ok(Interaction::MatchingRows(lines))
+    Ok(Interaction::Matching(lines))
 }
 
 /// Checks that answers which are equal in one language are equal in all. Otherwise some candidates would see two
@@ -49,7 +47,7 @@ fn check_same(answers: &[&Passages]) -> Result<(), Problem> {
 
 /// Splits a cell at its arrow into prompt and answer, in every language. The prompt must be empty in all languages or
 /// in none.
-fn halves(cell: &Passages) -> Result<(Option<Passages>, Passages), Problem> {
+fn halves(cell: &Passages) -> Result<Pair, Problem> {
     let (mut prompt, mut answer) = (Passages::new(), Passages::new());
     for (language, text) in cell {
         let refused = || Problem::NotAPair(excerpt(&text.text()));
@@ -66,7 +64,8 @@ fn halves(cell: &Passages) -> Result<(Option<Passages>, Passages), Problem> {
         let shown = cell.values().next().map(Passage::text).unwrap_or_default();
         return Err(Problem::NotAPair(excerpt(&shown)));
     }
-    Ok((Some(prompt).filter(|prompt| !prompt.is_empty()), answer))
+    let prompt = Some(prompt).filter(|prompt| !prompt.is_empty());
+    Ok(Pair { prompt, answer })
 }
 
 /// Returns the texts before and after the first arrow.
@@ -99,11 +98,11 @@ mod tests {
         for arrow in ["->", "→", "-->", "=>"] {
             let cells = [format!("Pune {arrow} Mutha"), format!("{arrow} Tapi")];
             let cells = cells.each_ref().map(|text| cell(&[("en", text)]));
-            let Ok(Interaction::MatchingRows(lines)) = matched(&cells) else {
+            let Ok(Interaction::Matching(lines)) = matched(&cells) else {
                 panic!("{arrow}");
             };
-            assert_eq!(lines[0].0.as_ref().unwrap()["en"].written(), "Pune");
-            assert_eq!(lines[1].1["en"].written(), "Tapi");
+            assert_eq!(lines[0].prompt.as_ref().unwrap()["en"].written(), "Pune");
+            assert_eq!(lines[1].answer["en"].written(), "Tapi");
         }
     }
 

@@ -6,7 +6,10 @@ mod sections;
 
 use papers::answer_key::{Key, Share, TextShare, TextsKey, words};
 
-use super::*;
+use super::{
+    tests::{Corrected, correct_paper},
+    *,
+};
 use crate::{
     csv::Imported,
     paper::{Source, read},

@@ -182,3 +182,45 @@ fn what_is_accepted_besides_may_bring_a_share_as_in_a_paper() {
     let again = correct(&made, &first.paper.outline(), b"item,also\n1,New Delhi=50%\n").unwrap();
     assert_eq!(again.changed, 0);
 }
+
+/// The common key after a correction, with what [`CorrectedSet`] counts.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Corrected {
+    pub(crate) key: AnswerKey,
+    pub(crate) changed: usize,
+    pub(crate) dropped: usize,
+    pub(crate) bonus: usize,
+    pub(crate) warnings: Vec<RowError>,
+}
+
+type Made = Result<Corrected, ImportErrors>;
+
+fn common(held: &AnswerKey, outline: &Outline, paper: Option<&Paper>, file: &[u8], scope: Scope) -> Made {
+    let made = apply(
+        &held.clone().into(),
+        outline,
+        paper,
+        file,
+        &ColumnMapping::default(),
+        scope,
+    )?;
+    Ok(Corrected {
+        key: made.set.common,
+        changed: made.changed,
+        dropped: made.dropped,
+        bonus: made.bonus,
+        warnings: made.warnings,
+    })
+}
+
+pub(crate) fn correct_paper(held: &AnswerKey, paper: &Paper, file: &[u8]) -> Made {
+    common(held, &paper.outline(), Some(paper), file, Scope::Open)
+}
+
+pub(crate) fn correct(held: &AnswerKey, outline: &Outline, file: &[u8]) -> Made {
+    common(held, outline, None, file, Scope::Open)
+}
+
+pub(crate) fn correct_sealed(held: &AnswerKey, outline: &Outline, file: &[u8]) -> Made {
+    common(held, outline, None, file, Scope::Sealed)
+}

@@ -34,7 +34,7 @@ impl From<NotShown> for Problem {
 }
 
 /// From this magnitude on, spreadsheets have lost digits.
-const TOO_LONG: f64 = 1e15;
+pub(super) const TOO_LONG: f64 = 1e15;
 
 /// What a format code has if its digits are grouped as in India, which `ssfmt` does not know.
 const INDIAN: [&str; 5] = ["#,##,##0", "[$₹", "-4009]", "-439]", "-44E]"];
@@ -44,7 +44,8 @@ pub(crate) fn exact(value: f64) -> Result<Decimal, NotShown> {
     if value.abs() >= TOO_LONG {
         return Err(NotShown::TooLong);
     }
-    let exact = Decimal::from_scientific(&format!("{value:.14e}"));
+    let rounded: f64 = format!("{value:.14e}").parse().unwrap_or(value);
+    let exact = Decimal::from_scientific(&format!("{rounded:e}"));
     exact
         .map(|exact| exact.normalize())
         .map_err(|_| NotShown::Format("General".to_owned()))
@@ -83,7 +84,7 @@ pub(crate) fn date(value: &calamine::ExcelDateTime, code: &str, id: Option<u32>)
     Ok(shown)
 }
 
-fn rendered(value: f64, code: &str, options: &FormatOptions) -> Result<String, NotShown> {
+pub(super) fn rendered(value: f64, code: &str, options: &FormatOptions) -> Result<String, NotShown> {
     let format = ssfmt::NumberFormat::parse(code).ok();
     let shown = format.and_then(|format| format.try_format(value, options).ok());
     let shown = shown.ok_or_else(|| NotShown::Format(code.to_owned()))?;

@@ -350,6 +350,17 @@ fn shown(value: &DataRef<'_>, style: Option<&Style>) -> Result<Shown, Problem> {
 }
 
 fn number(value: f64, code: &str) -> Result<Shown, Problem> {
+    // A constant such as 6.02E+23 has lost no digits if the cell shows all of them.
+    if value.abs() >= number_format::TOO_LONG
+        && let Ok(text) = number_format::rendered(value, code, &ssfmt::FormatOptions::default())
+        && code.contains("E+")
+        && text.parse() == Ok(value)
+    {
+        return Ok(Shown {
+            text,
+            ..Shown::default()
+        });
+    }
     let exact = number_format::exact(value)?;
     let text = number_format::number(exact, code)?;
     let is_plain = |letter: char| letter.is_ascii_digit() || matches!(letter, ',' | '.' | '-');

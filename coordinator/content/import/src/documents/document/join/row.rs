@@ -365,7 +365,6 @@ fn interaction(key: Answer, choices: Vec<Passages>) -> Interaction {
                 .map(|text| AcceptedText {
                     text: Passage::of_cell(typed_keys::literal(text)),
                     fraction: Fraction::ALL,
-                    feedback: None,
                 });
             Interaction::ShortText {
                 accepted: accepted.collect(),
@@ -380,7 +379,6 @@ fn interaction(key: Answer, choices: Vec<Passages>) -> Interaction {
                 } else {
                     Fraction::NONE
                 },
-                feedback: None,
             };
             let options = choices.into_iter().enumerate().map(option).collect();
             if key.places().len() > 1 {
@@ -390,14 +388,10 @@ fn interaction(key: Answer, choices: Vec<Passages>) -> Interaction {
             }
         }
         Answer::Essay(_) => Interaction::ExtendedText,
-        Answer::Truth(is_true) => Interaction::TrueFalse {
-            is_true,
-            feedback: [None, None],
-        },
+        Answer::Truth(is_true) => Interaction::TrueFalse(is_true),
         Answer::Number(number) => Interaction::Number(vec![AcceptedNumber {
             range: NumberRange::Exactly(number),
             fraction: Fraction::ALL,
-            feedback: None,
         }]),
     }
 }

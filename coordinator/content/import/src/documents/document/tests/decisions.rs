@@ -3,7 +3,6 @@
 use super::*;
 use crate::{
     decisions::{DECISIONS_BYTES_MAX, DECISIONS_MAX, Decision, Decisions, DecisionsError, LineId},
-    paper::read_with_decisions,
     review::{Review, Status, review},
 };
 
@@ -27,7 +26,7 @@ fn decide(name: &str, bytes: &[u8], steps: &str) -> Decisions {
 }
 
 fn import_decided(name: &str, bytes: &[u8], decisions: &Decisions) -> Result<Imported, String> {
-    let read = read_with_decisions(source(name, bytes), &|_| None, &Options::default(), decisions);
+    let read = read_with(source(name, bytes), &|_| None, &Options::default(), decisions);
     read.and_then(crate::csv::PartlyImported::whole)
         .map_err(|errors| errors.to_string())
 }

@@ -63,7 +63,7 @@ proptest! {
             text.extend([list.to_owned()].into_iter().chain(listed).filter(|_| has_list));
             let text = text.join("\n");
             let source = Source { format: Some(crate::format::Format::Text), ..source("", text.as_bytes()) };
-            let read = read_with_options(source, &|_| None, &Options::default());
+            let read = read_with(source, &|_| None, &Options::default(), &Decisions::default());
             (shown(read.map(|read| read.imported).map_err(|why| why.to_string())), text)
         };
         let others = |paper: &str| -> Vec<String> {
@@ -86,7 +86,7 @@ fn a_flaw_outside_of_questions_costs_only_those_that_depend_on_it() {
         (format!("1. A?¶(a) x (b) y¶Ans: a¶# {long}¶2. B?¶(a) x (b) y¶Ans: a"), "A?|*x|y", "too long for a section's name"),
     ] {
         let file = docx(&text.replace('¶', "\n"));
-        let read = read_with_options(source("a.docx", &file), &|_| None, &Options::default()).unwrap();
+        let read = read_with(source("a.docx", &file), &|_| None, &Options::default(), &Decisions::default()).unwrap();
         assert!(read.errors.to_string().contains(error), "{}", read.errors);
         assert_eq!(shown(Ok(read.imported)), expected);
     }

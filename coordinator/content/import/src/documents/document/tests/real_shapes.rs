@@ -105,8 +105,13 @@ fn each_file_gives_its_questions_and_says_no_more_than_it_must() {
         } else {
             Options::default()
         };
-        let read = read_with_options(source("a.docx", &bytes), &|_| None, &options)
-            .unwrap_or_else(|why| panic!("{name}: {why}"));
+        let read = read_with(
+            source("a.docx", &bytes),
+            &|_| None,
+            &options,
+            &Decisions::default(),
+        )
+        .unwrap_or_else(|why| panic!("{name}: {why}"));
         assert_eq!(
             read.errors.count(),
             usize::from(!error.is_empty()),

@@ -200,7 +200,7 @@ proptest! {
         let (text, whole) = paper.written();
         let file = pasted(&text);
         let doubts = review(source("a.docx", &file), &Options::default(), &Decisions::default()).unwrap().doubts;
-        let read = read_with_options(source("a.docx", &file), &|_| None, &Options::default());
+        let read = read_with(source("a.docx", &file), &|_| None, &Options::default(), &Decisions::default());
         let mut read = read.map(|read| read.imported);
         if !paper.damages.is_empty() {
             // A line that has lost its question may become a heading, and the text below it a passage with its warning.

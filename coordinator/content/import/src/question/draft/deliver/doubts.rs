@@ -108,7 +108,11 @@ fn check_wildcards(accepted: &[AcceptedText]) -> Result<(), String> {
             parts.iter().map(|part| part.trim().chars().count()).max(),
             parts.concat(),
         );
-        if parts.len() > 1 && longest <= Some(SIGN_NEIGHBOURS_MAX) && !patterns.contains(&bare) {
+        let is_like_code = pattern.contains("(*)") || pattern.contains(" * ");
+        if parts.len() > 1
+            && (is_like_code || longest <= Some(SIGN_NEIGHBOURS_MAX))
+            && !patterns.contains(&bare)
+        {
             return Err(format!(
                 "`*` in the key `{}` can be a sign that candidates type, or stand for any text; write \\* for the sign, or also accept `{bare}` if any text is meant",
                 excerpt(pattern)

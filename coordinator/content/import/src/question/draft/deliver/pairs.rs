@@ -17,60 +17,16 @@ use crate::{
     question::limits::OPTION_CHARS_MAX,
 };
 
-/// A prompt (`row`) and its answer (`column`). Without a prompt, the answer is a distractor.
-struct Line {
-    row: Option<Passages>,
-    column: Passages,
-}
-
-/// Converts pairs that are in a single language, which is the stem's.
-pub(super) fn of_pairs(
-    pairs: &[Pair],
-    language: &str,
-    marks: Marks,
-    writer: &mut Writer<'_>,
-) -> Result<(ItemKind, Key), Undeliverable> {
-    let texts = |passage: &Passage| Passages::from([(language.to_owned(), passage.clone())]);
-    let lines: Vec<Line> = pairs
-        .iter()
-        .map(|pair| Line {
-            row: pair.prompt.as_ref().map(texts),
-            column: texts(&pair.answer),
-        })
-        .collect();
-    matched(&lines, sense, marks, writer)
-}
-
-/// Converts pairs that are in several languages.
-pub(super) fn of_rows(
-    rows: &[(Option<Passages>, Passages)],
-    marks: Marks,
-    writer: &mut Writer<'_>,
-) -> Result<(ItemKind, Key), Undeliverable> {
-    let lines: Vec<Line> = rows
-        .iter()
-        .map(|(row, column)| Line {
-            row: row.clone(),
-            column: column.clone(),
-        })
-        .collect();
-    matched(&lines, main, marks, writer)
-}
-
 /// Returns the pairs in the file's order, with the ids that [`matched`] gives their rows and columns. Empty for other
 /// interactions.
 pub(super) fn in_file_order(interaction: &Interaction) -> Vec<PairLine> {
-    let lines: Vec<(bool, String)> = match interaction {
-        Interaction::Matching(pairs) => pairs
-            .iter()
-            .map(|pair| (pair.prompt.is_some(), pair.answer.sense()))
-            .collect(),
-        Interaction::MatchingRows(rows) => rows
-            .iter()
-            .map(|(row, column)| (row.is_some(), main(column)))
-            .collect(),
-        _ => Vec::new(),
+    let Interaction::Matching(pairs) = interaction else {
+        return Vec::new();
     };
+    let lines: Vec<(bool, String)> = pairs
+        .iter()
+        .map(|pair| (pair.prompt.is_some(), name(&pair.answer)))
+        .collect();
     let names: BTreeSet<&String> = lines.iter().map(|(_, name)| name).collect();
     let columns: BTreeMap<&String, OptionId> = names.into_iter().zip((1..=u8::MAX).map(OptionId)).collect();
     let mut rows = (1..=u8::MAX).map(OptionId);
@@ -83,42 +39,35 @@ pub(super) fn in_file_order(interaction: &Interaction) -> Vec<PairLine> {
     lines.iter().filter_map(line).collect()
 }
 
-/// Returns a text's form for comparison: all its languages joined, with spacing normalised.
-fn sense(passages: &Passages) -> String {
-    let senses: Vec<String> = passages.values().map(Passage::sense).collect();
-    senses.join("\n")
-}
-
 /// Returns a text's form for comparison in English, or else in its first language. One language is enough, because
 /// answers that are equal in one must be equal in all.
-fn main(passages: &Passages) -> String {
+fn name(passages: &Passages) -> String {
     let main = passages.get("en").or_else(|| passages.values().next());
     main.map(Passage::sense).unwrap_or_default()
 }
 
-/// Builds a matching item and its key. Columns are deduplicated and sorted by the result of `name`.
-fn matched(
-    lines: &[Line],
-    name: fn(&Passages) -> String,
+/// Builds a matching item and its key. Columns are deduplicated and sorted by [`name`].
+pub(super) fn matched(
+    lines: &[Pair],
     marks: Marks,
     writer: &mut Writer<'_>,
 ) -> Result<(ItemKind, Key), Undeliverable> {
-    let distinct: BTreeSet<String> = lines.iter().map(|line| name(&line.column)).collect();
+    let distinct: BTreeSet<String> = lines.iter().map(|line| name(&line.answer)).collect();
     let names: Vec<String> = distinct.into_iter().collect();
     let mut columns: Vec<Choice> = Vec::with_capacity(names.len());
     for (id, wanted) in (1..).zip(&names) {
-        let line = lines.iter().find(|line| name(&line.column) == *wanted);
-        let passages = line.map(|line| &line.column).ok_or(Undeliverable::NoKey)?;
+        let line = lines.iter().find(|line| name(&line.answer) == *wanted);
+        let passages = line.map(|line| &line.answer).ok_or(Undeliverable::NoKey)?;
         columns.push(writer.choice(id, &format!("answer {id}"), passages, OPTION_CHARS_MAX)?);
     }
     let (mut rows, mut pairs) = (Vec::new(), BTreeSet::new());
     for line in lines {
-        let Some(row) = &line.row else { continue };
+        let Some(row) = &line.prompt else { continue };
         let id = id_of(rows.len())?;
         let mut choice = writer.choice(id, &format!("pair {id}"), row, OPTION_CHARS_MAX)?;
         choice.uses_max = 1;
         rows.push(choice);
-        let wanted = name(&line.column);
+        let wanted = name(&line.answer);
         let place = names.iter().position(|one| *one == wanted);
         pairs.insert((OptionId(id), OptionId(id_of(place.unwrap_or_default())?)));
     }

@@ -278,7 +278,6 @@ fn every_kind_of_passage_that_is_plain_is_delivered_as_text() {
         let accepted = AcceptedNumber {
             range,
             fraction: Fraction::ALL,
-            feedback: None,
         };
         let draft = Draft::new(1, stem, Interaction::Number(vec![accepted]));
         assert_eq!(item_of(&draft, ItemNo(1)).unwrap().0.stem["en"], text);

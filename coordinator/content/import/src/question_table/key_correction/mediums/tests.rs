@@ -7,7 +7,10 @@ use protocol::{
 use super::*;
 use crate::{
     csv,
-    key_correction::{CorrectedSet, correct, correct_paper, correct_sealed, correct_set},
+    key_correction::{
+        CorrectedSet, correct_set,
+        tests::{correct, correct_paper, correct_sealed},
+    },
 };
 
 fn held() -> (KeySet, Paper) {

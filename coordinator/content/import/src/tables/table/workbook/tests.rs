@@ -66,6 +66,23 @@ fn a_number_is_told_with_its_format_and_alone() {
 }
 
 #[test]
+fn a_constant_with_an_exponent_is_read_unless_the_cell_hides_digits() {
+    let mut workbook = Workbook::new();
+    let sheet = workbook.add_worksheet();
+    sheet.write_string(0, 0, "number").unwrap();
+    let format = Format::new().set_num_format("0.00E+00");
+    for (row, value) in [(1, 6.02e23), (2, 1.6e-19), (3, 6.022e23)] {
+        sheet.write_number_with_format(row, 0, value, &format).unwrap();
+    }
+    let table = table(&mut workbook).unwrap();
+    assert_eq!(
+        [table.rows[1].cell(0), table.rows[2].cell(0)],
+        ["6.02E+23", "1.60E-19"]
+    );
+    assert!(!table.rows[3].faults.is_empty());
+}
+
+#[test]
 fn a_cell_in_the_far_corner_costs_nothing_and_is_refused() {
     let mut workbook = Workbook::new();
     let sheet = workbook.add_worksheet();

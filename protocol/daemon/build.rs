@@ -1,5 +1,5 @@
 //! Fails the build, with a clear message, on or for any system other than Linux. Every server depends on this crate;
-//! `protocol` and `content` do not.
+//! `protocol` and the importers do not.
 //!
 //! Cargo starts the ready job with the most dependents first. This script must have no dependencies, so that it is
 //! ready from the start. Cargo then compiles it just before `store` and `sd-notify`, which fail on other systems with

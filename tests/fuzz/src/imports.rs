@@ -1,7 +1,7 @@
 //! The importers of questions and rosters, on any bytes: none may panic, each refusal says why, and what is shown of foreign HTML holds
 //! nothing but what is allowed. Run like [`crate::checks`].
 
-use content::import::{
+use import::{
     Refusal, aiken as aiken_file, check, csv as csv_file,
     draft::{Passages, Shown, item_of},
     drafts::Drafts,
@@ -9,14 +9,14 @@ use content::import::{
     format::Format,
     formula::{latex, omml},
     gift as gift_file, moodle as moodle_file,
+    package::paper_partly,
     paper::{Source, read_partly},
     qti12,
     report::package as open_package,
     roster::candidates,
     sanitise::fragment,
 };
-use content::qti::{Package, Responses, compile, evaluate, evaluate_test, examine, paper_partly};
-use content::xml;
+use qti::{Package, Responses, compile, evaluate, evaluate_test, examine, xml};
 use protocol::ids::{DistrictId, ItemNo};
 use std::collections::{BTreeMap, BTreeSet};
 

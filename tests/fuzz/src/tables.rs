@@ -1,6 +1,6 @@
 //! The state's stored rows, and the lists that a board imports for an exam. Results are as in [`crate::signed`].
 
-use content::import::{
+use import::{
     RowError,
     mapping::ColumnMapping,
     roster::{

@@ -15,8 +15,6 @@ pub mod difference;
 mod key_set;
 pub mod manual;
 pub mod normalise;
-// Shared by the centre's crates, but not part of the stable API of `content`.
-#[doc(hidden)]
 pub mod plural;
 pub mod scoring;
 pub mod seal;
